@@ -6,6 +6,7 @@ import java.util.EnumMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -86,7 +87,7 @@ public final class VersionedStateFiles implements StateDirectory {
 
     /** Damage of what only the newest version consists of: the one before is opened. */
     public void loseNewestVersion(String fileName) {
-        List<Version> versions = files.get(fileName).versions;
+        List<Version> versions = Objects.requireNonNull(files.get(fileName), fileName).versions;
         versions.remove(versions.size() - 1);
     }
 
@@ -108,9 +109,8 @@ public final class VersionedStateFiles implements StateDirectory {
         if (damage == Damage.LOST_ROWS) {
             rows.tailMap(key, true).clear();
         } else {
-            byte[] stored = damage == Damage.ZEROED_ROW
-                    ? new byte[rows.get(key).length]
-                    : rows.get(key).clone();
+            byte[] sound = Objects.requireNonNull(rows.get(key));
+            byte[] stored = damage == Damage.ZEROED_ROW ? new byte[sound.length] : sound.clone();
             if (damage == Damage.FLIPPED_BIT) {
                 stored[random.nextInt(stored.length)] ^= (byte) (1 << random.nextInt(8));
             }
@@ -249,7 +249,7 @@ public final class VersionedStateFiles implements StateDirectory {
             for (StateTable table : StateTable.values()) {
                 rows.put(table, new TreeMap<>(file.last().table(table)));
             }
-            pending.drainTo((table, key, stored) -> put(rows.get(table), key, stored));
+            pending.drainTo((table, key, stored) -> put(Objects.requireNonNull(rows.get(table)), key, stored));
             file.versions.add(new Version(next, rows));
         }
 

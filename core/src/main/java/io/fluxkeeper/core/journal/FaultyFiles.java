@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
@@ -83,7 +84,7 @@ public final class FaultyFiles implements FileSystemPort {
 
     /** Flips a bit, on the disk and in what is read from it. */
     public void flipBit(String name, long position, int bit) {
-        Content content = visible.get(name);
+        Content content = existing(name);
         content.seen[(int) position] ^= (byte) (1 << bit);
         if (position < content.syncedSize) {
             content.synced[(int) position] ^= (byte) (1 << bit);
@@ -92,7 +93,7 @@ public final class FaultyFiles implements FileSystemPort {
 
     /** Zeroes a block, on the disk and in what is read from it. */
     public void zero(String name, int from, int to) {
-        Content content = visible.get(name);
+        Content content = existing(name);
         Arrays.fill(content.seen, from, Math.min(to, content.size), (byte) 0);
         Arrays.fill(content.synced, Math.min(from, content.syncedSize), Math.min(to, content.syncedSize), (byte) 0);
     }
@@ -111,7 +112,7 @@ public final class FaultyFiles implements FileSystemPort {
     }
 
     public byte[] bytes(String name) {
-        Content content = visible.get(name);
+        Content content = existing(name);
         return Arrays.copyOf(content.seen, content.size);
     }
 
@@ -192,6 +193,10 @@ public final class FaultyFiles implements FileSystemPort {
                 locked.remove(name);
             }
         };
+    }
+
+    private Content existing(String name) {
+        return Objects.requireNonNull(visible.get(name), name);
     }
 
     private void directoryChanged() {
