@@ -2,6 +2,7 @@ package io.fluxkeeper.client;
 
 import io.fluxkeeper.client.connection.Address;
 import io.fluxkeeper.client.connection.ClientLoop;
+import io.fluxkeeper.client.connection.SimulatedHost;
 import io.fluxkeeper.client.connection.Timer;
 import io.fluxkeeper.client.session.CallObserver;
 import io.fluxkeeper.client.session.ClientSession;
@@ -232,11 +233,11 @@ public final class FluxkeeperClientBuilder {
         Timer clock = timer;
         Random chance = random;
         boolean closes = closeOnExit;
-        return Mono.defer(() ->
-                        ClientSession.open(options, ClientLoop.next(clock), chance == null ? new Random() : chance))
+        return Mono.defer(() -> ClientSession.open(
+                        options, ClientLoop.next(clock), chance == null ? SimulatedHost.newRandom() : chance))
                 .map(FluxkeeperClient::new)
                 .doOnNext(client -> {
-                    if (closes) {
+                    if (closes && !SimulatedHost.isInUse()) {
                         OpenAtExit.add(client);
                     }
                 });

@@ -10,8 +10,12 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
+import java.util.Random;
+import java.util.UUID;
+import reactor.util.retry.Retry;
 
 /** The import rules of the client. */
 @AnalyzeClasses(
@@ -42,11 +46,24 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat(resideInAnyPackage("io.fluxkeeper.client..", "io.fluxkeeper.core.."));
 
-    /** But for queues: other machines have to know when a delayed item is due, so that is a time of day. */
+    @ArchTest
+    static final ArchRule recipesCanBeReplayedFromASeed = noClasses()
+            .that()
+            .resideInAPackage("io.fluxkeeper.client.recipe..")
+            .and()
+            .doNotHaveSimpleName("Chance")
+            .should()
+            .callMethod(Retry.class, "backoff", long.class, Duration.class)
+            .orShould()
+            .callMethod(UUID.class, "randomUUID")
+            .orShould()
+            .dependOnClassesThat()
+            .areAssignableTo(Random.class)
+            .because("recipes get random numbers and pauses from Chance, which a simulation seeds");
+
+    /** Queues need the time of day for delayed items, and get it from their scheduler. */
     @ArchTest
     static final ArchRule nothingReadsTheWallClock = noClasses()
-            .that()
-            .resideOutsideOfPackage("io.fluxkeeper.client.recipe.queue..")
             .should()
             .callMethod(System.class, "currentTimeMillis")
             .orShould()

@@ -4,6 +4,7 @@ import io.fluxkeeper.link.HostsFile;
 import io.fluxkeeper.link.Loops;
 import io.fluxkeeper.link.Names;
 import io.fluxkeeper.link.OneLoop;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.Future;
@@ -30,11 +31,13 @@ public final class ClientLoop implements Executor {
     private final EventLoop events;
     private final @Nullable Timer givenTimer;
     private final Timer timer;
+    private final @Nullable SimulatedHost simulated;
 
     /** Added to by any thread; there are few, one for each client or request on it. */
     private final List<Consumer<LinkageError>> owners = new CopyOnWriteArrayList<>();
 
     private ClientLoop(LoopResources shared, EventLoopGroup group, EventLoop events, @Nullable Timer timer) {
+        this.simulated = timer instanceof SimulatedHost host ? host : null;
         this.shared = shared;
         this.group = group;
         this.events = events;
@@ -44,6 +47,10 @@ public final class ClientLoop implements Executor {
 
     /** One of the loops that all clients share. @param timer null for the machine's clock */
     public static ClientLoop next(@Nullable Timer timer) {
+        SimulatedHost host = SimulatedHost.current();
+        if (host != null) {
+            return new ClientLoop(useNative -> host.events(), host.events(), host.events(), host);
+        }
         LoopResources shared = Loops.shared();
         EventLoopGroup group = shared.onClient(LoopResources.DEFAULT_NATIVE);
         return new ClientLoop(shared, group, group.next(), timer);
@@ -104,6 +111,15 @@ public final class ClientLoop implements Executor {
 
     EventLoop events() {
         return events;
+    }
+
+    /** Null outside a simulation. */
+    @Nullable SimulatedHost simulated() {
+        return simulated;
+    }
+
+    ByteBufAllocator buffers() {
+        return simulated == null ? ByteBufAllocator.DEFAULT : simulated.buffers();
     }
 
     /** Looks up the addresses of a host. */

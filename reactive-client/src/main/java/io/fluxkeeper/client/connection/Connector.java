@@ -11,6 +11,7 @@ import io.rsocket.RSocket;
 import io.rsocket.core.RSocketConnector;
 import io.rsocket.frame.decoder.PayloadDecoder;
 import io.rsocket.metadata.WellKnownMimeType;
+import io.rsocket.transport.ClientTransport;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.nio.channels.ClosedChannelException;
@@ -58,20 +59,26 @@ public final class Connector {
                 .keepAlive(LiveConnection.OFF, LiveConnection.OFF)
                 .maxInboundPayloadSize(ApiCodec.MESSAGE_BYTES_MAX)
                 .payloadDecoder(PayloadDecoder.ZERO_COPY)
-                .connect(new ReportingTransport(
-                        new LinkTransport(
-                                InetSocketAddress.createUnresolved(address.host(), address.port()),
-                                loop.names(),
-                                loop.events(),
-                                loop.resources(),
-                                connectTimeout,
-                                ApiCodec.MESSAGE_BYTES_MAX,
-                                keepAlive,
-                                attempt,
-                                tls),
-                        loop))
+                .connect(new ReportingTransport(transport(address, attempt), loop))
                 .subscribe(attempt);
         return attempt::giveUp;
+    }
+
+    private ClientTransport transport(Address address, Attempt attempt) {
+        SimulatedHost simulated = loop.simulated();
+        if (simulated != null) {
+            return simulated.transport(address, keepAlive, attempt);
+        }
+        return new LinkTransport(
+                InetSocketAddress.createUnresolved(address.host(), address.port()),
+                loop.names(),
+                loop.events(),
+                loop.resources(),
+                connectTimeout,
+                ApiCodec.MESSAGE_BYTES_MAX,
+                keepAlive,
+                attempt,
+                tls);
     }
 
     /** The failure of an address that did not answer in time. */

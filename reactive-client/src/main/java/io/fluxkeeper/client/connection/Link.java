@@ -6,7 +6,6 @@ import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Routes;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufOutputStream;
 import io.rsocket.Payload;
 import io.rsocket.RSocket;
@@ -155,9 +154,9 @@ public final class Link {
         return scratch;
     }
 
-    private static Payload encode(
+    private Payload encode(
             Routes.Route<?, ?> route, ClientRequest request, int bytesMax, @Nullable String traceParent) {
-        ByteBuf data = ByteBufAllocator.DEFAULT.buffer(REQUEST_BYTES_USUAL);
+        ByteBuf data = loop.buffers().buffer(REQUEST_BYTES_USUAL);
         boolean written = false;
         try {
             CODEC.write(request, new ByteBufOutputStream(data));

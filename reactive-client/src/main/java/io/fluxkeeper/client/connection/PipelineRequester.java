@@ -10,7 +10,6 @@ import io.fluxkeeper.core.protocol.PipelineFormat;
 import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.TraceParent;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufOutputStream;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -108,7 +107,7 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
     /** Opens the channel, if it is not open. */
     void open() {
         if (!opened && end == null) {
-            open(ByteBufAllocator.DEFAULT.buffer(0), null);
+            open(link.loop().buffers().buffer(0), null);
         }
     }
 
@@ -154,7 +153,7 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
 
     /** Of the request that was gathered last. */
     private void add(String traceParent) {
-        ByteBuf out = traces == null ? ByteBufAllocator.DEFAULT.buffer(TRACES_BYTES_MAX) : traces;
+        ByteBuf out = traces == null ? link.loop().buffers().buffer(TRACES_BYTES_MAX) : traces;
         traces = out;
         out.writeInt(lastNumber).writeCharSequence(traceParent, US_ASCII);
     }
@@ -202,7 +201,7 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
     }
 
     private ByteBuf begin() {
-        ByteBuf begun = ByteBufAllocator.DEFAULT.buffer(BYTES_USUAL);
+        ByteBuf begun = link.loop().buffers().buffer(BYTES_USUAL);
         gathered = begun;
         link.loop().execute(this::flush);
         return begun;

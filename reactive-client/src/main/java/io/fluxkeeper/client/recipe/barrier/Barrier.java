@@ -5,10 +5,10 @@ import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.client.recipe.member.Groups;
 import io.fluxkeeper.client.recipe.member.Membership;
+import io.fluxkeeper.client.recipe.support.Chance;
 import io.fluxkeeper.client.recipe.support.Directories;
 import io.fluxkeeper.client.recipe.support.Outlasting;
 import io.fluxkeeper.core.znode.ZnodePath;
-import java.util.concurrent.ThreadLocalRandom;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -41,7 +41,7 @@ public final class Barrier {
     public Mono<Void> pass(FluxkeeperClient client) {
         return Mono.defer(() -> {
             String waiting = path.child("waiting").value();
-            String name = Long.toHexString(ThreadLocalRandom.current().nextLong());
+            String name = Long.toHexString(Chance.current().nextLong());
             return Flux.usingWhen(
                             Groups.of(client).join(waiting, name, null),
                             here -> Mono.firstWithSignal(isOpen(client), open(client, waiting)),

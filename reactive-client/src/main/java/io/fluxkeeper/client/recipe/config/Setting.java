@@ -6,6 +6,7 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.NodeExistsException;
 import io.fluxkeeper.client.ObserveSpec;
+import io.fluxkeeper.client.recipe.support.Chance;
 import io.fluxkeeper.client.recipe.support.Directories;
 import io.fluxkeeper.client.recipe.support.Outlasting;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -165,7 +166,7 @@ public final class Setting<T> {
 
     /** Some client always succeeds, so this ends; how soon is up to chance. */
     private static Retry whileOthersAreFaster() {
-        return Retry.backoff(Long.MAX_VALUE, RETRY_MIN)
+        return Chance.backoff(Long.MAX_VALUE, RETRY_MIN)
                 .maxBackoff(RETRY_MAX)
                 .filter(failure -> failure instanceof BadVersionException
                         || failure instanceof NodeExistsException

@@ -5,9 +5,9 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.fluxkeeper.client.recipe.support.Chance;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +24,7 @@ record Note(
     private static final ObjectMapper JSON = new ObjectMapper();
 
     static Note newFor(@Nullable String holder) {
-        return new Note(holder, Long.toHexString(ThreadLocalRandom.current().nextLong()));
+        return new Note(holder, Long.toHexString(Chance.current().nextLong()));
     }
 
     byte[] toBytes() {

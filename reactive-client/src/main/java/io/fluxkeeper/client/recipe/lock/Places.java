@@ -6,6 +6,7 @@ import io.fluxkeeper.client.OutcomeUnknownException;
 import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.RetryableException;
 import io.fluxkeeper.client.SessionExpiredException;
+import io.fluxkeeper.client.recipe.support.Chance;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -57,7 +58,7 @@ record Places(FluxkeeperClient session, List<Place> all, byte[] data, Zxid taken
     }
 
     private static Retry untilItIsTaken() {
-        return Retry.backoff(Long.MAX_VALUE, RETRY_MIN)
+        return Chance.backoff(Long.MAX_VALUE, RETRY_MIN)
                 .maxBackoff(RETRY_MAX)
                 .filter(RetryableException.class::isInstance);
     }

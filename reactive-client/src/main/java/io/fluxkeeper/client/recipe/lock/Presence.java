@@ -8,6 +8,7 @@ import io.fluxkeeper.client.recipe.support.Outlasting;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.EventType;
 import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -29,7 +30,7 @@ final class Presence {
     private Presence(FluxkeeperClient session, Line line) {
         this.session = session;
         this.place = line.place();
-        this.znodes = place.tickets().stream().map(place::pathOf).collect(Collectors.toUnmodifiableSet());
+        this.znodes = place.tickets().stream().map(place::pathOf).collect(Collectors.toCollection(LinkedHashSet::new));
         this.seen = line.seen();
     }
 

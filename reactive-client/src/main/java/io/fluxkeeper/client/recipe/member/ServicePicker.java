@@ -1,10 +1,10 @@
 package io.fluxkeeper.client.recipe.member;
 
+import io.fluxkeeper.client.recipe.support.Chance;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -51,7 +51,7 @@ public final class ServicePicker implements Disposable {
 
     private ServiceInstance pickOf(List<ServiceInstance> able) {
         int next = choice == Choice.RANDOM
-                ? ThreadLocalRandom.current().nextInt(able.size())
+                ? Chance.current().nextInt(able.size())
                 : Math.floorMod(turn.getAndIncrement(), able.size());
         if (choice != Choice.LEAST_LOADED) {
             return able.get(next);

@@ -7,6 +7,7 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NodeExistsException;
 import io.fluxkeeper.client.recipe.leader.Elections;
 import io.fluxkeeper.client.recipe.lock.LockSpec;
+import io.fluxkeeper.client.recipe.support.Chance;
 import io.fluxkeeper.client.recipe.support.Children;
 import io.fluxkeeper.client.recipe.support.Directories;
 import io.fluxkeeper.client.recipe.support.Outlasting;
@@ -16,10 +17,11 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.BitSet;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
@@ -28,7 +30,6 @@ import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.util.retry.Retry;
 
 /**
  * Partitions 0 to n - 1 of something, spread over the workers that there are: each partition is with one worker at most, and as
@@ -137,7 +138,7 @@ public final class Partitions {
         LockSpec office = LockSpec.exclusive(path.child("leader").value()).heldBy(worker.name());
         return Flux.defer(() -> Elections.of(client)
                         .lead(office, term -> new Assigner(client, workers, count, term.fence()).lead()))
-                .retryWhen(Retry.backoff(Long.MAX_VALUE, CANDIDACY_RETRY_MIN)
+                .retryWhen(Chance.backoff(Long.MAX_VALUE, CANDIDACY_RETRY_MIN)
                         .maxBackoff(CANDIDACY_RETRY_MAX)
                         .transientErrors(true)
                         .doBeforeRetry(again -> LOG.info(
@@ -165,7 +166,8 @@ public final class Partitions {
     private static Share share(Entry entry) {
         BitSet all = (BitSet) entry.has().clone();
         all.or(entry.leaving());
-        Set<Integer> partitions = all.stream().boxed().collect(Collectors.toUnmodifiableSet());
+        Set<Integer> partitions = Collections.unmodifiableSet(
+                new LinkedHashSet<>(all.stream().boxed().toList()));
         return new Share(entry.worker(), partitions);
     }
 

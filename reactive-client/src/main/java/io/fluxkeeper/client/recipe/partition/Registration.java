@@ -5,6 +5,7 @@ import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.NodeExistsException;
 import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.TreeEvent;
+import io.fluxkeeper.client.recipe.support.Chance;
 import io.fluxkeeper.client.recipe.support.Outlasting;
 import io.fluxkeeper.client.recipe.support.Turns;
 import io.fluxkeeper.core.Zxid;
@@ -15,7 +16,6 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.BitSet;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
@@ -76,8 +76,8 @@ final class Registration {
         this.turns = turns;
         this.onChange = onChange;
         this.onFailure = onFailure;
-        this.path = directory.child(
-                "worker-" + Long.toHexString(ThreadLocalRandom.current().nextLong()));
+        this.path =
+                directory.child("worker-" + Long.toHexString(Chance.current().nextLong()));
     }
 
     /** Creates the znode and follows it. */

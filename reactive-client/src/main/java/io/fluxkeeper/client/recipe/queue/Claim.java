@@ -65,8 +65,8 @@ record Claim(Shelf shelf, String name, FluxkeeperClient session, SessionId id, Z
     }
 
     private Mono<Void> putOff(String next, Duration pause) {
-        String place = shelf.laterPlace(System.currentTimeMillis() + pause.toMillis(), next)
-                .value();
+        String place =
+                shelf.laterPlace(Shelf.nowMillis() + pause.toMillis(), next).value();
         return taken().create(place, data, CreateMode.PERSISTENT).commit().then();
     }
 

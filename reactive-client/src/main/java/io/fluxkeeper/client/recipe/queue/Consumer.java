@@ -112,7 +112,7 @@ final class Consumer {
                 .next()
                 .defaultIfEmpty("")
                 .flatMap(later -> {
-                    long wait = later.isEmpty() ? Long.MAX_VALUE : Shelf.dueMillis(later) - System.currentTimeMillis();
+                    long wait = later.isEmpty() ? Long.MAX_VALUE : Shelf.dueMillis(later) - Shelf.nowMillis();
                     if (wait <= 0) {
                         return makeReady(session, later).then(Mono.defer(() -> look(session, id)));
                     }

@@ -101,7 +101,7 @@ public final class SharedQueue<T> {
             byte[] data = elements.write(value);
             String place = delay.isZero() || delay.isNegative()
                     ? shelf.readyPlace(priority)
-                    : shelf.laterPlace(System.currentTimeMillis() + delay.toMillis(), priority);
+                    : shelf.laterPlace(Shelf.nowMillis() + delay.toMillis(), priority);
             return Mono.zip(size(client), failedSize(client))
                     .flatMap(sizes -> sizes.getT1() + sizes.getT2() < capacity
                             ? client.create(place, data, CreateMode.PERSISTENT_SEQUENTIAL)

@@ -3,9 +3,11 @@ package io.fluxkeeper.client.recipe.queue;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.Locale;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import reactor.core.scheduler.Schedulers;
 
 /** Where a queue keeps what. The order of names is the order in which elements are taken. */
 record Shelf(ZnodePath path) {
@@ -100,5 +102,10 @@ record Shelf(ZnodePath path) {
 
     static int priority(String laterName) {
         return Integer.parseInt(laterName.substring(DUE_DIGITS + 1, DUE_DIGITS + 1 + PRIORITY_DIGITS));
+    }
+
+    /** The time of day by the clock that times the waits, which tests may replace. */
+    static long nowMillis() {
+        return Schedulers.parallel().now(TimeUnit.MILLISECONDS);
     }
 }

@@ -11,7 +11,6 @@ import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
-import reactor.util.retry.Retry;
 import reactor.util.retry.RetryBackoffSpec;
 
 /**
@@ -42,7 +41,7 @@ public final class Outlasting {
      * @param what has to wait, for the log
      */
     public static RetryBackoffSpec of(Object what) {
-        return Retry.backoff(Long.MAX_VALUE, PAUSE_MIN)
+        return Chance.backoff(Long.MAX_VALUE, PAUSE_MIN)
                 .maxBackoff(PAUSE_MAX)
                 .transientErrors(true)
                 .filter(Outlasting::passes)

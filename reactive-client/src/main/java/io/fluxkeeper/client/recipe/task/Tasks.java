@@ -13,6 +13,7 @@ import io.fluxkeeper.client.recipe.partition.Holding;
 import io.fluxkeeper.client.recipe.partition.Partitions;
 import io.fluxkeeper.client.recipe.partition.Share;
 import io.fluxkeeper.client.recipe.partition.Worker;
+import io.fluxkeeper.client.recipe.support.Chance;
 import io.fluxkeeper.client.recipe.support.Children;
 import io.fluxkeeper.client.recipe.support.Directories;
 import io.fluxkeeper.client.recipe.support.Json;
@@ -23,12 +24,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.util.retry.Retry;
 
 /**
  * A run of tasks: each has an input, is done by one of the workers, and has one result that counts. Inputs and results are JSON.
@@ -98,7 +97,7 @@ public final class Tasks<I, R> {
                 return Mono.error(
                         new IllegalArgumentException("a run has 1.." + TASKS_MAX + " tasks, not " + tasks.size()));
             }
-            String submission = Long.toHexString(ThreadLocalRandom.current().nextLong());
+            String submission = Long.toHexString(Chance.current().nextLong());
             Plan plan = new Plan(tasks.size(), Math.min(tasks.size(), PAGES_MAX), attempts, submission);
             return Flux.just(layout.inputs(submission), layout.states(), layout.results())
                     .concatMap(path -> Directories.ensure(client, ZnodePath.of(path)))
@@ -223,7 +222,7 @@ public final class Tasks<I, R> {
                 .then()
                 .onErrorComplete(NoNodeException.class)
                 .then(Mono.defer(() -> deleteRest(client)))
-                .retryWhen(Retry.backoff(DELETION_TRIES_MAX, RETRY_MIN)
+                .retryWhen(Chance.backoff(DELETION_TRIES_MAX, RETRY_MIN)
                         .maxBackoff(RETRY_MAX)
                         .filter(failure -> failure instanceof NoNodeException || failure instanceof NotEmptyException)
                         .onRetryExhaustedThrow((spec, last) -> last.failure()));
