@@ -1,5 +1,6 @@
 package io.fluxkeeper.client;
 
+import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.client.connection.NullableBytes;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.znode.Acl;
@@ -69,6 +70,11 @@ public record CreateSpec(
     /** For a sequential mode: a number of 23 digits, unique in the whole tree and higher than all before. */
     public CreateSpec withLongNumber() {
         return with(CreateOption.LONG_SEQUENCE);
+    }
+
+    /** The same at another path. */
+    CreateSpec at(ZnodePath other) {
+        return new CreateSpec(other.value(), NullableBytes.of(data), mode, acl, timeToLive, options);
     }
 
     private CreateSpec with(CreateOption option) {

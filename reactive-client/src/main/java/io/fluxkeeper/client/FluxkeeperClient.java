@@ -59,18 +59,31 @@ public final class FluxkeeperClient {
     /** The session its writes must be made in; null for any. */
     private final @Nullable SessionId only;
 
-    FluxkeeperClient(ClientSession session) {
-        this(session, null);
+    private final RootPath root;
+
+    FluxkeeperClient(ClientSession session, RootPath root) {
+        this(session, null, root);
     }
 
-    private FluxkeeperClient(ClientSession session, @Nullable SessionId only) {
+    private FluxkeeperClient(ClientSession session, @Nullable SessionId only, RootPath root) {
         this.session = session;
         this.only = only;
+        this.root = root;
     }
 
     /** Starts here. */
     public static FluxkeeperClientBuilder builder() {
         return new FluxkeeperClientBuilder();
+    }
+
+    /** The znode of the ensemble that this client sees as {@code /}; see {@link FluxkeeperClientBuilder#root(String)}. */
+    public ZnodePath root() {
+        return root.top();
+    }
+
+    /** This client with the ensemble's own paths, for znodes outside its root. Closing it closes this client. */
+    public FluxkeeperClient withoutRoot() {
+        return new FluxkeeperClient(session, only, RootPath.NONE);
     }
 
     /** Creates a persistent znode. @param data null differs from empty; do not change it before the reply */
@@ -122,7 +135,11 @@ public final class FluxkeeperClient {
     /** Creates a znode with everything that the spec says; fails like {@link #create(String, byte[], CreateMode)}. */
     public Mono<ServerReply.Created> create(CreateSpec spec) {
         return checked(() -> {
-            Operation.Create create = spec.operation();
+            if (!root.isNone() && "/".equals(spec.path()) && !spec.mode().isSequential()) {
+                FluxkeeperClient whole = withoutRoot();
+                return MissingZnodes.withParents(whole, root(), whole.create(spec.at(root())));
+            }
+            Operation.Create create = BelowRoot.create(root, spec.operation());
             if (create.mode().isEphemeral() && !session.options().session()) {
                 throw new IllegalArgumentException("an ephemeral znode needs a session; this client has none");
             }
@@ -151,7 +168,7 @@ public final class FluxkeeperClient {
      */
     public Mono<ServerReply.Data> get(String path, Freshness freshness) {
         return checked(() -> {
-            ZnodePath znode = ZnodePath.of(path);
+            ZnodePath znode = root.resolve(path);
             return session.read(Routes.ZNODE_GET, freshness, stamp -> new ClientRequest.GetData(znode, stamp))
                     .onErrorResume(
                             BadRequestException.class,
@@ -169,11 +186,11 @@ public final class FluxkeeperClient {
      * @param bytesMax largest size of a part, 1 or more; the service may send smaller ones
      */
     public Flux<ServerReply.Data> getInParts(String path, int bytesMax, Freshness freshness) {
-        return Flux.from(checked(() -> {
-                    new ClientRequest.GetData(ZnodePath.of(path), 0, bytesMax, null, ReadStamp.NONE);
-                    return Mono.just(ZnodePath.of(path));
-                }))
-                .concatMap(znode -> DataInParts.of(session, znode, bytesMax, freshness), 1);
+        return checkedFlux(() -> {
+            ZnodePath znode = root.resolve(path);
+            new ClientRequest.GetData(znode, 0, bytesMax, null, ReadStamp.NONE); // refuses what is wrong
+            return DataInParts.of(session, znode, bytesMax, freshness);
+        });
     }
 
     /**
@@ -182,7 +199,7 @@ public final class FluxkeeperClient {
      */
     public Mono<ServerReply.Access> acl(String path) {
         return checked(() -> {
-            ZnodePath znode = ZnodePath.of(path);
+            ZnodePath znode = root.resolve(path);
             return session.read(Routes.ACL_GET, Freshness.local(), stamp -> new ClientRequest.GetAcl(znode, stamp));
         });
     }
@@ -195,7 +212,7 @@ public final class FluxkeeperClient {
     /** Likewise if the list has this version ({@code aversion}); otherwise fails with {@link BadVersionException}. */
     public Mono<ServerReply.AclSet> setAcl(String path, @Nullable List<Acl> acl, int version) {
         return checked(() -> {
-            Operation.SetAcl set = new Operation.SetAcl(ZnodePath.of(path), acl, version);
+            Operation.SetAcl set = new Operation.SetAcl(root.resolve(path), acl, version);
             return session.write(
                     Routes.ACL_SET, only, stamp -> new ClientRequest.SetAcl(set.path(), set.acl(), version, stamp));
         });
@@ -203,7 +220,7 @@ public final class FluxkeeperClient {
 
     /** How many znodes and bytes there may be at and below a path, and how many there are; empty if it has no limits. */
     public Mono<Quota> quota(String path) {
-        return checked(() -> new QuotaZnodes(this, ZnodePath.of(path)).read());
+        return checked(() -> new QuotaZnodes(withoutRoot(), root.resolve(path)).read());
     }
 
     /**
@@ -212,12 +229,12 @@ public final class FluxkeeperClient {
      * such znode.
      */
     public Mono<Void> setQuota(String path, QuotaLimits limits) {
-        return checked(() -> new QuotaZnodes(this, ZnodePath.of(path)).set(limits));
+        return checked(() -> new QuotaZnodes(withoutRoot(), root.resolve(path)).set(limits));
     }
 
     /** Removes the limits of a path; fails with {@link NoNodeException} if it has none. */
     public Mono<Void> deleteQuota(String path) {
-        return checked(() -> new QuotaZnodes(this, ZnodePath.of(path)).delete());
+        return checked(() -> new QuotaZnodes(withoutRoot(), root.resolve(path)).delete());
     }
 
     /** Who this client is to the peer that it is connected to; see {@link FluxkeeperClientBuilder#authenticate}. */
@@ -239,7 +256,7 @@ public final class FluxkeeperClient {
     /** The stat, or null if the znode does not exist, and the zxid at which this was the case. */
     public Mono<ServerReply.Existence> existence(String path, Freshness freshness) {
         return checked(() -> {
-            ZnodePath znode = ZnodePath.of(path);
+            ZnodePath znode = root.resolve(path);
             return session.read(Routes.ZNODE_EXISTS, freshness, stamp -> new ClientRequest.Exists(znode, stamp));
         });
     }
@@ -251,7 +268,7 @@ public final class FluxkeeperClient {
 
     /** Replaces the data if the znode has this version; otherwise fails with {@link BadVersionException}. */
     public Mono<ServerReply.DataSet> set(String path, byte @Nullable [] data, int version) {
-        return checked(() -> set(new Operation.SetData(ZnodePath.of(path), NullableBytes.of(data), version)));
+        return checked(() -> set(new Operation.SetData(root.resolve(path), NullableBytes.of(data), version)));
     }
 
     /**
@@ -264,7 +281,7 @@ public final class FluxkeeperClient {
 
     /** Likewise, if the znode has this version; otherwise fails with {@link BadVersionException}. */
     public Mono<ServerReply.DataSet> getAndSet(String path, byte @Nullable [] data, int version) {
-        return checked(() -> set(new Operation.SetData(ZnodePath.of(path), NullableBytes.of(data), version, true)));
+        return checked(() -> set(new Operation.SetData(root.resolve(path), NullableBytes.of(data), version, true)));
     }
 
     private Mono<ServerReply.DataSet> set(Operation.SetData set) {
@@ -282,7 +299,7 @@ public final class FluxkeeperClient {
 
     /** Deletes a znode if it has this version; otherwise fails with {@link BadVersionException}. */
     public Mono<ServerReply.Deleted> delete(String path, int version) {
-        return checked(() -> delete(new Operation.Delete(ZnodePath.of(path), version)));
+        return checked(() -> delete(new Operation.Delete(root.resolve(path), version)));
     }
 
     /** Deletes a znode, and returns with {@code previous} what was there, as {@link #getAndSet} does. */
@@ -292,7 +309,7 @@ public final class FluxkeeperClient {
 
     /** Likewise, if the znode has this version; otherwise fails with {@link BadVersionException}. */
     public Mono<ServerReply.Deleted> getAndDelete(String path, int version) {
-        return checked(() -> delete(new Operation.Delete(ZnodePath.of(path), version, true)));
+        return checked(() -> delete(new Operation.Delete(root.resolve(path), version, true)));
     }
 
     private Mono<ServerReply.Deleted> delete(Operation.Delete delete) {
@@ -323,7 +340,7 @@ public final class FluxkeeperClient {
      */
     public Mono<ServerReply.SubtreeDeleted> deleteSubtree(String path, boolean whole) {
         return checked(() -> {
-            Operation.DeleteSubtree delete = new Operation.DeleteSubtree(ZnodePath.of(path), whole);
+            Operation.DeleteSubtree delete = new Operation.DeleteSubtree(root.resolve(path), whole);
             return session.write(
                     Routes.SUBTREE_DELETE, only, stamp -> new ClientRequest.DeleteSubtree(delete.path(), whole, stamp));
         });
@@ -356,7 +373,7 @@ public final class FluxkeeperClient {
     public Mono<ServerReply.ChildNames> children(
             String path, @Nullable String after, @Nullable Integer limit, Freshness freshness) {
         return checked(() -> {
-            ClientRequest.Children first = new ClientRequest.Children(ZnodePath.of(path), after, limit, ReadStamp.NONE);
+            ClientRequest.Children first = new ClientRequest.Children(root.resolve(path), after, limit, ReadStamp.NONE);
             return session.read(
                     Routes.ZNODE_CHILDREN,
                     freshness,
@@ -387,7 +404,7 @@ public final class FluxkeeperClient {
      * Like {@link #childNames}, but page by page, each with the zxid it was read at and the znode's stat at that time.
      */
     public Flux<ServerReply.ChildNames> childPages(ChildrenSpec spec) {
-        return ChildrenListing.pages(session, spec);
+        return checkedFlux(() -> ChildrenListing.pages(session, BelowRoot.spec(root, spec)));
     }
 
     /**
@@ -396,12 +413,12 @@ public final class FluxkeeperClient {
      * {@link NoNodeException}.
      */
     public Flux<ListedChild> list(ChildrenSpec spec, boolean data) {
-        return checkedFlux(() -> new ChildrenWithStats(session, spec, data).all());
+        return checkedFlux(() -> new ChildrenWithStats(session, BelowRoot.spec(root, spec), data).all());
     }
 
     /** The first page of {@link #list}, for whoever goes on from its last name, or does not. */
     public Mono<ServerReply.Listed> listPage(ChildrenSpec spec, boolean data) {
-        return checked(() -> new ChildrenWithStats(session, spec, data).first());
+        return checked(() -> new ChildrenWithStats(session, BelowRoot.spec(root, spec), data).first());
     }
 
     /**
@@ -417,7 +434,7 @@ public final class FluxkeeperClient {
                     .expand(page -> page.more()
                             ? ownedAfter(page.paths().get(page.paths().size() - 1))
                             : Mono.empty())
-                    .concatMapIterable(ServerReply.Owned::paths, 1);
+                    .concatMapIterable(ServerReply.Owned::paths, 1).filter(root()::contains);
         });
     }
 
@@ -433,7 +450,7 @@ public final class FluxkeeperClient {
     /** Like {@link #multiRead(List)}, with that freshness. */
     public Mono<ServerReply.ManyRead> multiRead(List<ReadOperation> reads, Freshness freshness) {
         return checked(() -> {
-            ClientRequest.MultiRead all = new ClientRequest.MultiRead(reads, ReadStamp.NONE);
+            ClientRequest.MultiRead all = new ClientRequest.MultiRead(BelowRoot.reads(root, reads), ReadStamp.NONE);
             return session.read(
                     Routes.ZNODE_MULTI_READ, freshness, stamp -> new ClientRequest.MultiRead(all.reads(), stamp));
         });
@@ -450,7 +467,7 @@ public final class FluxkeeperClient {
             if (!session.options().session()) {
                 new ClientRequest.Multi(operations, null); // refuses what is ephemeral
             }
-            List<Operation> all = List.copyOf(operations);
+            List<Operation> all = BelowRoot.operations(root, operations);
             if (all.isEmpty() || all.size() > ClientRequest.MULTI_OPERATIONS_MAX) {
                 throw new IllegalArgumentException(
                         "a multi has 1.." + ClientRequest.MULTI_OPERATIONS_MAX + " operations, not " + all.size());
@@ -476,9 +493,9 @@ public final class FluxkeeperClient {
     Mono<ServerReply.Chosen> when(List<Condition> conditions, List<Operation> then, List<Operation> otherwise) {
         return checked(() -> {
             boolean numbered = session.options().session();
-            new ClientRequest.When(conditions, then, otherwise, numbered ? ANY_STAMP : null); // refuses what is wrong
+            ClientRequest.When valid = new ClientRequest.When(BelowRoot.conditions(root, conditions), BelowRoot.operations(root, then), BelowRoot.operations(root, otherwise), numbered ? ANY_STAMP : null);
             return session.write(
-                    Routes.ZNODE_WHEN, only, stamp -> new ClientRequest.When(conditions, then, otherwise, stamp));
+                    Routes.ZNODE_WHEN, only, stamp -> new ClientRequest.When(valid.when(), valid.then(), valid.otherwise(), stamp));
         });
     }
 
@@ -507,12 +524,12 @@ public final class FluxkeeperClient {
 
     /** The ensemble's users, for operators. */
     public UserAccounts users() {
-        return new UserAccounts(this);
+        return new UserAccounts(withoutRoot());
     }
 
     /** The peers that make up the ensemble. */
     public EnsembleMembers members() {
-        return new EnsembleMembers(this);
+        return new EnsembleMembers(withoutRoot());
     }
 
     Mono<ServerReply.Members> listMembers() {
@@ -557,7 +574,7 @@ public final class FluxkeeperClient {
 
     /** Changes of one znode from now on, without data; see {@link #watch(WatchSpec)}. */
     public Flux<TreeEvent> watch(String path) {
-        return checkedFlux(() -> watch(WatchSpec.znode(path)));
+        return checkedFlux(() -> watched(WatchSpec.znode(path)));
     }
 
     /**
@@ -572,7 +589,11 @@ public final class FluxkeeperClient {
      * {@link SubscriberStalledException} if the subscriber has requested nothing for too long.
      */
     public Flux<TreeEvent> watch(WatchSpec spec) {
-        return new WatchFlux(new StreamSpec.Watched(spec), session);
+        return checkedFlux(() -> watched(spec));
+    }
+
+    private Flux<TreeEvent> watched(WatchSpec spec) {
+        return new WatchFlux(new StreamSpec.Watched(BelowRoot.spec(root, spec)), session);
     }
 
     /**
@@ -582,12 +603,16 @@ public final class FluxkeeperClient {
      * and again after each transaction.
      */
     public Flux<TreeEvent> observe(ObserveSpec spec) {
-        return new WatchFlux(new StreamSpec.Observed(spec), session);
+        return checkedFlux(() -> observed(spec));
+    }
+
+    private Flux<TreeEvent> observed(ObserveSpec spec) {
+        return new WatchFlux(new StreamSpec.Observed(BelowRoot.spec(root, spec)), session);
     }
 
     /** Observes a subtree with its data; see {@link #observe(ObserveSpec)}. */
     public Flux<TreeEvent> observe(String path) {
-        return checkedFlux(() -> observe(ObserveSpec.subtree(path).includingData()));
+        return checkedFlux(() -> observed(ObserveSpec.subtree(path).includingData()));
     }
 
     /** Keeps a copy of a subtree in memory up to date, until it or the client is closed. */
@@ -624,7 +649,7 @@ public final class FluxkeeperClient {
      * @param opened as in {@link SessionEvent.Opened}
      */
     public FluxkeeperClient inSession(SessionId opened) {
-        return new FluxkeeperClient(session, opened);
+        return new FluxkeeperClient(session, opened, root);
     }
 
     /**
@@ -652,17 +677,21 @@ public final class FluxkeeperClient {
         return session.close();
     }
 
-    private static <T> Mono<T> checked(Supplier<Mono<T>> call) {
+    /**
+     * Every call with a path passes through here exactly once: wrong arguments become its failure, and the paths in its
+     * answer become the client's.
+     */
+    private <T> Mono<T> checked(Supplier<Mono<T>> call) {
         try {
-            return call.get();
+            return root.relative(call.get());
         } catch (IllegalArgumentException wrong) {
             return Mono.error(badArguments(wrong));
         }
     }
 
-    private static <T> Flux<T> checkedFlux(Supplier<Flux<T>> stream) {
+    private <T> Flux<T> checkedFlux(Supplier<Flux<T>> stream) {
         try {
-            return stream.get();
+            return root.relative(stream.get());
         } catch (IllegalArgumentException wrong) {
             return Flux.error(badArguments(wrong));
         }

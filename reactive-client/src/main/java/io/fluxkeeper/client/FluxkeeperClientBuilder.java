@@ -1,5 +1,6 @@
 package io.fluxkeeper.client;
 
+import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.client.connection.Address;
 import io.fluxkeeper.client.connection.ClientLoop;
 import io.fluxkeeper.client.connection.SimulatedHost;
@@ -25,6 +26,7 @@ import reactor.core.publisher.Mono;
 public final class FluxkeeperClientBuilder {
     private final List<Address> addresses = new ArrayList<>();
     private final List<ClientRequest.Authenticate> proofs = new ArrayList<>();
+    private RootPath root = RootPath.NONE;
     private boolean session = true;
     private boolean closeOnExit;
     private boolean lasting;
@@ -53,16 +55,56 @@ public final class FluxkeeperClientBuilder {
 
     /**
      * Adds peers as {@code HOST:PORT}, separately or comma-separated. One that answers is enough, so name them all.
+     * A path after a port is the {@link #root(String)}: {@code "10.0.0.1:7400,10.0.0.2:7400/app"}.
      *
      * @throws IllegalArgumentException that says what is wrong with one
      */
     public FluxkeeperClientBuilder addresses(String... hostsAndPorts) {
         for (String list : hostsAndPorts) {
             for (String each : list.split(",", -1)) {
-                addresses.add(Address.parse(each.strip()));
+                add(each.strip());
             }
         }
         return this;
+    }
+
+    private void add(String address) {
+        if (address.contains("://")) {
+            throw new IllegalArgumentException("an address is HOST:PORT, without a protocol, not \"" + address + "\"");
+        }
+        int slash = address.indexOf('/');
+        addresses.add(Address.parse(slash > 0 ? address.substring(0, slash) : address));
+        if (slash > 0) {
+            root(address.substring(slash));
+        }
+    }
+
+    /**
+     * Makes a znode the client's {@code /}: all paths of calls, answers, events and recipes are relative to it. If it is
+     * missing, a client with a session creates it when it connects. It keeps names apart; to keep others out, give it an
+     * access control list.
+     *
+     * @param path such as {@code /app}; {@code /} changes nothing
+     * @throws IllegalArgumentException if it is no path, or if another root was given before
+     */
+    public FluxkeeperClientBuilder root(String path) {
+        RootPath wanted;
+        try {
+            wanted = new RootPath(ZnodePath.of(path));
+        } catch (IllegalArgumentException wrong) {
+            throw new IllegalArgumentException("root: " + wrong.getMessage(), wrong);
+        }
+        if (root.isNone()) {
+            root = wanted;
+        } else if (!wanted.isNone() && !wanted.equals(root)) {
+            throw new IllegalArgumentException("a client has one root, not both " + root.top() + " and " + path);
+        }
+        return this;
+    }
+
+    /** The root that was given so far, also as part of an address; {@code /} for none. */
+    public ZnodePath root() {
+        return root.top();
     }
 
     /**
@@ -224,7 +266,8 @@ public final class FluxkeeperClientBuilder {
      * Connects. Cold: every subscription creates a client with its own session, on one of Reactor Netty's shared event
      * loops, and emits it there once a peer has opened the session. Cancelling gives up. Fails with
      * {@link NotReachableException} after {@code requestTimeout}, or at once if no peer will ever accept the
-     * connection; with {@link BadRequestException} or {@link RefusedException} if a peer refuses the session.
+     * connection; with {@link BadRequestException} or {@link RefusedException} if a peer refuses the session, or
+     * to create the {@link #root(String)}.
      *
      * @throws IllegalArgumentException that names the invalid option
      */
@@ -233,9 +276,12 @@ public final class FluxkeeperClientBuilder {
         Timer clock = timer;
         Random chance = random;
         boolean closes = closeOnExit;
+        RootPath top = root;
+        boolean createsRoot = session && !top.isNone();
         return Mono.defer(() -> ClientSession.open(
                         options, ClientLoop.next(clock), chance == null ? SimulatedHost.newRandom() : chance))
-                .map(FluxkeeperClient::new)
+                .map(opened -> new FluxkeeperClient(opened, top))
+                .transform(opening -> createsRoot ? opening.flatMap(MissingZnodes::withRoot) : opening)
                 .doOnNext(client -> {
                     if (closes && !SimulatedHost.isInUse()) {
                         OpenAtExit.add(client);

@@ -53,7 +53,7 @@ final class QuotaZnodes {
                         NoNodeException.class,
                         missing -> isLimitedMissing(missing)
                                 ? Mono.error(missing)
-                                : ensure(directory)
+                                : MissingZnodes.create(client, ZnodePath.of(directory))
                                         .then(create)
                                         .onErrorResume(NodeExistsException.class, raced -> replace))
                 .then(client.create(use, QuotaUse.NOTHING.toBytes()).onErrorComplete(NodeExistsException.class))
@@ -63,12 +63,6 @@ final class QuotaZnodes {
     /** Of the two operations, the first one looks at the path itself. */
     private static boolean isLimitedMissing(NoNodeException missing) {
         return Integer.valueOf(0).equals(missing.failedOperation());
-    }
-
-    private Mono<Void> ensure(String znode) {
-        Mono<Void> create = client.create(znode, null).then().onErrorComplete(NodeExistsException.class);
-        return create.onErrorResume(
-                NoNodeException.class, orphan -> ensure(parentOf(znode)).then(create));
     }
 
     /** What is above the limits goes too, unless there are others below it. */

@@ -27,7 +27,7 @@ public sealed class RefusedException extends FluxkeeperException
         return refused.code();
     }
 
-    /** The znode concerned, if any. */
+    /** The znode concerned, if any; null for one outside the client's root. */
     public @Nullable String path() {
         return refused.path();
     }

@@ -49,6 +49,11 @@ public record ZnodePath(@JsonValue String value) implements Comparable<ZnodePath
         return new ZnodePath(isRoot() ? "/" + name : value + "/" + name);
     }
 
+    /** That path with this one as its root: {@code /app} resolves {@code /a} to {@code /app/a}, and {@code /} to itself. */
+    public ZnodePath resolve(ZnodePath below) {
+        return isRoot() ? below : below.isRoot() ? this : new ZnodePath(value + below.value);
+    }
+
     /** Whether this is {@code other} or lies above it. */
     public boolean contains(ZnodePath other) {
         return isRoot()

@@ -23,8 +23,6 @@ import picocli.CommandLine.Spec;
             ""
         })
 final class CopyCommand extends ServiceCommand {
-    private static final ZnodePath OF_THE_SERVICE = ZnodePath.of("/zookeeper");
-
     /** Where the copy goes, if not to the same ensemble. */
     private static final class Elsewhere {
         @Option(
@@ -78,19 +76,20 @@ final class CopyCommand extends ServiceCommand {
 
     @Override
     int run(Service service) throws InterruptedException {
-        boolean overlap = from.contains(to) || to.contains(from);
-        if (overlap && elsewhere == null) {
-            throw wrong(overlapping());
-        }
-        if (OF_THE_SERVICE.contains(to) || OF_THE_SERVICE.contains(from) || to.isRoot() && replace) {
-            throw wrong((to.isRoot() ? to : OF_THE_SERVICE) + " belongs to the service and cannot be "
-                    + (OF_THE_SERVICE.contains(from) ? "copied" : "replaced"));
-        }
         if (elsewhere == null) {
-            return copy(service, service, false);
+            return copy(service, service);
         }
         try (Service other = other(elsewhere)) {
-            return copy(service, other, overlap);
+            return copy(service, other);
+        }
+    }
+
+    private void requireOrdinary(Service service, Service other) {
+        if (ServiceZnodes.contain(service.root(), from)) {
+            throw wrong(ServiceZnodes.TOP + " belongs to the service and cannot be copied");
+        }
+        if (ServiceZnodes.contain(other.root(), to) || to.isRoot() && replace) {
+            throw wrong((to.isRoot() ? to : ServiceZnodes.TOP) + " belongs to the service and cannot be replaced");
         }
     }
 
@@ -106,11 +105,22 @@ final class CopyCommand extends ServiceCommand {
         }
     }
 
-    private String overlapping() {
-        return to + (from.contains(to) ? " is in what is copied" : " has what is copied in it");
+    /** How both ends would overlap in one ensemble; null if they would not. */
+    private @Nullable String overlap(Service service, Service other) {
+        ZnodePath source = service.root().resolve(from);
+        ZnodePath target = other.root().resolve(to);
+        if (source.contains(target)) {
+            return to + " is in what is copied";
+        }
+        return target.contains(source) ? to + " has what is copied in it" : null;
     }
 
-    private int copy(Service service, Service other, boolean overlap) throws InterruptedException {
+    private int copy(Service service, Service other) throws InterruptedException {
+        String overlap = overlap(service, other);
+        if (overlap != null && other == service) {
+            throw wrong(overlap);
+        }
+        requireOrdinary(service, other);
         FluxkeeperClient source = other == service ? service.forWrites() : service.forReads();
         FluxkeeperClient target = other.forWrites();
         if (!replace && isThere(target, other)) {
@@ -120,8 +130,8 @@ final class CopyCommand extends ServiceCommand {
         requireAllReadable(source);
         SubtreeCopy.Plan plan = new SubtreeCopy.Plan(from, to, recursive ? null : 0, replace, acls);
         SubtreeCopy copy = new SubtreeCopy(plan, source, service, target, other);
-        if (overlap && copy.isSameEnsemble()) {
-            throw wrong("both ensembles are the same, and " + overlapping());
+        if (overlap != null && copy.isSameEnsemble()) {
+            throw wrong("both ensembles are the same, and " + overlap);
         }
         Zxid moment;
         try {
@@ -141,7 +151,7 @@ final class CopyCommand extends ServiceCommand {
     private boolean isThere(FluxkeeperClient target, Service other) throws InterruptedException {
         if (to.isRoot()) {
             return other.await(target.children("/", null, 2)).names().stream()
-                    .anyMatch(name -> !OF_THE_SERVICE.name().equals(name));
+                    .anyMatch(name -> !ServiceZnodes.contain(target.root(), to.child(name)));
         }
         return other.awaitPossibly(target.exists(to.value())) != null;
     }
@@ -152,7 +162,7 @@ final class CopyCommand extends ServiceCommand {
             new SubtreeSurvey(source, new SubtreeSurvey.Visitor() {
                         @Override
                         public void onZnode(SubtreeSurvey.Branch branch, ZnodePath znode, @Nullable Stat stat) {
-                            if (stat == null && !OF_THE_SERVICE.contains(znode)) {
+                            if (stat == null && !ServiceZnodes.contain(source.root(), znode)) {
                                 throw SubtreeCopy.unreadable(znode);
                             }
                         }

@@ -21,8 +21,6 @@ import picocli.CommandLine.Spec;
         description = {"Deletes a znode.", ""})
 final class DeleteCommand extends ServiceCommand {
     /** These znodes are permanent. */
-    private static final ZnodePath OF_THE_SERVICE = ZnodePath.of("/zookeeper");
-
     /** A version applies to a single znode. */
     private static final class Extent {
         @Option(
@@ -79,7 +77,12 @@ final class DeleteCommand extends ServiceCommand {
             throw new ParameterException(
                     Objects.requireNonNull(spec).commandLine(), "--previous does not go with --recursive");
         }
-        if (path.isRoot() || OF_THE_SERVICE.contains(path)) {
+        if (path.isRoot() && !service.root().isRoot()) {
+            throw new ParameterException(
+                    Objects.requireNonNull(spec).commandLine(),
+                    "--recursive: / is the root; to delete " + service.root() + ", connect without it");
+        }
+        if (path.isRoot() || ServiceZnodes.contain(service.root(), path)) {
             throw new ParameterException(
                     Objects.requireNonNull(spec).commandLine(),
                     "--recursive: " + path + " belongs to the service and cannot be deleted");

@@ -60,7 +60,7 @@ final class ExportCommand extends ServiceCommand {
                 })
                 .takeUntil(event -> event instanceof TreeEvent.Exact)
                 .ofType(TreeEvent.Present.class)
-                .filter(ExportCommand::lasts);
+                .filter(znode -> lasts(znode) && !ServiceZnodes.contain(client.root(), znode.path()));
         try {
             print(service, znodes, client);
             return Cli.OK;
@@ -84,10 +84,7 @@ final class ExportCommand extends ServiceCommand {
     }
 
     private static boolean lasts(TreeEvent.Present znode) {
-        String path = znode.path().value();
-        boolean ofService = path.equals("/zookeeper") || path.startsWith("/zookeeper/");
-        return !ofService
-                && znode.stat() != null
+        return znode.stat() != null
                 && znode.stat().ephemeralOwner().equals(SessionId.NONE);
     }
 

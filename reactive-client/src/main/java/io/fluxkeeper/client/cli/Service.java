@@ -1,5 +1,7 @@
 package io.fluxkeeper.client.cli;
 
+import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.stream.Stream;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.FluxkeeperClientBuilder;
 import io.fluxkeeper.client.FluxkeeperException;
@@ -60,6 +62,7 @@ final class Service implements AutoCloseable {
     private final Function<List<String>, Mono<List<PeerStatus>>> statusesAt;
     private final Supplier<FluxkeeperClientBuilder> single;
     private final List<String> each;
+    private final ZnodePath root;
     private final String addresses;
     private final Duration timeout;
     private final Console console;
@@ -91,7 +94,7 @@ final class Service implements AutoCloseable {
         this.addresses = named(addresses);
         this.timeout = timeout;
         this.console = console;
-        this.each = List.of(addresses);
+        this.each = Stream.of(addresses).map(address -> address.split("/", 2)[0]).toList();
         this.single = () -> {
             FluxkeeperClientBuilder one =
                     FluxkeeperClient.builder().requestTimeout(timeout).connectTimeout(timeout);
@@ -105,6 +108,7 @@ final class Service implements AutoCloseable {
                 .addresses(addresses)
                 .requestTimeout(timeout)
                 .lasting();
+        this.root = builder.root();
         tls.accept(builder);
         tls.accept(forGood);
         proofs.forEach(builder::authenticate);
@@ -126,6 +130,11 @@ final class Service implements AutoCloseable {
         String first = String.join(", ", List.of(addresses).subList(0, Math.min(NAMED_MAX, addresses.length)));
         int more = addresses.length - NAMED_MAX;
         return more > 0 ? first + " and " + more + " more" : first;
+    }
+
+    /** What the paths of commands are relative to. */
+    ZnodePath root() {
+        return root;
     }
 
     Duration timeout() {

@@ -49,8 +49,6 @@ final class SubtreeCopy {
     /** Of everybody who cannot change a list, in the place of a password's hash. */
     private static final String HIDDEN = ":x";
 
-    private static final ZnodePath OF_THE_SERVICE = ZnodePath.of("/zookeeper");
-
     /** What to copy, and how. @param depth levels; null for all */
     record Plan(ZnodePath from, ZnodePath to, @Nullable Integer depth, boolean replace, boolean acls) {
         /** Next to the copy, for as long as it is incomplete. */
@@ -115,7 +113,7 @@ final class SubtreeCopy {
                     return exact.zxid();
                 } else if (event instanceof TreeEvent.Reset) {
                     startOver();
-                } else if (event instanceof TreeEvent.OfZnode znode && !OF_THE_SERVICE.contains(znode.path())) {
+                } else if (event instanceof TreeEvent.OfZnode znode && !ServiceZnodes.contain(source.root(), znode.path())) {
                     take(znode);
                 }
             }
@@ -300,9 +298,10 @@ final class SubtreeCopy {
     /** Whether both ends are the same ensemble: then the source has what is created at the target. */
     boolean isSameEnsemble() throws InterruptedException {
         ServerReply.Created made = createMarker();
+        ZnodePath marker = target.root().resolve(plan.marker());
         sourceService.begin();
         ServerReply.Existence found =
-                sourceService.await(source.existence(plan.marker().value(), Freshness.linearizable()));
+                sourceService.await(source.withoutRoot().existence(marker.value(), Freshness.linearizable()));
         deleteMarker();
         return found.stat() != null
                 && found.stat().czxid().equals(made.stat().czxid())

@@ -1,5 +1,7 @@
 package io.fluxkeeper.server.recipe;
 
+import java.util.function.UnaryOperator;
+import io.fluxkeeper.client.FluxkeeperClientBuilder;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -26,9 +28,12 @@ final class RecipeScene implements AutoCloseable {
     }
 
     FluxkeeperClient client(Duration sessionTimeout) {
-        FluxkeeperClient client = FluxkeeperClient.builder()
+        return client(builder -> builder.sessionTimeout(sessionTimeout));
+    }
+
+    FluxkeeperClient client(UnaryOperator<FluxkeeperClientBuilder> options) {
+        FluxkeeperClient client = options.apply(FluxkeeperClient.builder())
                 .addresses(server.clientAddress().toString())
-                .sessionTimeout(sessionTimeout)
                 .lasting()
                 .connect()
                 .block(SOON);

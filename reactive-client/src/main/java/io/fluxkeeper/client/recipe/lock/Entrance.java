@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.recipe.lock;
 
+import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.OutcomeUnknownException;
@@ -93,6 +94,7 @@ final class Entrance {
     /** A session's writes are executed in order: when this one is, so is the one before it, or it never will be. */
     private Mono<Void> whenSettled() {
         return session.multi(List.of(new Operation.Check(ZnodePath.ROOT, Operation.ANY_VERSION)))
+                .onErrorComplete(NoNodeException.class) // a client's root may be deleted
                 .then()
                 .retryWhen(Outlasting.of("the answer for the lock of " + spec));
     }

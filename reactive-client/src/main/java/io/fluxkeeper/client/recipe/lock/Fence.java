@@ -80,7 +80,7 @@ public final class Fence {
     }
 
     /**
-     * For a {@link FluxkeeperClient#multi(List)} of one's own, also of another client in another process: refused with
+     * For a {@link FluxkeeperClient#multi(List)} of one's own, also of another process with the same root: refused with
      * {@link io.fluxkeeper.client.NoNodeException} once the lock is not held any more.
      */
     public List<Operation> checks() {

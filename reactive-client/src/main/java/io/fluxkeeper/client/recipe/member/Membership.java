@@ -221,6 +221,7 @@ public final class Membership {
         }
         FluxkeeperClient here = client.inSession(last);
         return here.multi(List.of(new Operation.Check(ZnodePath.ROOT, Operation.ANY_VERSION)))
+                .onErrorComplete(NoNodeException.class) // a client's root may be deleted
                 .then(here.exists(path.value()))
                 .filter(stat -> stat.ephemeralOwner().equals(last))
                 .flatMap(ours -> here.delete(path.value()))

@@ -1,0 +1,46 @@
+package io.fluxkeeper.client;
+
+import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.znode.ZnodePath;
+import reactor.core.publisher.Mono;
+
+/** Creates znodes that the client itself needs, one by one, as ensembles of every semantics version allow. */
+final class MissingZnodes {
+    private MissingZnodes() {}
+
+    /** Creates the znode and its parents, unless they exist. */
+    static Mono<Void> create(FluxkeeperClient client, ZnodePath znode) {
+        return withParents(client, znode, client.create(znode.value(), null))
+                .then()
+                .onErrorComplete(NodeExistsException.class);
+    }
+
+    /** Runs the creation of a znode; if parents are missing, creates them and runs it once more. */
+    static <T> Mono<T> withParents(FluxkeeperClient client, ZnodePath znode, Mono<T> creation) {
+        ZnodePath parent = znode.parent();
+        return parent == null
+                ? creation
+                : creation.onErrorResume(NoNodeException.class, orphan -> create(client, parent).then(creation));
+    }
+
+    /**
+     * Emits a new client once its root exists, and closes it if that fails or is cancelled. It looks first, since a team
+     * may own its root without the right to create it.
+     */
+    static Mono<FluxkeeperClient> withRoot(FluxkeeperClient client) {
+        Mono<Void> rootExists = client.exists("/")
+                .hasElement()
+                .onErrorReturn(MissingZnodes::isUnreadable, true)
+                .flatMap(exists -> exists ? Mono.empty() : create(client, ZnodePath.ROOT));
+        return Mono.usingWhen(
+                Mono.just(client),
+                rootExists::thenReturn,
+                kept -> Mono.empty(),
+                (unwanted, failure) -> unwanted.close(),
+                FluxkeeperClient::close);
+    }
+
+    private static boolean isUnreadable(Throwable failure) {
+        return failure instanceof RefusedException refused && refused.code() == ErrorCode.NO_AUTH;
+    }
+}
