@@ -30,6 +30,9 @@ final class LockLine {
     /** How names of places that are shared end before their number: here, with Curator, and with Kazoo. */
     private static final List<String> SHARED = List.of("-shared-lock-", "__READ__", "__rlock__");
 
+    /** In the names of znodes that only repeat a place for Curator. */
+    private static final Pattern TWIN = Pattern.compile("^in[0-9a-f]+-twin-");
+
     private static final String PERMIT = "-permit-";
     private static final Comparator<Ticket> ORDER =
             Comparator.comparing((Ticket ticket) -> ticket.stat.czxid()).thenComparing(ticket -> ticket.name);
@@ -65,7 +68,7 @@ final class LockLine {
     void add(ListedChild child) {
         Stat stat = child.stat();
         var named = NUMBERED.matcher(child.name());
-        if (stat != null && !stat.ephemeralOwner().equals(SessionId.NONE) && named.matches()) {
+        if (stat != null && !stat.ephemeralOwner().equals(SessionId.NONE) && named.matches() && !TWIN.matcher(child.name()).find()) {
             size++;
             first.add(new Ticket(child.name(), named.group(1), child.data(), stat));
         }

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.recipe;
 
+import io.fluxkeeper.server.config.ConfigKey;
 import java.util.function.UnaryOperator;
 import io.fluxkeeper.client.FluxkeeperClientBuilder;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -16,7 +17,7 @@ import java.util.List;
 final class RecipeScene implements AutoCloseable {
     static final Duration SOON = Duration.ofSeconds(60);
 
-    final FluxkeeperServer server = FluxkeeperServer.builder().start().block(SOON);
+    final FluxkeeperServer server = FluxkeeperServer.builder().set(ConfigKey.ZOOKEEPER_PORT, "0").start().block(SOON);
     private final List<FluxkeeperClient> clients = new ArrayList<>();
 
     RecipeScene() {

@@ -1,5 +1,8 @@
 package io.fluxkeeper.client.recipe.lock;
 
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Set;
+import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.SessionEvent;
 import io.fluxkeeper.client.SessionExpiredException;
@@ -35,6 +38,9 @@ final class Acquisition implements Subscription {
 
     /** What may be given up at any moment: everything but taking the places. */
     private final Disposable.Composite waiting = Disposables.composite();
+
+    /** The paths at which it has found itself behind Curator. */
+    private final Set<ZnodePath> withCurator = ConcurrentHashMap.newKeySet();
 
     private boolean requested;
     private boolean over;
@@ -77,7 +83,7 @@ final class Acquisition implements Subscription {
                 .flatMap(opened -> {
                     FluxkeeperClient session = client.inSession(opened.session());
                     Tenure tenure = Tenure.of(session, opened.session(), spec.notice());
-                    return Entrance.to(spec, session).doOnNext(entrance -> enter(entrance, tenure));
+                    return Entrance.to(spec, session, Set.copyOf(withCurator)).doOnNext(entrance -> enter(entrance, tenure));
                 });
         follow(entering, () -> {});
     }
@@ -174,7 +180,10 @@ final class Acquisition implements Subscription {
 
     /** Whoever lost its session or its place, without its own doing, begins anew; whoever only tries does not wait for the service. */
     private void failed(Throwable failure) {
-        boolean lostItsPlace = failure instanceof Line.PlaceGoneException || failure instanceof SessionExpiredException;
+        if (failure instanceof Line.BehindCuratorException behind) {
+            withCurator.add(behind.path);
+        }
+        boolean lostItsPlace = failure instanceof Line.PlaceGoneException || failure instanceof Line.BehindCuratorException || failure instanceof SessionExpiredException;
         boolean onlyTries = spec.patience() != null && spec.patience().isZero();
         if (!lostItsPlace && (onlyTries || !Outlasting.passes(failure))) {
             fail(failure);

@@ -33,7 +33,7 @@ public record Contender(String name, long number) {
             }
         }
         List<Ticket> order = new ArrayList<>(places.keySet());
-        order.sort((one, other) -> one.equals(other) ? 0 : one.isBefore(other) ? -1 : 1);
+        order.sort((one, other) -> one.isBefore(other) ? -1 : other.isBefore(one) ? 1 : 0);
         return order.stream().map(places::get).distinct().toList();
     }
 }

@@ -1,5 +1,7 @@
 package io.fluxkeeper.client.recipe.lock;
 
+import java.util.Set;
+import java.util.Collections;
 import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.ObserveSpec;
@@ -29,21 +31,25 @@ final class Entrance {
     /** The transactions that created the paths, in the order of the spec. */
     private final List<Zxid> directories;
 
+    /** The paths at which a place has twins. */
+    private final Set<ZnodePath> withCurator;
+
     private final byte[] data;
 
-    private Entrance(FluxkeeperClient session, LockSpec spec, List<Zxid> directories) {
+    private Entrance(FluxkeeperClient session, LockSpec spec, List<Zxid> directories, Set<ZnodePath> withCurator) {
         this.session = session;
         this.spec = spec;
         this.directories = directories;
+this.withCurator = withCurator;
         this.data = Note.newFor(spec.holder()).toBytes();
     }
 
     /** Makes what is missing of the paths. Takes no place yet, and may be cancelled. */
-    static Mono<Entrance> to(LockSpec spec, FluxkeeperClient session) {
+    static Mono<Entrance> to(LockSpec spec, FluxkeeperClient session, Set<ZnodePath> withCurator) {
         return Flux.fromIterable(spec.parts())
                 .concatMap(part -> Directories.ensure(session, part.path()).map(Stat::czxid))
                 .collectList()
-                .map(directories -> new Entrance(session, spec, directories));
+                .map(directories -> new Entrance(session, spec, directories, withCurator));
     }
 
     /** Takes the places. To be heard to its end: whoever does not want them any more has to leave them. */
@@ -51,18 +57,30 @@ final class Entrance {
         List<Operation> creations = new ArrayList<>();
         for (int i = 0; i < directories.size(); i++) {
             LockSpec.Part part = spec.parts().get(i);
-            String path = part.path()
-                    .child(Ticket.prefix(directories.get(i), part.kind()))
-                    .value();
-            for (int permit = 0; permit < part.permits(); permit++) {
+            for (String name : names(i)) {
+                String path = part.path().child(name).value();
                 creations.add(new Operation.Create(path, data, CreateMode.EPHEMERAL_SEQUENTIAL, null));
             }
         }
         return session.multi(creations)
                 .map(this::taken)
+                // Curator's directories are containers, which go whenever they are empty.
+                .onErrorMap(NoNodeException.class, gone -> new Line.PlaceGoneException(spec.toString()))
                 .onErrorResume(
                         OutcomeUnknownException.class,
                         unknown -> whenSettled().then(find()).switchIfEmpty(Mono.defer(this::enter)));
+    }
+
+    /** Of the znodes for that part of the spec, without their numbers: one for each permit, then the twins. */
+    private List<String> names(int index) {
+        LockSpec.Part part = spec.parts().get(index);
+        Zxid directory = directories.get(index);
+        boolean twins = withCurator.contains(part.path());
+        List<String> names = new ArrayList<>(Collections.nCopies(part.permits(), Ticket.prefix(directory, part.kind(), twins)));
+        if (twins) {
+            names.addAll(CuratorNames.twins(directory, part.kind()));
+        }
+        return names;
     }
 
     private Places taken(ServerReply.MultiDone done) {
@@ -72,12 +90,13 @@ final class Entrance {
         return placesAt(paths, done.zxid());
     }
 
-    /** @param paths one for each permit of each part, in that order */
+    /** @param paths part by part, in the order of {@link #names} */
     private Places placesAt(List<ZnodePath> paths, Zxid zxid) {
         List<Place> places = new ArrayList<>();
         int next = 0;
         for (int i = 0; i < directories.size(); i++) {
             LockSpec.Part part = spec.parts().get(i);
+            int end = next + names(i).size();
             List<Ticket> tickets = new ArrayList<>();
             for (int permit = 0; permit < part.permits(); permit++) {
                 Ticket ticket = Ticket.of(paths.get(next++).name());
@@ -86,7 +105,8 @@ final class Entrance {
                 }
                 tickets.add(ticket);
             }
-            places.add(new Place(part, directories.get(i), List.copyOf(tickets)));
+            places.add(new Place(part, directories.get(i), List.copyOf(tickets), paths.subList(next, end)));
+ next = end;
         }
         return new Places(session, List.copyOf(places), data, zxid);
     }

@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.recipe.lock;
 
+import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.client.ChildrenSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.Freshness;
@@ -30,6 +31,9 @@ final class Line {
     /** When the place was seen last. */
     private volatile Zxid seen;
 
+    /** Whether all who are before the place are known to be so by name too, so that the first name tells its turn. */
+    private volatile boolean namesInOrder;
+
     Line(FluxkeeperClient client, Place place) {
         this.client = client;
         this.place = place;
@@ -52,6 +56,18 @@ final class Line {
 
         PlaceGoneException(String path) {
             super("the place in the line of " + path + " was deleted", null, true, false);
+        }
+    }
+
+    /** The place has to be taken again, with twins; see {@link CuratorNames}. */
+    static final class BehindCuratorException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        final transient ZnodePath path;
+
+        BehindCuratorException(ZnodePath path) {
+            super("a recipe of Curator is in the line of " + path, null, true, false);
+            this.path = path;
         }
     }
 
@@ -81,18 +97,18 @@ final class Line {
     private Mono<WatchSpec> obstacle() {
         Mono<WatchSpec> thorough = Mono.defer(this::lookAtAll);
         Mono<WatchSpec> obstacle =
-                place.part().kind() == Kind.EXCLUSIVE && place.first().number() >= 0
+                place.part().kind() == Kind.EXCLUSIVE
                         ? isFirstOfAll().flatMap(first -> first ? Mono.empty() : thorough)
                         : thorough;
         return obstacle.onErrorMap(NoNodeException.class, gone -> new PlaceGoneException(path));
     }
 
-    /** The usual case when a lock is handed over: told by one name, however many wait. */
+    /** The usual case when a lock is free or handed over: told by one name, however many wait. */
     private Mono<Boolean> isFirstOfAll() {
         return client.children(path, null, 1).map(page -> {
             requireSameLine(page);
             seen = page.zxid();
-            return page.names().contains(place.first().name());
+            return page.names().contains(place.first().name()) && (namesInOrder || !page.more());
         });
     }
 
@@ -121,6 +137,10 @@ final class Line {
         if (nearest == null || look.hasPermits()) {
             return Mono.empty();
         }
+        if (look.behindCurator && place.sortsFirstForCurator()) {
+            return Mono.error(new BehindCuratorException(place.part().path()));
+        }
+        namesInOrder = look.namesInOrder;
         String before = place.pathOf(nearest).value();
         return place.part().kind() == Kind.PERMIT
                 ? permitObstacle(before, look.zxid)
@@ -150,6 +170,8 @@ final class Line {
 
         private int before;
         private int own;
+        private boolean behindCurator;
+        private boolean namesInOrder = true;
 
         Look(Place place) {
             this.place = place;
@@ -171,6 +193,8 @@ final class Line {
                 own++;
             } else if (ticket.isBefore(place.first())) {
                 before++;
+                behindCurator |= ticket.needsTwins();
+                namesInOrder &= ticket.name().compareTo(place.first().name()) < 0;
                 boolean bothShare = ticket.kind() == Kind.SHARED && place.part().kind() == Kind.SHARED;
                 if (!bothShare && (nearest == null || nearest.isBefore(ticket))) {
                     nearest = ticket;

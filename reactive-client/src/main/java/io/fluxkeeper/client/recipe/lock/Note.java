@@ -41,7 +41,8 @@ record Note(
             return "";
         }
         try {
-            String holder = JSON.readValue(data, Note.class).holder();
+            Note note = JSON.readValue(data, Note.class);
+            String holder = note == null ? null : note.holder();
             return holder == null ? "" : holder;
         } catch (IOException other) {
             return new String(data, StandardCharsets.UTF_8);

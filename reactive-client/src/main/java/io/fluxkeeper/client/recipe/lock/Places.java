@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.recipe.lock;
 
+import java.util.stream.Stream;
 import io.fluxkeeper.client.ClientClosedException;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.OutcomeUnknownException;
@@ -49,7 +50,7 @@ record Places(FluxkeeperClient session, List<Place> all, byte[] data, Zxid taken
      * is sent as long as that lives.
      */
     Mono<Void> leave() {
-        List<Operation> deletions = paths().stream().map(Places::deletion).toList();
+        List<Operation> deletions = Stream.concat(paths().stream(), all.stream().flatMap(place -> place.twins().stream())).map(Places::deletion).toList();
         return session.multi(deletions)
                 .then()
                 .onErrorResume(RefusedException.class, oneIsGone -> leaveOneByOne(deletions))

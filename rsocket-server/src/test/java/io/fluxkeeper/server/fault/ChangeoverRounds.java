@@ -1,0 +1,122 @@
+package io.fluxkeeper.server.fault;
+
+import java.util.concurrent.Callable;
+import org.junit.jupiter.api.io.TempDir;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Timeout;
+import java.util.Map;
+import java.time.Duration;
+import java.io.IOException;
+import java.io.File;
+import java.util.ArrayList;
+import java.nio.file.Files;
+import org.junit.jupiter.api.Test;
+import java.util.List;
+import io.fluxkeeper.server.TestPorts;
+import java.util.stream.Collectors;
+import java.util.LinkedHashMap;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * Processes with Curator's recipes and processes with ours contend for the same paths. Each round kills one of them, and
+ * every third round the ensemble's leader too. {@code -Dchangeover.released=JAR} adds a process with an earlier client, at
+ * the paths that it can share with Curator.
+ */
+class ChangeoverRounds {
+    private static final int ROUNDS = Integer.getInteger("changeover.rounds", 4);
+    private static final String RELEASED = System.getProperty("changeover.released");
+    private static final String CLASS_PATH = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
+    private static final Duration PATIENCE = Duration.ofSeconds(180);
+
+    /** Of each process at each path, between two kills. */
+    private static final int TURNS = 10;
+
+    @TempDir
+    Path directory;
+
+    private final List<Instance> instances = new ArrayList<>();
+
+    @Test
+    @Timeout(3600)
+    void neverTwoLeadersOrHolders() throws Exception {
+        List<Integer> ports = TestPorts.take(3);
+        try (ProcessEnsemble ensemble = ProcessEnsemble.prepared(directory)
+                .started(peer -> peer.with("--zookeeper-port", String.valueOf(ports.get(peer.id - 1))))) {
+            ensemble.awaitServing();
+            startAll(String.join(",", ensemble.addresses()), ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(",")));
+            for (int round = 0; round < ROUNDS; round++) {
+                awaitTurns();
+                if (round % 3 == 0) {
+                    ServerProcess leader = ensemble.awaitLeader();
+                    leader.kill();
+                    awaitTurns();
+                    leader.start();
+                    ensemble.awaitServing(leader);
+                }
+                instances.get(round % instances.size()).killAndRestart();
+            }
+            awaitTurns();
+            for (Instance instance : instances) {
+                System.out.printf("changeover: rounds=%d %s turns=%d%n", ROUNDS, instance.log.getFileName(), instance.turns("/"));
+            }
+        } finally {
+            instances.forEach(instance -> instance.process.destroyForcibly());
+            TestPorts.giveBack(ports);
+        }
+    }
+
+    private void startAll(String addresses, String zooKeeperAddresses) throws IOException {
+        for (int i = 0; i < 2; i++) {
+            instances.add(new Instance(ChangeoverWorker.CURATOR, CLASS_PATH, zooKeeperAddresses, ChangeoverWorker.PATHS));
+            instances.add(new Instance("ours", CLASS_PATH, addresses, ChangeoverWorker.PATHS));
+        }
+        if (RELEASED != null) {
+            assertThat(Path.of(RELEASED)).exists();
+            instances.add(new Instance("released", RELEASED + File.pathSeparator + CLASS_PATH, addresses, List.of("/selector", "/mutex")));
+        }
+    }
+
+    /** Nobody starves, and nobody has met another. */
+    private void awaitTurns() throws IOException {
+        Map<String, Callable<Boolean>> goals = new LinkedHashMap<>();
+        for (Instance instance : instances) {
+            for (String path : instance.paths) {
+                long wanted = instance.turns(path) + TURNS;
+                goals.put(instance.log.getFileName() + " has turns at " + path, () -> instance.turns(path) >= wanted);
+            }
+        }
+        goals.forEach((goal, reached) -> await(goal).atMost(PATIENCE).until(reached));
+    }
+
+    /** A process, and those that take its place. */
+    private final class Instance {
+        private final List<String> paths;
+        private final Path log;
+        private final ProcessBuilder command;
+        private Process process;
+
+        Instance(String library, String classPath, String addresses, List<String> paths) throws IOException {
+            this.paths = paths;
+            log = directory.resolve(library + "-" + instances.size());
+            command = new ProcessBuilder(ServerProcess.JAVA.toString(), "-Xmx128m", "-XX:TieredStopAtLevel=1", "-cp", classPath)
+                    .redirectErrorStream(true)
+                    .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
+            command.command().addAll(List.of(ChangeoverWorker.class.getName(), library, addresses, directory.toString()));
+            command.command().addAll(paths);
+            process = command.start();
+        }
+
+        void killAndRestart() throws IOException, InterruptedException {
+            process.destroyForcibly().waitFor();
+            process = command.start();
+        }
+
+        /** At the paths that begin so. Fails if it has ever met another holder. */
+        long turns(String path) throws IOException {
+            List<String> lines = Files.readAllLines(log);
+            assertThat(lines).as("%s", log.getFileName()).filteredOn(line -> line.contains(ChangeoverWorker.OVERLAP)).isEmpty();
+            return lines.stream().filter(line -> line.startsWith(ChangeoverWorker.HELD + path)).count();
+        }
+    }
+}

@@ -1,0 +1,109 @@
+package io.fluxkeeper.server.fault;
+
+import org.apache.curator.retry.RetryForever;
+import io.fluxkeeper.client.FluxkeeperClient;
+import org.apache.curator.framework.CuratorFramework;
+import io.fluxkeeper.client.recipe.lock.Locks;
+import java.io.UncheckedIOException;
+import reactor.core.publisher.Mono;
+import io.fluxkeeper.client.recipe.lock.LockSpec;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.io.IOException;
+import java.util.List;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import java.util.concurrent.locks.LockSupport;
+import java.nio.channels.FileChannel;
+import reactor.core.scheduler.Schedulers;
+import io.fluxkeeper.client.recipe.leader.Elections;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import io.fluxkeeper.server.recipe.CuratorRecipe;
+import java.nio.channels.FileLock;
+
+/**
+ * A process that contends for all {@link #PATHS} again and again, with Curator's recipes or with ours. Whoever has its turn
+ * also takes a lock of the operating system, which a killed process loses at once: if that is taken, two have their turn.
+ * Prints a line for each turn, and ends when its standard input does. Uses only what the client of 5cbbbc4 has.
+ */
+final class ChangeoverWorker {
+    static final List<String> PATHS = List.of("/latch", "/selector", "/mutex", "/read-write");
+    static final String CURATOR = "curator";
+    static final String HELD = "held ";
+    static final String OVERLAP = "OVERLAP ";
+
+    /** Outlasts the change of a leader, since Curator's locks do not stop their holder when its session ends. */
+    private static final int SESSION_MILLIS = 8_000;
+
+    private static final int RETRY_MILLIS = 100;
+    private static final Duration TURN = Duration.ofMillis(30);
+
+    private interface Recipes {
+        void hold(String path, boolean shared, Runnable work) throws Exception;
+    }
+
+    private ChangeoverWorker() {}
+
+    /** @param args {@link #CURATOR} or another word, addresses, the directory of the files to lock, paths */
+    public static void main(String[] args) throws IOException {
+        Recipes recipes = args[0].equals(CURATOR) ? curators(args[1]) : ours(args[1]);
+        for (String path : List.of(args).subList(3, args.length)) {
+            new Thread(() -> contend(recipes, path, Path.of(args[2] + path))).start();
+        }
+        System.in.readAllBytes();
+        System.exit(0);
+    }
+
+    private static Recipes curators(String addresses) {
+        CuratorFramework curator = CuratorFrameworkFactory.newClient(addresses, SESSION_MILLIS, SESSION_MILLIS, new RetryForever(RETRY_MILLIS));
+        curator.start();
+        return (path, shared, work) -> recipeAt(path, shared).hold(curator, path, work);
+    }
+
+    private static CuratorRecipe recipeAt(String path, boolean shared) {
+        return switch (path) {
+            case "/latch" -> CuratorRecipe.LATCH;
+            case "/selector" -> CuratorRecipe.SELECTOR;
+            case "/mutex" -> CuratorRecipe.MUTEX;
+            default -> shared ? CuratorRecipe.READ : CuratorRecipe.WRITE;
+        };
+    }
+
+    private static Recipes ours(String addresses) {
+        FluxkeeperClient client = FluxkeeperClient.builder().addresses(addresses).sessionTimeout(Duration.ofMillis(SESSION_MILLIS)).lasting().connect().block();
+        return (path, shared, work) -> {
+            Mono<?> turn = Mono.fromRunnable(work).subscribeOn(Schedulers.boundedElastic());
+            if (path.equals("/latch") || path.equals("/selector")) {
+                Elections.of(client).lead(path, term -> turn).blockLast();
+            } else {
+                Locks.of(client).using(shared ? LockSpec.shared(path) : LockSpec.exclusive(path), fence -> turn).blockLast();
+            }
+        };
+    }
+
+    private static void contend(Recipes recipes, String path, Path file) {
+        for (long turn = 0; ; turn++) {
+            boolean shared = path.equals("/read-write") && turn % 3 != 0;
+            try {
+                recipes.hold(path, shared, () -> occupy(path, file, shared));
+            } catch (Exception failed) {
+                System.out.println(path + " begins again after " + failed);
+                LockSupport.parkNanos(TURN.toNanos());
+            }
+        }
+    }
+
+    private static void occupy(String path, Path file, boolean shared) {
+        try (FileChannel channel = FileChannel.open(file, CREATE, READ, WRITE);
+                FileLock lock = channel.tryLock(0, 1, shared)) {
+            System.out.println((lock == null ? OVERLAP : HELD) + path);
+            Thread.sleep(TURN.toMillis());
+        } catch (InterruptedException turnIsOver) {
+            Thread.currentThread().interrupt();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

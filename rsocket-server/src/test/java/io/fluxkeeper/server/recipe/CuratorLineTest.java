@@ -1,0 +1,161 @@
+package io.fluxkeeper.server.recipe;
+
+import org.apache.curator.retry.RetryForever;
+import io.fluxkeeper.client.FluxkeeperClient;
+import org.apache.curator.framework.CuratorFramework;
+import io.fluxkeeper.client.recipe.lock.Locks;
+import reactor.core.publisher.Mono;
+import java.util.concurrent.TimeUnit;
+import org.apache.curator.framework.recipes.locks.InterProcessReadWriteLock;
+import io.fluxkeeper.client.recipe.lock.LockSpec;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.AfterAll;
+import io.fluxkeeper.client.recipe.lock.Lease;
+import org.junit.jupiter.api.AfterEach;
+import java.util.ArrayList;
+import io.fluxkeeper.core.znode.CreateMode;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.BeforeAll;
+import java.util.concurrent.CompletableFuture;
+import java.util.List;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.concurrent.Future;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import static io.fluxkeeper.server.recipe.RecipeScene.SOON;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+/** Our locks, Curator's recipes and the locks of earlier clients stand in one line. */
+@Timeout(120)
+class CuratorLineTest {
+    private static RecipeScene scene;
+    private static FluxkeeperClient client;
+    private static Locks locks;
+    private static CuratorFramework curator;
+
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+
+    /** Who has got the lock, in that order. */
+    private final List<String> holders = new CopyOnWriteArrayList<>();
+
+    @BeforeAll
+    static void start() throws InterruptedException {
+        scene = new RecipeScene();
+        client = scene.client();
+        locks = Locks.of(client);
+        curator = CuratorFrameworkFactory.newClient(scene.server.zooKeeperAddress().orElseThrow().toString(), new RetryForever(100));
+        curator.start();
+        curator.blockUntilConnected();
+    }
+
+    @AfterAll
+    static void stop() {
+        curator.close();
+        scene.close();
+    }
+
+    @AfterEach
+    void stopThreads() {
+        threads.shutdownNow();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"LATCH,false,3", "SELECTOR,false,1", "MUTEX,false,1", "WRITE,false,3", "READ,false,3", "WRITE,true,3"})
+    void theyTakeTurnsInTheOrderOfArrival(CuratorRecipe recipe, boolean shared, int znodesBehindCurator) throws Exception {
+        String path = "/turns/" + recipe + shared;
+        LockSpec spec = shared ? LockSpec.shared(path) : LockSpec.exclusive(path);
+        List<AutoCloseable> line = new ArrayList<>();
+        line.add(ours("0", spec));
+        await().atMost(SOON).until(() -> !holders.isEmpty());
+        line.add(theirs("1", recipe, path));
+        awaitZnodes(path, 2);
+        line.add(ours("2", spec));
+        awaitZnodes(path, 2 + znodesBehindCurator);
+        line.add(theirs("3", recipe, path));
+        awaitZnodes(path, 3 + znodesBehindCurator);
+        assertThat(locks.line(path).blockFirst(SOON)).hasSize(4);
+
+        List<String> expected = new ArrayList<>();
+        for (AutoCloseable holder : line) {
+            expected.add(Integer.toString(expected.size()));
+            await().atMost(SOON).until(() -> holders.size() >= expected.size());
+            assertThat(holders).isEqualTo(expected);
+            holder.close();
+        }
+        scene.expectNothingLeftAt(path);
+    }
+
+    @Test
+    void readersOfBothShare() throws Exception {
+        try (var first = theirs("0", CuratorRecipe.READ, "/readers")) {
+            await().atMost(SOON).until(() -> holders.size() == 1);
+            Lease second = locks.acquire(LockSpec.shared("/readers")).block(SOON);
+            CuratorRecipe.READ.hold(curator, "/readers", () -> assertThat(scene.children("/readers")).hasSize(3));
+            second.release().block(SOON);
+        }
+    }
+
+    @Test
+    void aWriterOfCuratorThatBecomesAReaderStaysAhead() throws Exception {
+        InterProcessReadWriteLock lock = new InterProcessReadWriteLock(curator, "/downgrade");
+        lock.writeLock().acquire();
+        try (var writer = ours("writer", LockSpec.exclusive("/downgrade").heldBy("writer"))) {
+            awaitZnodes("/downgrade", 4);
+            lock.readLock().acquire();
+            lock.writeLock().release();
+            awaitZnodes("/downgrade", 4);
+            assertThat(locks.line("/downgrade").blockFirst(SOON).get(1).name()).isEqualTo("writer");
+            assertThat(holders).isEmpty();
+            lock.readLock().release();
+            await().atMost(SOON).until(() -> !holders.isEmpty());
+        }
+    }
+
+    /** Clients of 5cbbbc4 read the end of a name, and take the lock if their own name is the first of all. */
+    @Test
+    void earlierClientsKeepTheirPlaceAndRespectOurs() throws Exception {
+        String start = "/earlier/in" + Long.toHexString(client.create("/earlier", null).block(SOON).zxid().value());
+        Mono<ZnodePath> entering = client.create(start + "-sole-lock-", null, CreateMode.EPHEMERAL_SEQUENTIAL).map(created -> created.path());
+        ZnodePath holder = entering.block(SOON);
+        ZnodePath impatient = entering.block(SOON);
+        try (var waiting = ours("ours", LockSpec.exclusive("/earlier"))) {
+            awaitZnodes("/earlier", 3);
+            client.delete(impatient.value()).block(SOON);
+            awaitZnodes("/earlier", 2);
+            assertThat(holders).isEmpty();
+            assertThat(scene.children("/earlier").get(0)).endsWith("-sole-lock-0000000002");
+            client.delete(holder.value()).block(SOON);
+            await().atMost(SOON).until(() -> !holders.isEmpty());
+        }
+    }
+
+    private AutoCloseable ours(String name, LockSpec spec) {
+        return locks.using(spec, fence -> Mono.never().doFirst(() -> holders.add(name))).subscribe()::dispose;
+    }
+
+    private AutoCloseable theirs(String name, CuratorRecipe recipe, String path) {
+        CompletableFuture<Void> leave = new CompletableFuture<Void>().orTimeout(SOON.toSeconds(), TimeUnit.SECONDS);
+        Future<?> over = threads.submit(() -> {
+            recipe.hold(curator, path, () -> {
+                holders.add(name);
+                leave.join();
+            });
+            return null;
+        });
+        return () -> {
+            leave.complete(null);
+            over.get();
+        };
+    }
+
+    private static void awaitZnodes(String path, int count) {
+        await().atMost(SOON).untilAsserted(() -> assertThat(scene.children(path)).hasSize(count));
+    }
+}
