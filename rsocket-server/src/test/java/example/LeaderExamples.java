@@ -1,5 +1,8 @@
 package example;
 
+import reactor.core.publisher.Mono;
+import io.fluxkeeper.client.recipe.leader.Election;
+import io.fluxkeeper.core.znode.ZnodeData;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fluxkeeper.client.FluxkeeperClient;
@@ -12,27 +15,21 @@ import reactor.core.publisher.Flux;
 
 /** A clock that one instance of an application drives. */
 public final class LeaderExamples {
+    private static final Election CLOCK = Election.of("/offices/clock");
+
     private LeaderExamples() {}
 
     /** Every instance subscribes to this, and the leader writes a tick each second. */
-    public static Flux<MultiDone> tick(FluxkeeperClient client, String name) {
-        LockSpec office = LockSpec.exclusive("/offices/clock").heldBy(name);
-        return Elections.of(client)
-                .lead(
-                        office,
+    public static Mono<Void> tick(FluxkeeperClient client, String name) {
+return CLOCK.candidate(name).lead(client,
                         term -> Flux.interval(Duration.ofSeconds(1))
                                 .onBackpressureDrop()
-                                .concatMap(tick -> term.fence().write(multi -> multi.set("/clock", bytes(tick), -1))));
+                                .concatMap(tick -> term.fence().write(multi -> multi.set("/clock", ZnodeData.json(tick), -1)))).then();
     }
 
     /** The name of the leader, now and after each change. */
     public static Flux<String> leader(FluxkeeperClient client) {
-        return Elections.of(client)
-                .leader("/offices/clock")
+        return CLOCK.leader(client)
                 .map(leader -> leader.map(Contender::name).orElse("nobody"));
-    }
-
-    private static byte[] bytes(long tick) {
-        return Long.toString(tick).getBytes(UTF_8);
     }
 }

@@ -1,5 +1,7 @@
 package example;
 
+import io.fluxkeeper.client.recipe.lock.DistributedLock;
+import io.fluxkeeper.core.znode.ZnodeData;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fluxkeeper.client.FluxkeeperClient;
@@ -16,13 +18,10 @@ public final class LockExamples {
     private LockExamples() {}
 
     /** Adds to a balance; only one process does so at a time. */
-    public static Flux<MultiDone> deposit(FluxkeeperClient client, int amount) {
-        return Locks.of(client)
-                .usingLock(
-                        "/locks/account-7",
-                        fence -> client.get("/accounts/7")
-                                .map(read -> plus(read.data(), amount))
-                                .flatMap(balance -> fence.write(multi -> multi.set("/accounts/7", balance, -1))));
+    public static Mono<Void> deposit(FluxkeeperClient client, int amount) {
+        return DistributedLock.of("/locks/account-7").using(client,
+                        fence -> client.at("/accounts/7").json(Integer.class).map(balance -> ZnodeData.json(balance + amount))
+                                .flatMap(balance -> fence.write(multi -> multi.set("/accounts/7", balance, -1)))).then();
     }
 
     /** Runs a report on at most three machines at a time; gives up after five seconds. */
@@ -30,14 +29,8 @@ public final class LockExamples {
         LockSpec spec = LockSpec.shared("/locks/ledger")
                 .and(LockSpec.permits("/locks/reports", 1, 3))
                 .waitAtMost(Duration.ofSeconds(5));
-        return Locks.of(client)
-                .using(spec, fence -> report)
+        return DistributedLock.of(spec).using(client, fence -> report)
                 .onErrorResume(TimeoutException.class, busy -> Mono.just("busy, try again later"))
                 .next();
-    }
-
-    private static byte[] plus(byte[] balance, int amount) {
-        return String.valueOf(Integer.parseInt(new String(balance, UTF_8)) + amount)
-                .getBytes(UTF_8);
     }
 }

@@ -1,5 +1,7 @@
 package example;
 
+import io.fluxkeeper.client.recipe.member.ServiceDirectory;
+import io.fluxkeeper.client.recipe.member.Group;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.member.Choice;
 import io.fluxkeeper.client.recipe.member.Groups;
@@ -19,21 +21,20 @@ public final class MemberExamples {
 
     /** Registers a worker for as long as you subscribe. */
     public static Flux<Void> work(FluxkeeperClient client, String name) {
-        return Flux.usingWhen(Groups.of(client).join("/workers", name, null), Membership::over, Membership::leave);
+        return Flux.usingWhen(Group.of("/workers").join(client, name, null), Membership::over, Membership::leave);
     }
 
     /** The names of all workers, now and after each change. */
     public static Flux<List<String>> workers(FluxkeeperClient client) {
-        return Groups.of(client)
-                .members("/workers")
+        return Group.of("/workers").members(client)
                 .map(workers -> workers.stream().map(Member::name).toList());
     }
 
     /** Registers an instance of a service, and calls one. */
     public static Mono<String> callOne(FluxkeeperClient client, Function<ServiceInstance, Mono<String>> call) {
-        Services services = Services.of(client, "/services");
-        ServicePicker picker = services.picker("billing", Choice.LEAST_LOADED); // one for the whole application
-        return services.register(ServiceInstance.of("billing", "billing-1", "10.0.0.1", 8080))
+        ServiceDirectory services = ServiceDirectory.of("/services");
+        ServicePicker picker = services.picker(client, "billing", Choice.LEAST_LOADED); // one per application
+        return services.register(client, ServiceInstance.of("billing", "billing-1", "10.0.0.1", 8080))
                 .thenMany(picker.call(call))
                 .next();
     }

@@ -20,7 +20,7 @@ final class BelowRoot {
     }
 
     static ObserveSpec spec(RootPath root, ObserveSpec spec) {
-        return new ObserveSpec(root.resolve(spec.path()), spec.depth(), spec.withData());
+        return new ObserveSpec(root.resolve(spec.path()), spec.depth(), spec.withData(), spec.endsAtExact());
     }
 
     static WatchSpec spec(RootPath root, WatchSpec spec) {

@@ -86,6 +86,15 @@ public final class FluxkeeperClient {
         return new FluxkeeperClient(session, only, RootPath.NONE);
     }
 
+    /**
+     * The everyday calls for one path, with text, objects and znodes as results.
+     *
+     * @throws IllegalArgumentException that says what is wrong with the path
+     */
+    public ZnodeHandle at(String path) {
+        return new ZnodeHandle(this, ZnodePath.of(path));
+    }
+
     /** Creates a persistent znode. @param data null differs from empty; do not change it before the reply */
     public Mono<ServerReply.Created> create(String path, byte @Nullable [] data) {
         return create(path, data, CreateMode.PERSISTENT);
@@ -607,7 +616,10 @@ public final class FluxkeeperClient {
     }
 
     private Flux<TreeEvent> observed(ObserveSpec spec) {
-        return new WatchFlux(new StreamSpec.Observed(BelowRoot.spec(root, spec)), session);
+        Flux<TreeEvent> events = new WatchFlux(new StreamSpec.Observed(BelowRoot.spec(root, spec)), session);
+        return spec.endsAtExact()
+                ? events.concatWith(Mono.error(ClientClosedException::new)).takeUntil(TreeEvent.Exact.class::isInstance)
+                : events;
     }
 
     /** Observes a subtree with its data; see {@link #observe(ObserveSpec)}. */

@@ -9,8 +9,14 @@ import org.jspecify.annotations.Nullable;
  * @param path the znode at the top; it need not exist
  * @param depth levels below it, 0 for the znode alone; null for all
  * @param withData whether events carry the data
+ * @param endsAtExact whether it completes once the present state has been shown
  */
-public record ObserveSpec(ZnodePath path, @Nullable Integer depth, boolean withData) {
+public record ObserveSpec(ZnodePath path, @Nullable Integer depth, boolean withData, boolean endsAtExact) {
+    /** One that continues with the changes. */
+    public ObserveSpec(ZnodePath path, @Nullable Integer depth, boolean withData) {
+        this(path, depth, withData, false);
+    }
+
     public ObserveSpec {
         if (depth != null && depth < 0) {
             throw new IllegalArgumentException("depth is 0 or more: " + depth);
@@ -29,11 +35,19 @@ public record ObserveSpec(ZnodePath path, @Nullable Integer depth, boolean withD
 
     /** The same, limited to so many levels below the path. */
     public ObserveSpec downTo(int levels) {
-        return new ObserveSpec(path, levels, withData);
+        return new ObserveSpec(path, levels, withData, endsAtExact);
     }
 
     /** The same with the data in each event. */
     public ObserveSpec includingData() {
-        return new ObserveSpec(path, depth, true);
+        return new ObserveSpec(path, depth, true, endsAtExact);
+    }
+
+    /**
+     * The same, completing after {@link TreeEvent.Exact}: the present state, without later changes. It fails with
+     * {@link ClientClosedException} if the client is closed before, so that a part is never taken for the whole.
+     */
+    public ObserveSpec untilExact() {
+        return new ObserveSpec(path, depth, withData, true);
     }
 }

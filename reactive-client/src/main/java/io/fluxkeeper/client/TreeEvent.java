@@ -1,5 +1,6 @@
 package io.fluxkeeper.client;
 
+import io.fluxkeeper.core.znode.ZnodeData;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
@@ -72,7 +73,12 @@ public sealed interface TreeEvent {
             ZnodePath path,
             @Nullable Stat stat,
             byte @Nullable [] data)
-            implements OfZnode {}
+            implements OfZnode {
+@Override
+public String toString() {
+return "Changed[zxid=" + zxid + ", position=" + position + ", type=" + type + ", path=" + path + ", stat=" + stat + ", data=" + ZnodeData.describe(data) + "]";
+}
+}
 
     /**
      * Everything emitted so far is void; the current state follows. If you keep a copy, delete from it whatever is not
@@ -96,7 +102,13 @@ public sealed interface TreeEvent {
         public @Nullable ChangePosition position() {
             return null;
         }
-    }
+    
+
+@Override
+public String toString() {
+return "Present[zxid=" + zxid + ", path=" + path + ", stat=" + stat + ", data=" + ZnodeData.describe(data) + "]";
+}
+}
 
     /** The whole state has been shown: a copy built from the events equals the tree at this zxid. */
     record Exact(

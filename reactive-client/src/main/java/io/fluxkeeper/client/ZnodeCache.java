@@ -1,5 +1,6 @@
 package io.fluxkeeper.client;
 
+import io.fluxkeeper.core.znode.ZnodeData;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.protocol.EventType;
@@ -25,7 +26,12 @@ import reactor.core.publisher.Sinks;
  */
 public final class ZnodeCache {
     /** A cached znode. @param data null if not observed, or if null */
-    public record Cached(ZnodePath path, Stat stat, byte @Nullable [] data) implements WithData {}
+    public record Cached(ZnodePath path, Stat stat, byte @Nullable [] data) implements WithData {
+@Override
+public String toString() {
+return "Cached[path=" + path + ", stat=" + stat + ", data=" + ZnodeData.describe(data) + "]";
+}
+}
 
     /**
      * What changed since a subscriber of {@link #changes} was last told of a znode.

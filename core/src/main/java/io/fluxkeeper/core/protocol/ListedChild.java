@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.protocol;
 
+import io.fluxkeeper.core.znode.ZnodeData;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.WithData;
 import org.jspecify.annotations.Nullable;
@@ -12,4 +13,9 @@ import org.jspecify.annotations.Nullable;
  * @param stat null for a znode that whoever asks may not read
  */
 public record ListedChild(
-        String name, byte @Nullable [] data, @Nullable Stat stat) implements WithData {}
+        String name, byte @Nullable [] data, @Nullable Stat stat) implements WithData {
+@Override
+public String toString() {
+return "ListedChild[name=" + name + ", data=" + ZnodeData.describe(data) + ", stat=" + stat + "]";
+}
+}

@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.protocol;
 
+import io.fluxkeeper.core.znode.ZnodeData;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.WithData;
 import org.jspecify.annotations.Nullable;
@@ -12,4 +13,10 @@ import org.jspecify.annotations.Nullable;
 public record Previous(byte @Nullable [] data, Stat stat) implements WithData {
     /** Longer data are not returned: every peer keeps the reply, and need not have them at hand. */
     public static final int BYTES_MAX = 511;
+
+
+@Override
+public String toString() {
+return "Previous[data=" + ZnodeData.describe(data) + ", stat=" + stat + "]";
+}
 }

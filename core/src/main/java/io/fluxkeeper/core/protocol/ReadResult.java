@@ -1,5 +1,7 @@
 package io.fluxkeeper.core.protocol;
 
+import io.fluxkeeper.core.znode.ZnodeData;
+import io.fluxkeeper.core.znode.WithData;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.fluxkeeper.core.znode.Acl;
@@ -23,12 +25,18 @@ public sealed interface ReadResult {
     }
 
     /** @param data null and empty differ */
-    record Data(byte @Nullable [] data, Stat stat) implements ReadResult {
+    record Data(byte @Nullable [] data, Stat stat) implements ReadResult, WithData {
         @Override
         public long bytes() {
             return data == null ? 0 : data.length;
         }
-    }
+    
+
+@Override
+public String toString() {
+return "Data[data=" + ZnodeData.describe(data) + ", stat=" + stat + "]";
+}
+}
 
     /** @param stat null when the znode does not exist */
     record Existence(@Nullable Stat stat) implements ReadResult {}

@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.protocol;
 
+import io.fluxkeeper.core.znode.ZnodeData;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
@@ -90,7 +91,13 @@ public sealed interface ServerReply {
         public long readBytes() {
             return data == null ? 0 : data.length;
         }
-    }
+    
+
+@Override
+public String toString() {
+return "Data[zxid=" + zxid + ", data=" + ZnodeData.describe(data) + ", stat=" + stat + "]";
+}
+}
 
     /** @param stat null when the znode does not exist */
     record Existence(Zxid zxid, @Nullable Stat stat) implements ServerReply, Brief {}

@@ -3,7 +3,7 @@ package io.fluxkeeper.client.recipe.config;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.fluxkeeper.client.recipe.support.Json;
+import io.fluxkeeper.core.znode.Json;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;

@@ -103,12 +103,15 @@ public final class Locks {
 
     /** Those who have the lock or wait for it, in the order of their calls. At once, and after each change. */
     public Flux<List<Contender>> line(String path) {
-        return Flux.defer(() -> Children.of(client, ZnodePath.of(path)))
-                .map(Contender::inOrder)
-                .distinctUntilChanged()
+        return Flux.defer(() -> line(client, ZnodePath.of(path)))
                 .onErrorMap(
                         IllegalArgumentException.class,
                         wrong -> new BadRequestException(
                                 ErrorCode.BAD_ARGUMENTS, String.valueOf(wrong.getMessage()), wrong));
+    }
+
+    /** Needs no session. */
+    static Flux<List<Contender>> line(FluxkeeperClient client, ZnodePath path) {
+        return Children.of(client, path).map(Contender::inOrder).distinctUntilChanged();
     }
 }

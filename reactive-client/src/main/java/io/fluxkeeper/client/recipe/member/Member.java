@@ -1,5 +1,7 @@
 package io.fluxkeeper.client.recipe.member;
 
+import io.fluxkeeper.core.znode.ZnodeData;
+import io.fluxkeeper.core.znode.WithData;
 import io.fluxkeeper.core.SessionId;
 import org.jspecify.annotations.Nullable;
 
@@ -11,4 +13,9 @@ import org.jspecify.annotations.Nullable;
  * @param session which it is there for as long as it lives
  * @param joined grows with each one that joins, and tells one time of being there from another
  */
-public record Member(String name, byte @Nullable [] data, SessionId session, long joined) {}
+public record Member(String name, byte @Nullable [] data, SessionId session, long joined) implements WithData {
+@Override
+public String toString() {
+return "Member[name=" + name + ", data=" + ZnodeData.describe(data) + ", session=" + session + ", joined=" + joined + "]";
+}
+}

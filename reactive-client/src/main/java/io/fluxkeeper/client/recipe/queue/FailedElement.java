@@ -1,5 +1,7 @@
 package io.fluxkeeper.client.recipe.queue;
 
+import io.fluxkeeper.core.znode.ZnodeData;
+import io.fluxkeeper.core.znode.WithData;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,4 +11,9 @@ import org.jspecify.annotations.Nullable;
  * @param data as they were put: JSON, unless another program wrote them
  * @param reason of the last failure
  */
-public record FailedElement(String name, byte @Nullable [] data, String reason) {}
+public record FailedElement(String name, byte @Nullable [] data, String reason) implements WithData {
+@Override
+public String toString() {
+return "FailedElement[name=" + name + ", data=" + ZnodeData.describe(data) + ", reason=" + reason + "]";
+}
+}

@@ -7,7 +7,7 @@ import io.fluxkeeper.client.ChildrenSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.recipe.support.Directories;
-import io.fluxkeeper.client.recipe.support.Json;
+import io.fluxkeeper.core.znode.Json;
 import io.fluxkeeper.client.recipe.support.Outlasting;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Stat;

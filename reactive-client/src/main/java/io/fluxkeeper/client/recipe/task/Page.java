@@ -6,7 +6,7 @@ import io.fluxkeeper.client.MultiBuilder;
 import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.RetryableException;
 import io.fluxkeeper.client.recipe.partition.Holding;
-import io.fluxkeeper.client.recipe.support.Json;
+import io.fluxkeeper.core.znode.Json;
 import io.fluxkeeper.client.recipe.support.Outlasting;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.OperationResult;

@@ -16,7 +16,7 @@ import io.fluxkeeper.client.recipe.partition.Worker;
 import io.fluxkeeper.client.recipe.support.Chance;
 import io.fluxkeeper.client.recipe.support.Children;
 import io.fluxkeeper.client.recipe.support.Directories;
-import io.fluxkeeper.client.recipe.support.Json;
+import io.fluxkeeper.core.znode.Json;
 import io.fluxkeeper.client.recipe.support.Outlasting;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package io.fluxkeeper.client.recipe.support;
+package io.fluxkeeper.core.znode;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;

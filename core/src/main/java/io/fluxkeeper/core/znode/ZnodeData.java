@@ -1,0 +1,49 @@
+package io.fluxkeeper.core.znode;
+
+import java.nio.CharBuffer;
+import java.nio.ByteBuffer;
+import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+
+/** Makes the data of a znode from text or an object, for any call that takes bytes. {@link WithData} reads it again. */
+public final class ZnodeData {
+    private static final int SHOWN_BYTES_MAX = 200;
+    private static final int HEX_BYTES_MAX = 16;
+
+    private ZnodeData() {}
+
+    /** As UTF-8. */
+    public static byte[] text(String text) {
+        return text.getBytes(UTF_8);
+    }
+
+    /** As JSON. @throws IllegalArgumentException that says why Jackson cannot write it */
+    public static byte[] json(Object value) {
+        return Json.of(value.getClass()).write(value);
+    }
+
+    /** For {@code toString()}: one short line, with text in quotes and other data in hexadecimal. */
+    public static String describe(byte @Nullable [] data) {
+        if (data == null) {
+            return "null";
+        }
+        String text = beginningOf(data);
+        int shownMax = text == null ? HEX_BYTES_MAX : SHOWN_BYTES_MAX;
+        String shown = text == null ? "0x" + HexFormat.of().formatHex(data, 0, Math.min(data.length, shownMax)) : '"' + text + '"';
+        return data.length > shownMax ? shown + "... (" + data.length + " bytes)" : shown;
+    }
+
+    /** Null if it is not UTF-8, or would control a terminal. */
+    private static @Nullable String beginningOf(byte[] data) {
+        int length = Math.min(data.length, SHOWN_BYTES_MAX);
+        CharBuffer decoded = CharBuffer.allocate(length);
+        if (UTF_8.newDecoder().decode(ByteBuffer.wrap(data, 0, length), decoded, length == data.length).isError()) {
+            return null;
+        }
+        String line = decoded.flip().toString().replace("\n", "\\n").replace("\r", "\\r").replace("\t", "\\t");
+        return line.chars().anyMatch(Character::isISOControl) ? null : line;
+    }
+}

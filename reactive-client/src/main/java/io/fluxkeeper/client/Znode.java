@@ -1,0 +1,24 @@
+package io.fluxkeeper.client;
+
+import org.jspecify.annotations.Nullable;
+import io.fluxkeeper.core.znode.WithData;
+import io.fluxkeeper.core.znode.Stat;
+import io.fluxkeeper.core.znode.ZnodePath;
+import io.fluxkeeper.core.znode.ZnodeData;
+/**
+ * A znode as it was read. {@link #text()} and {@link #json(Class)} decode its data.
+ *
+ * @param data null differs from empty
+ */
+public record Znode(ZnodePath path, Stat stat, byte @Nullable [] data) implements WithData {
+    /** The version of its data, for a write that must not overwrite somebody else's. */
+    public int version() {
+        return stat.version();
+    }
+
+
+@Override
+public String toString() {
+return "Znode[path=" + path + ", stat=" + stat + ", data=" + ZnodeData.describe(data) + "]";
+}
+}

@@ -1,0 +1,53 @@
+package io.fluxkeeper.client.recipe.member;
+
+import java.util.List;
+import reactor.core.publisher.Mono;
+import org.jspecify.annotations.Nullable;
+import io.fluxkeeper.client.FluxkeeperClient;
+import reactor.core.publisher.Flux;
+import io.fluxkeeper.core.znode.ZnodePath;
+/** The services that are registered below a path, in Curator's layout, with the guarantees of {@link Services}. Immutable. */
+public final class ServiceDirectory {
+    private final ZnodePath base;
+    private final @Nullable String payloadClass;
+
+    private ServiceDirectory(ZnodePath base, @Nullable String payloadClass) {
+        this.base = base;
+        this.payloadClass = payloadClass;
+    }
+
+    /** @throws IllegalArgumentException that says what is wrong with the path */
+    public static ServiceDirectory of(String path) {
+        return new ServiceDirectory(ZnodePath.of(path), null);
+    }
+
+    /** For services that other programs read with Curator; see {@link Services#payloadsOf}. */
+    public ServiceDirectory payloadsOf(String className) {
+        return new ServiceDirectory(base, className);
+    }
+
+    /** Registers an instance until its membership is left or the client is closed. */
+    public Mono<Membership> register(FluxkeeperClient client, ServiceInstance instance) {
+        return services(client).register(instance);
+    }
+
+    /** The instances of a service, now and after each change. */
+    public Flux<List<ServiceInstance>> instances(FluxkeeperClient client, String service) {
+        return services(client).instances(service);
+    }
+
+    /** Spreads calls over the instances of a service, until it is disposed of. */
+    public ServicePicker picker(FluxkeeperClient client, String service, Choice choice) {
+        return services(client).picker(service, choice);
+    }
+
+    private Services services(FluxkeeperClient client) {
+        Services services = Services.of(client, base.value());
+        return payloadClass == null ? services : services.payloadsOf(payloadClass);
+    }
+
+    @Override
+    public String toString() {
+        return base.value();
+    }
+}
