@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.connection;
 
+import reactor.core.Disposables;
 import io.fluxkeeper.link.HostsFile;
 import io.fluxkeeper.link.Loops;
 import io.fluxkeeper.link.Names;
@@ -88,6 +89,11 @@ public final class ClientLoop implements Executor {
         } catch (LinkageError misfit) {
             broken(misfit);
         }
+    }
+
+    /** Reports code that blocks this loop, until disposed of; not under a test's clock. Called on this loop. */
+    public Disposable watchForBlocking() {
+        return givenTimer == null ? BlockedLoops.watch(events) : Disposables.disposed();
     }
 
     public boolean isHere() {

@@ -75,6 +75,7 @@ public final class ClientSession implements CallHost, Attaching.Listener {
     private final SessionStates states;
     private final SessionEvents events = new SessionEvents();
     private final Sinks.Empty<Void> closed = Sinks.empty();
+    private final Disposable.Swap watchdog = Disposables.swap();
 
     private @Nullable Link link;
     private @Nullable SessionId session;
@@ -340,6 +341,7 @@ public final class ClientSession implements CallHost, Attaching.Listener {
         if (done != null) {
             opening = null;
             done.over();
+            watchdog.update(loop.watchForBlocking());
             done.succeed(this);
         }
     }
@@ -472,6 +474,7 @@ public final class ClientSession implements CallHost, Attaching.Listener {
         homecoming.stop();
         learnedPeers.stop();
         deadlines.end();
+        watchdog.dispose();
         if (closeTimeout != null) {
             closeTimeout.dispose();
         }

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.recipe;
 
+import io.fluxkeeper.client.recipe.leader.Election;
 import static io.fluxkeeper.server.recipe.RecipeScene.SOON;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -126,6 +127,32 @@ class ElectionsTest {
         a.dispose();
         b.dispose();
         scene.expectNothingLeftAt("/office");
+    }
+
+    @Test
+    void workThatBlocksIsNamedWhileItStillLeads() {
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.list = new CopyOnWriteArrayList<>();
+        lines.start();
+        Logger logger = (Logger) LoggerFactory.getLogger("io.fluxkeeper.client.connection.BlockedLoops");
+        logger.addAppender(lines);
+        FluxkeeperClient client = scene.client(SOON);
+        AtomicBoolean end = new AtomicBoolean();
+        var leading = Election.of("/named").lead(client, term -> Mono.fromRunnable(() -> spinUntil(end))).then().toFuture();
+        try {
+            await().atMost(SOON).untilAsserted(() -> assertThat(lines.list).anyMatch(line -> line.getFormattedMessage().contains("ElectionsTest.spinUntil(")));
+            assertThat(client.leaseLeft()).isPositive();
+        } finally {
+            end.set(true);
+            logger.detachAppender(lines);
+        }
+        assertThat(leading).succeedsWithin(SOON);
+    }
+
+    private static void spinUntil(AtomicBoolean end) {
+        while (!end.get()) {
+            Thread.onSpinWait();
+        }
     }
 
     /** It cannot be stopped, but it is noticed, with the place where it blocks. */

@@ -1,0 +1,75 @@
+package io.fluxkeeper.client.connection;
+
+import org.slf4j.LoggerFactory;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
+import java.util.List;
+import java.util.HashMap;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+
+/**
+ * Logs where an application blocks the event loop of a client, long before its session is lost for lack of heartbeats. One
+ * daemon thread looks at all such loops, for as long as there is a client. The class's lock guards the fields.
+ */
+final class BlockedLoops {
+    private static final Logger LOG = LoggerFactory.getLogger(BlockedLoops.class);
+    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(100);
+
+    private static final Map<Thread, Watched> WATCHED = new HashMap<>();
+    private static boolean running;
+
+    private record Watched(LoopProbe probe, int clients) {}
+
+    private BlockedLoops() {}
+
+    /** Watches the loop on which this is called, until the result is disposed of. */
+    static synchronized Disposable watch(Executor loop) {
+        if (!LOG.isWarnEnabled()) {
+            return Disposables.disposed();
+        }
+        Thread thread = Thread.currentThread();
+        WATCHED.merge(thread, new Watched(new LoopProbe(loop, thread), 1), (known, added) -> new Watched(known.probe, known.clients + 1));
+        if (!running) {
+            Thread watchdog = new Thread(BlockedLoops::run, "fluxkeeper-watchdog");
+            watchdog.setDaemon(true);
+            watchdog.start();
+            running = true;
+        }
+        return Disposables.composite(() -> forget(thread));
+    }
+
+    private static synchronized void forget(Thread thread) {
+        WATCHED.computeIfPresent(thread, (same, known) -> known.clients == 1 ? null : new Watched(known.probe, known.clients - 1));
+    }
+
+    /** Empty when the thread has to end. */
+    private static synchronized List<Watched> nextRound() {
+        running = !WATCHED.isEmpty() && !Thread.currentThread().isInterrupted();
+        return running ? List.copyOf(WATCHED.values()) : List.of();
+    }
+
+    private static void run() {
+        for (List<Watched> round = nextRound(); !round.isEmpty(); round = nextRound()) {
+            for (Watched each : round) {
+                LoopProbe.Blockage found = each.probe.look();
+                if (found != null) {
+                    report(found);
+                }
+            }
+            LockSupport.parkNanos(BETWEEN_LOOKS.toNanos());
+        }
+    }
+
+    private static void report(LoopProbe.Blockage blockage) {
+        Throwable where = new Throwable("where the event loop is blocked");
+        where.setStackTrace(blockage.stack().toArray(StackTraceElement[]::new));
+        LOG.warn(
+                "{} blocks the event loop {}, so the client sends no heartbeats and may lose its session and locks."
+                        + " Move that work to Schedulers.boundedElastic(), with publishOn or subscribeOn",
+                blockage.place(), blockage.thread(), where);
+    }
+}

@@ -1,0 +1,81 @@
+package io.fluxkeeper.client.connection;
+
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.AfterEach;
+import java.util.Objects;
+import java.util.List;
+import java.util.Queue;
+import java.net.InetAddress;
+import java.util.ArrayDeque;
+import org.junit.jupiter.api.Test;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.net.ServerSocket;
+import java.io.IOException;
+import java.util.stream.Stream;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** The test decides when the loop runs its tasks, and when the probe looks. */
+@Timeout(120)
+class LoopProbeTest {
+    private static final Duration SOON = Duration.ofSeconds(60);
+
+    private final Queue<Runnable> tasks = new ArrayDeque<>();
+    private final CompletableFuture<Void> end = new CompletableFuture<>();
+
+    @AfterEach
+    void endThread() {
+        end.complete(null);
+    }
+
+    private Void waitForTheEnd() {
+        return end.join();
+    }
+
+    private static Thread started(Callable<?> work) {
+        Thread thread = new Thread(new FutureTask<>(work), "loop");
+        thread.start();
+        return thread;
+    }
+
+    private LoopProbe ofAWaitingThread() {
+        Thread thread = started(this::waitForTheEnd);
+        await().atMost(SOON).until(() -> thread.getState() == Thread.State.WAITING);
+        return new LoopProbe(tasks::add, thread);
+    }
+
+    /** The first look only gives the loop its task. */
+    private static List<String> placesAfter(int looks, LoopProbe probe) {
+        return Stream.generate(probe::look).limit(1L + looks).filter(Objects::nonNull).map(found -> found.place().getMethodName()).toList();
+    }
+
+    @Test
+    void aPlaceThatWaitsIsNamedAndThenNotAgainForAWhile() {
+        LoopProbe probe = ofAWaitingThread();
+        assertThat(placesAfter(LoopProbe.WAITING_LOOKS, probe)).containsExactly("waitForTheEnd");
+        tasks.remove().run();
+        assertThat(placesAfter(LoopProbe.QUIET_LOOKS, probe)).isEmpty();
+        tasks.remove().run();
+        assertThat(placesAfter(LoopProbe.WAITING_LOOKS, probe)).containsExactly("waitForTheEnd");
+    }
+
+    @Test
+    void shortWaitsDoNotAddUp() {
+        LoopProbe probe = ofAWaitingThread();
+        for (int i = 0; i < LoopProbe.BUSY_LOOKS; i++) {
+            assertThat(placesAfter(LoopProbe.WAITING_LOOKS - 1, probe)).isEmpty();
+            tasks.remove().run();
+        }
+    }
+
+    @Test
+    void aBlockingSocketCountsAsWaiting() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            Thread thread = started(socket::accept);
+            await().atMost(SOON).until(() -> placesAfter(LoopProbe.WAITING_LOOKS, new LoopProbe(tasks::add, thread)).size() == 1);
+        }
+    }
+}
