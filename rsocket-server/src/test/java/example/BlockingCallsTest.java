@@ -1,33 +1,33 @@
 package example;
 
-import org.junit.jupiter.api.Timeout;
-import java.util.List;
-import io.fluxkeeper.client.recipe.member.Group;
-import io.fluxkeeper.client.recipe.partition.Worker;
-import io.fluxkeeper.client.recipe.member.ServiceDirectory;
-import io.fluxkeeper.client.recipe.lock.DistributedLock;
-import io.fluxkeeper.client.recipe.member.ServiceInstance;
-import io.fluxkeeper.client.recipe.barrier.Barrier;
-import io.fluxkeeper.client.recipe.task.Tasks;
-import reactor.core.publisher.Mono;
-import org.junit.jupiter.api.Test;
-import io.fluxkeeper.client.recipe.config.Setting;
-import java.time.Duration;
-import io.fluxkeeper.testing.FluxkeeperExtension;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import java.util.concurrent.CopyOnWriteArrayList;
-import reactor.core.scheduler.Schedulers;
-import io.fluxkeeper.client.recipe.member.Membership;
-import io.fluxkeeper.client.recipe.leader.Election;
-import io.fluxkeeper.client.recipe.barrier.Latch;
-import io.fluxkeeper.client.recipe.partition.Partitions;
-import io.fluxkeeper.client.FluxkeeperClient;
-import io.fluxkeeper.client.recipe.config.Counter;
-import io.fluxkeeper.client.recipe.queue.SharedQueue;
-import java.util.concurrent.Callable;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.recipe.barrier.Barrier;
+import io.fluxkeeper.client.recipe.barrier.Latch;
+import io.fluxkeeper.client.recipe.config.Counter;
+import io.fluxkeeper.client.recipe.config.Setting;
+import io.fluxkeeper.client.recipe.leader.Election;
+import io.fluxkeeper.client.recipe.lock.DistributedLock;
+import io.fluxkeeper.client.recipe.member.Group;
 import io.fluxkeeper.client.recipe.member.Member;
+import io.fluxkeeper.client.recipe.member.Membership;
+import io.fluxkeeper.client.recipe.member.ServiceDirectory;
+import io.fluxkeeper.client.recipe.member.ServiceInstance;
+import io.fluxkeeper.client.recipe.partition.Partitions;
+import io.fluxkeeper.client.recipe.partition.Worker;
+import io.fluxkeeper.client.recipe.queue.SharedQueue;
+import io.fluxkeeper.client.recipe.task.Tasks;
+import io.fluxkeeper.testing.FluxkeeperExtension;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 /** The blocking form of each recipe, as the manual shows it. */
 @Timeout(120)
@@ -63,27 +63,28 @@ class BlockingCallsTest {
     @Test
     void eachRecipeTakesOneLine() {
         FluxkeeperClient client = fluxkeeper.client();
-        services.register(client, ServiceInstance.of("billing", "one", "127.0.0.1", 8080)).block();
+        services.register(client, ServiceInstance.of("billing", "one", "127.0.0.1", 8080))
+                .block();
         tasks.submit(client, List.of("a task")).block();
         setting.set(client, "on").block();
         latch.countDown(client).block();
         queue.put(client, "a mail").block();
 
-lock.using(client, fence -> blocking(() -> run(fence))).blockLast();
-election.lead(client, term -> blocking(() -> run(term))).blockLast();
-Membership membership = group.join(client, "host-7", null).block();
-var instances = services.instances(client, "billing").blockFirst();
-parts.work(client, worker, held -> blocking(() -> run(held))).blockFirst();
-tasks.work(client, worker, task -> blocking(() -> run(task.input()))).block();
-String value = setting.get(client).block();
-long count = counter.add(client, 1).block();
-barrier.pass(client).block();
-latch.opened(client).block();
-queue.consume(client, 1, mail -> blocking(() -> run(mail))).blockFirst();
+        lock.using(client, fence -> blocking(() -> run(fence))).blockLast();
+        election.lead(client, term -> blocking(() -> run(term))).blockLast();
+        Membership membership = group.join(client, "host-7", null).block();
+        var instances = services.instances(client, "billing").blockFirst();
+        parts.work(client, worker, held -> blocking(() -> run(held))).blockFirst();
+        tasks.work(client, worker, task -> blocking(() -> run(task.input()))).block();
+        String value = setting.get(client).block();
+        long count = counter.add(client, 1).block();
+        barrier.pass(client).block();
+        latch.opened(client).block();
+        queue.consume(client, 1, mail -> blocking(() -> run(mail))).blockFirst();
 
         assertThat(done).hasSize(5).endsWith("a task", "a mail");
         assertThat(value).isEqualTo("on");
-assertThat(count).isEqualTo(1);
+        assertThat(count).isEqualTo(1);
         assertThat(instances).extracting(ServiceInstance::id).containsExactly("one");
         assertThat(group.members(client).blockFirst()).extracting(Member::name).containsExactly("host-7");
         membership.leave().block();

@@ -1,17 +1,12 @@
 package example;
 
-import reactor.core.publisher.Mono;
-import io.fluxkeeper.client.recipe.leader.Election;
-import io.fluxkeeper.core.znode.ZnodeData;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.fluxkeeper.client.FluxkeeperClient;
-import io.fluxkeeper.client.recipe.leader.Elections;
+import io.fluxkeeper.client.recipe.leader.Election;
 import io.fluxkeeper.client.recipe.lock.Contender;
-import io.fluxkeeper.client.recipe.lock.LockSpec;
-import io.fluxkeeper.core.protocol.ServerReply.MultiDone;
+import io.fluxkeeper.core.znode.ZnodeData;
 import java.time.Duration;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 /** A clock that one instance of an application drives. */
 public final class LeaderExamples {
@@ -21,15 +16,18 @@ public final class LeaderExamples {
 
     /** Every instance subscribes to this, and the leader writes a tick each second. */
     public static Mono<Void> tick(FluxkeeperClient client, String name) {
-return CLOCK.candidate(name).lead(client,
+        return CLOCK.candidate(name)
+                .lead(
+                        client,
                         term -> Flux.interval(Duration.ofSeconds(1))
                                 .onBackpressureDrop()
-                                .concatMap(tick -> term.fence().write(multi -> multi.set("/clock", ZnodeData.json(tick), -1)))).then();
+                                .concatMap(tick ->
+                                        term.fence().write(multi -> multi.set("/clock", ZnodeData.json(tick), -1))))
+                .then();
     }
 
     /** The name of the leader, now and after each change. */
     public static Flux<String> leader(FluxkeeperClient client) {
-        return CLOCK.leader(client)
-                .map(leader -> leader.map(Contender::name).orElse("nobody"));
+        return CLOCK.leader(client).map(leader -> leader.map(Contender::name).orElse("nobody"));
     }
 }

@@ -1,16 +1,11 @@
 package example;
 
-import io.fluxkeeper.client.recipe.lock.DistributedLock;
-import io.fluxkeeper.core.znode.ZnodeData;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.client.recipe.lock.LockSpec;
-import io.fluxkeeper.client.recipe.lock.Locks;
-import io.fluxkeeper.core.protocol.ServerReply.MultiDone;
+import io.fluxkeeper.core.znode.ZnodeData;
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Work that needs a lock. */
@@ -19,9 +14,14 @@ public final class LockExamples {
 
     /** Adds to a balance; only one process does so at a time. */
     public static Mono<Void> deposit(FluxkeeperClient client, int amount) {
-        return DistributedLock.of("/locks/account-7").using(client,
-                        fence -> client.at("/accounts/7").json(Integer.class).map(balance -> ZnodeData.json(balance + amount))
-                                .flatMap(balance -> fence.write(multi -> multi.set("/accounts/7", balance, -1)))).then();
+        return DistributedLock.of("/locks/account-7")
+                .using(
+                        client,
+                        fence -> client.at("/accounts/7")
+                                .json(Integer.class)
+                                .map(balance -> ZnodeData.json(balance + amount))
+                                .flatMap(balance -> fence.write(multi -> multi.set("/accounts/7", balance, -1))))
+                .then();
     }
 
     /** Runs a report on at most three machines at a time; gives up after five seconds. */
@@ -29,7 +29,8 @@ public final class LockExamples {
         LockSpec spec = LockSpec.shared("/locks/ledger")
                 .and(LockSpec.permits("/locks/reports", 1, 3))
                 .waitAtMost(Duration.ofSeconds(5));
-        return DistributedLock.of(spec).using(client, fence -> report)
+        return DistributedLock.of(spec)
+                .using(client, fence -> report)
                 .onErrorResume(TimeoutException.class, busy -> Mono.just("busy, try again later"))
                 .next();
     }

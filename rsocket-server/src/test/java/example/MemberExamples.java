@@ -1,15 +1,13 @@
 package example;
 
-import io.fluxkeeper.client.recipe.member.ServiceDirectory;
-import io.fluxkeeper.client.recipe.member.Group;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.member.Choice;
-import io.fluxkeeper.client.recipe.member.Groups;
+import io.fluxkeeper.client.recipe.member.Group;
 import io.fluxkeeper.client.recipe.member.Member;
 import io.fluxkeeper.client.recipe.member.Membership;
+import io.fluxkeeper.client.recipe.member.ServiceDirectory;
 import io.fluxkeeper.client.recipe.member.ServiceInstance;
 import io.fluxkeeper.client.recipe.member.ServicePicker;
-import io.fluxkeeper.client.recipe.member.Services;
 import java.util.List;
 import java.util.function.Function;
 import reactor.core.publisher.Flux;
@@ -26,7 +24,8 @@ public final class MemberExamples {
 
     /** The names of all workers, now and after each change. */
     public static Flux<List<String>> workers(FluxkeeperClient client) {
-        return Group.of("/workers").members(client)
+        return Group.of("/workers")
+                .members(client)
                 .map(workers -> workers.stream().map(Member::name).toList());
     }
 

@@ -16,7 +16,8 @@ final class BelowRoot {
     private BelowRoot() {}
 
     static ChildrenSpec spec(RootPath root, ChildrenSpec spec) {
-        return new ChildrenSpec(root.resolve(spec.path()), spec.after(), spec.pageSize(), spec.pinned(), spec.freshness());
+        return new ChildrenSpec(
+                root.resolve(spec.path()), spec.after(), spec.pageSize(), spec.pinned(), spec.freshness());
     }
 
     static ObserveSpec spec(RootPath root, ObserveSpec spec) {
@@ -24,28 +25,52 @@ final class BelowRoot {
     }
 
     static WatchSpec spec(RootPath root, WatchSpec spec) {
-        return new WatchSpec(root.resolve(spec.path()), spec.scope(), spec.depth(), spec.types(), spec.from(), spec.withData(), spec.withStat(), spec.conflated());
+        return new WatchSpec(
+                root.resolve(spec.path()),
+                spec.scope(),
+                spec.depth(),
+                spec.types(),
+                spec.from(),
+                spec.withData(),
+                spec.withStat(),
+                spec.conflated());
     }
 
     /** Its path is no {@link ZnodePath}: that of a sequential znode may end with {@code /}. */
     static Operation.Create create(RootPath root, Operation.Create create) {
         return root.isNone()
                 ? create
-                : new Operation.Create(root.top() + create.path(), NullableBytes.of(create.data()), create.mode(), create.acl(), create.ttl(), create.options());
+                : new Operation.Create(
+                        root.top() + create.path(),
+                        NullableBytes.of(create.data()),
+                        create.mode(),
+                        create.acl(),
+                        create.ttl(),
+                        create.options());
     }
 
     static List<Operation> operations(RootPath root, List<Operation> operations) {
         return root.isNone()
                 ? List.copyOf(operations)
-                : operations.stream().map(each -> Objects.requireNonNull(each.handledBy(OPERATIONS, root))).toList();
+                : operations.stream()
+                        .map(each -> Objects.requireNonNull(each.handledBy(OPERATIONS, root)))
+                        .toList();
     }
 
     static List<Condition> conditions(RootPath root, List<Condition> conditions) {
-        return root.isNone() ? conditions : conditions.stream().map(each -> each.handledBy(CONDITIONS, root)).toList();
+        return root.isNone()
+                ? conditions
+                : conditions.stream()
+                        .map(each -> each.handledBy(CONDITIONS, root))
+                        .toList();
     }
 
     static List<ReadOperation> reads(RootPath root, List<ReadOperation> reads) {
-        return root.isNone() ? reads : reads.stream().map(each -> at(root.resolve(each.path()), each)).toList();
+        return root.isNone()
+                ? reads
+                : reads.stream()
+                        .map(each -> at(root.resolve(each.path()), each))
+                        .toList();
     }
 
     private static ReadOperation at(ZnodePath path, ReadOperation read) {
@@ -69,7 +94,8 @@ final class BelowRoot {
 
         @Override
         public Operation onSetData(RootPath root, Operation.SetData set) {
-            return new Operation.SetData(root.resolve(set.path()), NullableBytes.of(set.data()), set.version(), set.previous());
+            return new Operation.SetData(
+                    root.resolve(set.path()), NullableBytes.of(set.data()), set.version(), set.previous());
         }
 
         @Override

@@ -1,11 +1,11 @@
 package io.fluxkeeper.client;
 
-import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.client.connection.NullableBytes;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.CreateOption;
+import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;

@@ -443,7 +443,8 @@ public final class FluxkeeperClient {
                     .expand(page -> page.more()
                             ? ownedAfter(page.paths().get(page.paths().size() - 1))
                             : Mono.empty())
-                    .concatMapIterable(ServerReply.Owned::paths, 1).filter(root()::contains);
+                    .concatMapIterable(ServerReply.Owned::paths, 1)
+                    .filter(root()::contains);
         });
     }
 
@@ -502,9 +503,15 @@ public final class FluxkeeperClient {
     Mono<ServerReply.Chosen> when(List<Condition> conditions, List<Operation> then, List<Operation> otherwise) {
         return checked(() -> {
             boolean numbered = session.options().session();
-            ClientRequest.When valid = new ClientRequest.When(BelowRoot.conditions(root, conditions), BelowRoot.operations(root, then), BelowRoot.operations(root, otherwise), numbered ? ANY_STAMP : null);
+            ClientRequest.When valid = new ClientRequest.When(
+                    BelowRoot.conditions(root, conditions),
+                    BelowRoot.operations(root, then),
+                    BelowRoot.operations(root, otherwise),
+                    numbered ? ANY_STAMP : null);
             return session.write(
-                    Routes.ZNODE_WHEN, only, stamp -> new ClientRequest.When(valid.when(), valid.then(), valid.otherwise(), stamp));
+                    Routes.ZNODE_WHEN,
+                    only,
+                    stamp -> new ClientRequest.When(valid.when(), valid.then(), valid.otherwise(), stamp));
         });
     }
 

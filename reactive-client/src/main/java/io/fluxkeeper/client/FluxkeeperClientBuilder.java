@@ -1,6 +1,5 @@
 package io.fluxkeeper.client;
 
-import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.client.connection.Address;
 import io.fluxkeeper.client.connection.ClientLoop;
 import io.fluxkeeper.client.connection.SimulatedHost;
@@ -9,6 +8,7 @@ import io.fluxkeeper.client.session.CallObserver;
 import io.fluxkeeper.client.session.ClientSession;
 import io.fluxkeeper.client.session.StatusRequest;
 import io.fluxkeeper.core.protocol.ClientRequest;
+import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.link.tls.ClientTls;
 import io.fluxkeeper.link.tls.TlsFiles;
 import io.micrometer.observation.ObservationRegistry;

@@ -20,7 +20,8 @@ final class MissingZnodes {
         ZnodePath parent = znode.parent();
         return parent == null
                 ? creation
-                : creation.onErrorResume(NoNodeException.class, orphan -> create(client, parent).then(creation));
+                : creation.onErrorResume(
+                        NoNodeException.class, orphan -> create(client, parent).then(creation));
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.fluxkeeper.client;
 
-import io.fluxkeeper.core.znode.ZnodeData;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
@@ -11,6 +10,7 @@ import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.protocol.EventType;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.WithData;
+import io.fluxkeeper.core.znode.ZnodeData;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -74,11 +74,12 @@ public sealed interface TreeEvent {
             @Nullable Stat stat,
             byte @Nullable [] data)
             implements OfZnode {
-@Override
-public String toString() {
-return "Changed[zxid=" + zxid + ", position=" + position + ", type=" + type + ", path=" + path + ", stat=" + stat + ", data=" + ZnodeData.describe(data) + "]";
-}
-}
+        @Override
+        public String toString() {
+            return "Changed[zxid=" + zxid + ", position=" + position + ", type=" + type + ", path=" + path + ", stat="
+                    + stat + ", data=" + ZnodeData.describe(data) + "]";
+        }
+    }
 
     /**
      * Everything emitted so far is void; the current state follows. If you keep a copy, delete from it whatever is not
@@ -102,13 +103,13 @@ return "Changed[zxid=" + zxid + ", position=" + position + ", type=" + type + ",
         public @Nullable ChangePosition position() {
             return null;
         }
-    
 
-@Override
-public String toString() {
-return "Present[zxid=" + zxid + ", path=" + path + ", stat=" + stat + ", data=" + ZnodeData.describe(data) + "]";
-}
-}
+        @Override
+        public String toString() {
+            return "Present[zxid=" + zxid + ", path=" + path + ", stat=" + stat + ", data=" + ZnodeData.describe(data)
+                    + "]";
+        }
+    }
 
     /** The whole state has been shown: a copy built from the events equals the tree at this zxid. */
     record Exact(

@@ -1,10 +1,11 @@
 package io.fluxkeeper.client;
 
-import org.jspecify.annotations.Nullable;
-import io.fluxkeeper.core.znode.WithData;
 import io.fluxkeeper.core.znode.Stat;
-import io.fluxkeeper.core.znode.ZnodePath;
+import io.fluxkeeper.core.znode.WithData;
 import io.fluxkeeper.core.znode.ZnodeData;
+import io.fluxkeeper.core.znode.ZnodePath;
+import org.jspecify.annotations.Nullable;
+
 /**
  * A znode as it was read. {@link #text()} and {@link #json(Class)} decode its data.
  *
@@ -16,9 +17,8 @@ public record Znode(ZnodePath path, Stat stat, byte @Nullable [] data) implement
         return stat.version();
     }
 
-
-@Override
-public String toString() {
-return "Znode[path=" + path + ", stat=" + stat + ", data=" + ZnodeData.describe(data) + "]";
-}
+    @Override
+    public String toString() {
+        return "Znode[path=" + path + ", stat=" + stat + ", data=" + ZnodeData.describe(data) + "]";
+    }
 }

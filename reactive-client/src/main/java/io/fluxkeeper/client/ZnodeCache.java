@@ -1,11 +1,11 @@
 package io.fluxkeeper.client;
 
-import io.fluxkeeper.core.znode.ZnodeData;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.protocol.EventType;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.WithData;
+import io.fluxkeeper.core.znode.ZnodeData;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.Collections;
 import java.util.SortedMap;
@@ -27,11 +27,11 @@ import reactor.core.publisher.Sinks;
 public final class ZnodeCache {
     /** A cached znode. @param data null if not observed, or if null */
     public record Cached(ZnodePath path, Stat stat, byte @Nullable [] data) implements WithData {
-@Override
-public String toString() {
-return "Cached[path=" + path + ", stat=" + stat + ", data=" + ZnodeData.describe(data) + "]";
-}
-}
+        @Override
+        public String toString() {
+            return "Cached[path=" + path + ", stat=" + stat + ", data=" + ZnodeData.describe(data) + "]";
+        }
+    }
 
     /**
      * What changed since a subscriber of {@link #changes} was last told of a znode.

@@ -1,16 +1,17 @@
 package io.fluxkeeper.client;
 
-import org.jspecify.annotations.Nullable;
-import java.util.function.Function;
 import com.fasterxml.jackson.core.type.TypeReference;
-import io.fluxkeeper.core.znode.Stat;
-import reactor.core.publisher.Mono;
-import io.fluxkeeper.core.znode.ZnodePath;
-import io.fluxkeeper.core.protocol.ServerReply;
-import reactor.util.retry.Retry;
 import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.CreateMode;
+import io.fluxkeeper.core.znode.Stat;
+import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.util.retry.Retry;
+
 /**
  * The everyday calls for one path, with plain results: a {@link Znode}, text, an object or a {@link Stat}. They have the
  * guarantees of the calls of {@link FluxkeeperClient}, which return the service's whole reply. Immutable.
@@ -65,12 +66,15 @@ public final class ZnodeHandle {
 
     private <T> Mono<T> decoded(Function<Znode, T> decoder) {
         return get().map(decoder)
-                .onErrorMap(IllegalArgumentException.class, invalid -> new IllegalArgumentException(path + ": " + invalid.getMessage(), invalid));
+                .onErrorMap(
+                        IllegalArgumentException.class,
+                        invalid -> new IllegalArgumentException(path + ": " + invalid.getMessage(), invalid));
     }
 
     /** Its children as they were at one moment, in order; empty if it does not exist. All are held in memory. */
     public Flux<Znode> children() {
-        return state(ObserveSpec.subtree(path.value()).downTo(1)).filter(znode -> !znode.path().equals(path));
+        return state(ObserveSpec.subtree(path.value()).downTo(1))
+                .filter(znode -> !znode.path().equals(path));
     }
 
     /** Like {@link #children}, of the znode itself and everything below it. */
@@ -110,8 +114,13 @@ public final class ZnodeHandle {
      */
     public Mono<Stat> put(byte @Nullable [] data) {
         return set(data)
-                .onErrorResume(NoNodeException.class, missing -> MissingZnodes.withParents(client, path, create(data).map(Znode::stat)))
-                .retryWhen(Retry.max(RACES_MAX).filter(NodeExistsException.class::isInstance).onRetryExhaustedThrow((retries, last) -> last.failure()));
+                .onErrorResume(
+                        NoNodeException.class,
+                        missing -> MissingZnodes.withParents(
+                                client, path, create(data).map(Znode::stat)))
+                .retryWhen(Retry.max(RACES_MAX)
+                        .filter(NodeExistsException.class::isInstance)
+                        .onRetryExhaustedThrow((retries, last) -> last.failure()));
     }
 
     /** Deletes it, and emits whether it existed. Fails with {@link NotEmptyException} if it has children. */

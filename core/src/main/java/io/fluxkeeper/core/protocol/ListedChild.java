@@ -1,8 +1,8 @@
 package io.fluxkeeper.core.protocol;
 
-import io.fluxkeeper.core.znode.ZnodeData;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.WithData;
+import io.fluxkeeper.core.znode.ZnodeData;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record ListedChild(
         String name, byte @Nullable [] data, @Nullable Stat stat) implements WithData {
-@Override
-public String toString() {
-return "ListedChild[name=" + name + ", data=" + ZnodeData.describe(data) + ", stat=" + stat + "]";
-}
+    @Override
+    public String toString() {
+        return "ListedChild[name=" + name + ", data=" + ZnodeData.describe(data) + ", stat=" + stat + "]";
+    }
 }

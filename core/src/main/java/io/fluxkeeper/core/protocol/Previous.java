@@ -1,8 +1,8 @@
 package io.fluxkeeper.core.protocol;
 
-import io.fluxkeeper.core.znode.ZnodeData;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.WithData;
+import io.fluxkeeper.core.znode.ZnodeData;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,9 +14,8 @@ public record Previous(byte @Nullable [] data, Stat stat) implements WithData {
     /** Longer data are not returned: every peer keeps the reply, and need not have them at hand. */
     public static final int BYTES_MAX = 511;
 
-
-@Override
-public String toString() {
-return "Previous[data=" + ZnodeData.describe(data) + ", stat=" + stat + "]";
-}
+    @Override
+    public String toString() {
+        return "Previous[data=" + ZnodeData.describe(data) + ", stat=" + stat + "]";
+    }
 }

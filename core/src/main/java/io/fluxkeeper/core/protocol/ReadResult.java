@@ -1,11 +1,11 @@
 package io.fluxkeeper.core.protocol;
 
-import io.fluxkeeper.core.znode.ZnodeData;
-import io.fluxkeeper.core.znode.WithData;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.Stat;
+import io.fluxkeeper.core.znode.WithData;
+import io.fluxkeeper.core.znode.ZnodeData;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -30,13 +30,12 @@ public sealed interface ReadResult {
         public long bytes() {
             return data == null ? 0 : data.length;
         }
-    
 
-@Override
-public String toString() {
-return "Data[data=" + ZnodeData.describe(data) + ", stat=" + stat + "]";
-}
-}
+        @Override
+        public String toString() {
+            return "Data[data=" + ZnodeData.describe(data) + ", stat=" + stat + "]";
+        }
+    }
 
     /** @param stat null when the znode does not exist */
     record Existence(@Nullable Stat stat) implements ReadResult {}

@@ -1,6 +1,5 @@
 package io.fluxkeeper.core.protocol;
 
-import io.fluxkeeper.core.znode.ZnodeData;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
@@ -8,6 +7,7 @@ import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.WithData;
+import io.fluxkeeper.core.znode.ZnodeData;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -91,13 +91,12 @@ public sealed interface ServerReply {
         public long readBytes() {
             return data == null ? 0 : data.length;
         }
-    
 
-@Override
-public String toString() {
-return "Data[zxid=" + zxid + ", data=" + ZnodeData.describe(data) + ", stat=" + stat + "]";
-}
-}
+        @Override
+        public String toString() {
+            return "Data[zxid=" + zxid + ", data=" + ZnodeData.describe(data) + ", stat=" + stat + "]";
+        }
+    }
 
     /** @param stat null when the znode does not exist */
     record Existence(Zxid zxid, @Nullable Stat stat) implements ServerReply, Brief {}

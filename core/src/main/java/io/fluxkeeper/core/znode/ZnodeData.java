@@ -1,12 +1,11 @@
 package io.fluxkeeper.core.znode;
 
-import java.nio.CharBuffer;
-import java.nio.ByteBuffer;
-import java.util.HexFormat;
-import org.jspecify.annotations.Nullable;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.type.TypeReference;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
 
 /** Makes the data of a znode from text or an object, for any call that takes bytes. {@link WithData} reads it again. */
 public final class ZnodeData {
@@ -32,7 +31,9 @@ public final class ZnodeData {
         }
         String text = beginningOf(data);
         int shownMax = text == null ? HEX_BYTES_MAX : SHOWN_BYTES_MAX;
-        String shown = text == null ? "0x" + HexFormat.of().formatHex(data, 0, Math.min(data.length, shownMax)) : '"' + text + '"';
+        String shown = text == null
+                ? "0x" + HexFormat.of().formatHex(data, 0, Math.min(data.length, shownMax))
+                : '"' + text + '"';
         return data.length > shownMax ? shown + "... (" + data.length + " bytes)" : shown;
     }
 
@@ -40,10 +41,16 @@ public final class ZnodeData {
     private static @Nullable String beginningOf(byte[] data) {
         int length = Math.min(data.length, SHOWN_BYTES_MAX);
         CharBuffer decoded = CharBuffer.allocate(length);
-        if (UTF_8.newDecoder().decode(ByteBuffer.wrap(data, 0, length), decoded, length == data.length).isError()) {
+        if (UTF_8.newDecoder()
+                .decode(ByteBuffer.wrap(data, 0, length), decoded, length == data.length)
+                .isError()) {
             return null;
         }
-        String line = decoded.flip().toString().replace("\n", "\\n").replace("\r", "\\r").replace("\t", "\\t");
+        String line = decoded.flip()
+                .toString()
+                .replace("\n", "\\n")
+                .replace("\r", "\\r")
+                .replace("\t", "\\t");
         return line.chars().anyMatch(Character::isISOControl) ? null : line;
     }
 }

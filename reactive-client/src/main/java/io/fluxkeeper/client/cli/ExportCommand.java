@@ -84,8 +84,7 @@ final class ExportCommand extends ServiceCommand {
     }
 
     private static boolean lasts(TreeEvent.Present znode) {
-        return znode.stat() != null
-                && znode.stat().ephemeralOwner().equals(SessionId.NONE);
+        return znode.stat() != null && znode.stat().ephemeralOwner().equals(SessionId.NONE);
     }
 
     private Mono<Znode> with(FluxkeeperClient client, TreeEvent.Present znode) {

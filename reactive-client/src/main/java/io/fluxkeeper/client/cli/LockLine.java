@@ -68,7 +68,10 @@ final class LockLine {
     void add(ListedChild child) {
         Stat stat = child.stat();
         var named = NUMBERED.matcher(child.name());
-        if (stat != null && !stat.ephemeralOwner().equals(SessionId.NONE) && named.matches() && !TWIN.matcher(child.name()).find()) {
+        if (stat != null
+                && !stat.ephemeralOwner().equals(SessionId.NONE)
+                && named.matches()
+                && !TWIN.matcher(child.name()).find()) {
             size++;
             first.add(new Ticket(child.name(), named.group(1), child.data(), stat));
         }

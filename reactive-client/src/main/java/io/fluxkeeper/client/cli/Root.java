@@ -86,7 +86,7 @@ final class Root extends Surroundings implements AutoCloseable {
             hideParamSyntax = true,
             defaultValue = "${env:FLUXKEEPER_CONNECT:-" + ADDRESS_DEFAULT + "}",
             description = "Peers; one is enough. With /PATH at the end, all paths are below that root."
- + " Default: the variable FLUXKEEPER_CONNECT, or " + ADDRESS_DEFAULT)
+                    + " Default: the variable FLUXKEEPER_CONNECT, or " + ADDRESS_DEFAULT)
     private String[] addresses = {ADDRESS_DEFAULT};
 
     @Option(

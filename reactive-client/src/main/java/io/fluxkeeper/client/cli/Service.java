@@ -1,13 +1,12 @@
 package io.fluxkeeper.client.cli;
 
-import io.fluxkeeper.core.znode.ZnodePath;
-import java.util.stream.Stream;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.FluxkeeperClientBuilder;
 import io.fluxkeeper.client.FluxkeeperException;
 import io.fluxkeeper.client.NotReachableException;
 import io.fluxkeeper.client.OutcomeUnknownException;
 import io.fluxkeeper.client.PeerStatus;
+import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +16,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -94,7 +94,8 @@ final class Service implements AutoCloseable {
         this.addresses = named(addresses);
         this.timeout = timeout;
         this.console = console;
-        this.each = Stream.of(addresses).map(address -> address.split("/", 2)[0]).toList();
+        this.each =
+                Stream.of(addresses).map(address -> address.split("/", 2)[0]).toList();
         this.single = () -> {
             FluxkeeperClientBuilder one =
                     FluxkeeperClient.builder().requestTimeout(timeout).connectTimeout(timeout);

@@ -113,7 +113,8 @@ final class SubtreeCopy {
                     return exact.zxid();
                 } else if (event instanceof TreeEvent.Reset) {
                     startOver();
-                } else if (event instanceof TreeEvent.OfZnode znode && !ServiceZnodes.contain(source.root(), znode.path())) {
+                } else if (event instanceof TreeEvent.OfZnode znode
+                        && !ServiceZnodes.contain(source.root(), znode.path())) {
                     take(znode);
                 }
             }

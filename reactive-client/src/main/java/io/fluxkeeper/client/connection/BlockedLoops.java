@@ -1,15 +1,15 @@
 package io.fluxkeeper.client.connection;
 
-import org.slf4j.LoggerFactory;
-import reactor.core.Disposable;
-import reactor.core.Disposables;
-import java.util.List;
-import java.util.HashMap;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
 
 /**
  * Logs where an application blocks the event loop of a client, long before its session is lost for lack of heartbeats. One
@@ -32,7 +32,10 @@ final class BlockedLoops {
             return Disposables.disposed();
         }
         Thread thread = Thread.currentThread();
-        WATCHED.merge(thread, new Watched(new LoopProbe(loop, thread), 1), (known, added) -> new Watched(known.probe, known.clients + 1));
+        WATCHED.merge(
+                thread,
+                new Watched(new LoopProbe(loop, thread), 1),
+                (known, added) -> new Watched(known.probe, known.clients + 1));
         if (!running) {
             Thread watchdog = new Thread(BlockedLoops::run, "fluxkeeper-watchdog");
             watchdog.setDaemon(true);
@@ -43,7 +46,8 @@ final class BlockedLoops {
     }
 
     private static synchronized void forget(Thread thread) {
-        WATCHED.computeIfPresent(thread, (same, known) -> known.clients == 1 ? null : new Watched(known.probe, known.clients - 1));
+        WATCHED.computeIfPresent(
+                thread, (same, known) -> known.clients == 1 ? null : new Watched(known.probe, known.clients - 1));
     }
 
     /** Empty when the thread has to end. */
@@ -70,6 +74,8 @@ final class BlockedLoops {
         LOG.warn(
                 "{} blocks the event loop {}, so the client sends no heartbeats and may lose its session and locks."
                         + " Move that work to Schedulers.boundedElastic(), with publishOn or subscribeOn",
-                blockage.place(), blockage.thread(), where);
+                blockage.place(),
+                blockage.thread(),
+                where);
     }
 }

@@ -1,6 +1,5 @@
 package io.fluxkeeper.client.connection;
 
-import reactor.core.Disposables;
 import io.fluxkeeper.link.HostsFile;
 import io.fluxkeeper.link.Loops;
 import io.fluxkeeper.link.Names;
@@ -19,6 +18,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
+import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
 import reactor.netty.resources.LoopResources;
 

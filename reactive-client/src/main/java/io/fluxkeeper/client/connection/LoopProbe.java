@@ -1,11 +1,12 @@
 package io.fluxkeeper.client.connection;
 
-import java.util.concurrent.RejectedExecutionException;
-import java.util.regex.Pattern;
-import java.util.concurrent.Executor;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+
 /**
  * Finds out whether one event loop is blocked, by giving it a task and looking at its thread while the task has not run. It
  * counts looks instead of time, so a pause of the whole process is not blamed on whatever code was running.

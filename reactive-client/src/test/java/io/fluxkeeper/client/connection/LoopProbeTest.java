@@ -1,22 +1,23 @@
 package io.fluxkeeper.client.connection;
 
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.AfterEach;
-import java.util.Objects;
-import java.util.List;
-import java.util.Queue;
-import java.net.InetAddress;
-import java.util.ArrayDeque;
-import org.junit.jupiter.api.Test;
-import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.net.ServerSocket;
-import java.io.IOException;
-import java.util.stream.Stream;
-import java.util.concurrent.Callable;
-import java.util.concurrent.FutureTask;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** The test decides when the loop runs its tasks, and when the probe looks. */
 @Timeout(120)
@@ -49,7 +50,11 @@ class LoopProbeTest {
 
     /** The first look only gives the loop its task. */
     private static List<String> placesAfter(int looks, LoopProbe probe) {
-        return Stream.generate(probe::look).limit(1L + looks).filter(Objects::nonNull).map(found -> found.place().getMethodName()).toList();
+        return Stream.generate(probe::look)
+                .limit(1L + looks)
+                .filter(Objects::nonNull)
+                .map(found -> found.place().getMethodName())
+                .toList();
     }
 
     @Test
@@ -75,7 +80,10 @@ class LoopProbeTest {
     void aBlockingSocketCountsAsWaiting() throws IOException {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Thread thread = started(socket::accept);
-            await().atMost(SOON).until(() -> placesAfter(LoopProbe.WAITING_LOOKS, new LoopProbe(tasks::add, thread)).size() == 1);
+            await().atMost(SOON)
+                    .until(() -> placesAfter(LoopProbe.WAITING_LOOKS, new LoopProbe(tasks::add, thread))
+                                    .size()
+                            == 1);
         }
     }
 }

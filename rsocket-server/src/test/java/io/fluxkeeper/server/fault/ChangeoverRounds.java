@@ -1,22 +1,23 @@
 package io.fluxkeeper.server.fault;
 
-import java.util.concurrent.Callable;
-import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.Path;
-import org.junit.jupiter.api.Timeout;
-import java.util.Map;
-import java.time.Duration;
-import java.io.IOException;
-import java.io.File;
-import java.util.ArrayList;
-import java.nio.file.Files;
-import org.junit.jupiter.api.Test;
-import java.util.List;
-import io.fluxkeeper.server.TestPorts;
-import java.util.stream.Collectors;
-import java.util.LinkedHashMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
+import io.fluxkeeper.server.TestPorts;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Processes with Curator's recipes and processes with ours contend for the same paths. Each round kills one of them, and
@@ -26,7 +27,8 @@ import static org.awaitility.Awaitility.await;
 class ChangeoverRounds {
     private static final int ROUNDS = Integer.getInteger("changeover.rounds", 4);
     private static final String RELEASED = System.getProperty("changeover.released");
-    private static final String CLASS_PATH = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
+    private static final String CLASS_PATH =
+            System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
     private static final Duration PATIENCE = Duration.ofSeconds(180);
 
     /** Of each process at each path, between two kills. */
@@ -44,7 +46,9 @@ class ChangeoverRounds {
         try (ProcessEnsemble ensemble = ProcessEnsemble.prepared(directory)
                 .started(peer -> peer.with("--zookeeper-port", String.valueOf(ports.get(peer.id - 1))))) {
             ensemble.awaitServing();
-            startAll(String.join(",", ensemble.addresses()), ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(",")));
+            startAll(
+                    String.join(",", ensemble.addresses()),
+                    ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(",")));
             for (int round = 0; round < ROUNDS; round++) {
                 awaitTurns();
                 if (round % 3 == 0) {
@@ -58,7 +62,8 @@ class ChangeoverRounds {
             }
             awaitTurns();
             for (Instance instance : instances) {
-                System.out.printf("changeover: rounds=%d %s turns=%d%n", ROUNDS, instance.log.getFileName(), instance.turns("/"));
+                System.out.printf(
+                        "changeover: rounds=%d %s turns=%d%n", ROUNDS, instance.log.getFileName(), instance.turns("/"));
             }
         } finally {
             instances.forEach(instance -> instance.process.destroyForcibly());
@@ -68,12 +73,14 @@ class ChangeoverRounds {
 
     private void startAll(String addresses, String zooKeeperAddresses) throws IOException {
         for (int i = 0; i < 2; i++) {
-            instances.add(new Instance(ChangeoverWorker.CURATOR, CLASS_PATH, zooKeeperAddresses, ChangeoverWorker.PATHS));
+            instances.add(
+                    new Instance(ChangeoverWorker.CURATOR, CLASS_PATH, zooKeeperAddresses, ChangeoverWorker.PATHS));
             instances.add(new Instance("ours", CLASS_PATH, addresses, ChangeoverWorker.PATHS));
         }
         if (RELEASED != null) {
             assertThat(Path.of(RELEASED)).exists();
-            instances.add(new Instance("released", RELEASED + File.pathSeparator + CLASS_PATH, addresses, List.of("/selector", "/mutex")));
+            instances.add(new Instance(
+                    "released", RELEASED + File.pathSeparator + CLASS_PATH, addresses, List.of("/selector", "/mutex")));
         }
     }
 
@@ -99,10 +106,12 @@ class ChangeoverRounds {
         Instance(String library, String classPath, String addresses, List<String> paths) throws IOException {
             this.paths = paths;
             log = directory.resolve(library + "-" + instances.size());
-            command = new ProcessBuilder(ServerProcess.JAVA.toString(), "-Xmx128m", "-XX:TieredStopAtLevel=1", "-cp", classPath)
+            command = new ProcessBuilder(
+                            ServerProcess.JAVA.toString(), "-Xmx128m", "-XX:TieredStopAtLevel=1", "-cp", classPath)
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-            command.command().addAll(List.of(ChangeoverWorker.class.getName(), library, addresses, directory.toString()));
+            command.command()
+                    .addAll(List.of(ChangeoverWorker.class.getName(), library, addresses, directory.toString()));
             command.command().addAll(paths);
             process = command.start();
         }
@@ -115,8 +124,13 @@ class ChangeoverRounds {
         /** At the paths that begin so. Fails if it has ever met another holder. */
         long turns(String path) throws IOException {
             List<String> lines = Files.readAllLines(log);
-            assertThat(lines).as("%s", log.getFileName()).filteredOn(line -> line.contains(ChangeoverWorker.OVERLAP)).isEmpty();
-            return lines.stream().filter(line -> line.startsWith(ChangeoverWorker.HELD + path)).count();
+            assertThat(lines)
+                    .as("%s", log.getFileName())
+                    .filteredOn(line -> line.contains(ChangeoverWorker.OVERLAP))
+                    .isEmpty();
+            return lines.stream()
+                    .filter(line -> line.startsWith(ChangeoverWorker.HELD + path))
+                    .count();
         }
     }
 }

@@ -1,27 +1,27 @@
 package io.fluxkeeper.server.fault;
 
-import org.apache.curator.retry.RetryForever;
-import io.fluxkeeper.client.FluxkeeperClient;
-import org.apache.curator.framework.CuratorFramework;
-import io.fluxkeeper.client.recipe.lock.Locks;
-import java.io.UncheckedIOException;
-import reactor.core.publisher.Mono;
-import io.fluxkeeper.client.recipe.lock.LockSpec;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.io.IOException;
-import java.util.List;
-import org.apache.curator.framework.CuratorFrameworkFactory;
-import java.util.concurrent.locks.LockSupport;
-import java.nio.channels.FileChannel;
-import reactor.core.scheduler.Schedulers;
-import io.fluxkeeper.client.recipe.leader.Elections;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.recipe.leader.Elections;
+import io.fluxkeeper.client.recipe.lock.LockSpec;
+import io.fluxkeeper.client.recipe.lock.Locks;
 import io.fluxkeeper.server.recipe.CuratorRecipe;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.retry.RetryForever;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 /**
  * A process that contends for all {@link #PATHS} again and again, with Curator's recipes or with ours. Whoever has its turn
@@ -57,7 +57,8 @@ final class ChangeoverWorker {
     }
 
     private static Recipes curators(String addresses) {
-        CuratorFramework curator = CuratorFrameworkFactory.newClient(addresses, SESSION_MILLIS, SESSION_MILLIS, new RetryForever(RETRY_MILLIS));
+        CuratorFramework curator = CuratorFrameworkFactory.newClient(
+                addresses, SESSION_MILLIS, SESSION_MILLIS, new RetryForever(RETRY_MILLIS));
         curator.start();
         return (path, shared, work) -> recipeAt(path, shared).hold(curator, path, work);
     }
@@ -72,13 +73,20 @@ final class ChangeoverWorker {
     }
 
     private static Recipes ours(String addresses) {
-        FluxkeeperClient client = FluxkeeperClient.builder().addresses(addresses).sessionTimeout(Duration.ofMillis(SESSION_MILLIS)).lasting().connect().block();
+        FluxkeeperClient client = FluxkeeperClient.builder()
+                .addresses(addresses)
+                .sessionTimeout(Duration.ofMillis(SESSION_MILLIS))
+                .lasting()
+                .connect()
+                .block();
         return (path, shared, work) -> {
             Mono<?> turn = Mono.fromRunnable(work).subscribeOn(Schedulers.boundedElastic());
             if (path.equals("/latch") || path.equals("/selector")) {
                 Elections.of(client).lead(path, term -> turn).blockLast();
             } else {
-                Locks.of(client).using(shared ? LockSpec.shared(path) : LockSpec.exclusive(path), fence -> turn).blockLast();
+                Locks.of(client)
+                        .using(shared ? LockSpec.shared(path) : LockSpec.exclusive(path), fence -> turn)
+                        .blockLast();
             }
         };
     }

@@ -1,36 +1,35 @@
 package io.fluxkeeper.server.recipe;
 
-import org.apache.curator.retry.RetryForever;
+import static io.fluxkeeper.server.recipe.RecipeScene.SOON;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 import io.fluxkeeper.client.FluxkeeperClient;
-import org.apache.curator.framework.CuratorFramework;
-import io.fluxkeeper.client.recipe.lock.Locks;
-import reactor.core.publisher.Mono;
-import java.util.concurrent.TimeUnit;
-import org.apache.curator.framework.recipes.locks.InterProcessReadWriteLock;
-import io.fluxkeeper.client.recipe.lock.LockSpec;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.AfterAll;
 import io.fluxkeeper.client.recipe.lock.Lease;
-import org.junit.jupiter.api.AfterEach;
-import java.util.ArrayList;
+import io.fluxkeeper.client.recipe.lock.LockSpec;
+import io.fluxkeeper.client.recipe.lock.Locks;
 import io.fluxkeeper.core.znode.CreateMode;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.BeforeAll;
-import java.util.concurrent.CompletableFuture;
-import java.util.List;
-import org.apache.curator.framework.CuratorFrameworkFactory;
-import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import io.fluxkeeper.core.znode.ZnodePath;
-import java.util.concurrent.Future;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import static io.fluxkeeper.server.recipe.RecipeScene.SOON;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.framework.recipes.locks.InterProcessReadWriteLock;
+import org.apache.curator.retry.RetryForever;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import reactor.core.publisher.Mono;
 
 /** Our locks, Curator's recipes and the locks of earlier clients stand in one line. */
 @Timeout(120)
@@ -50,7 +49,8 @@ class CuratorLineTest {
         scene = new RecipeScene();
         client = scene.client();
         locks = Locks.of(client);
-        curator = CuratorFrameworkFactory.newClient(scene.server.zooKeeperAddress().orElseThrow().toString(), new RetryForever(100));
+        curator = CuratorFrameworkFactory.newClient(
+                scene.server.zooKeeperAddress().orElseThrow().toString(), new RetryForever(100));
         curator.start();
         curator.blockUntilConnected();
     }
@@ -68,7 +68,8 @@ class CuratorLineTest {
 
     @ParameterizedTest
     @CsvSource({"LATCH,false,3", "SELECTOR,false,1", "MUTEX,false,1", "WRITE,false,3", "READ,false,3", "WRITE,true,3"})
-    void theyTakeTurnsInTheOrderOfArrival(CuratorRecipe recipe, boolean shared, int znodesBehindCurator) throws Exception {
+    void theyTakeTurnsInTheOrderOfArrival(CuratorRecipe recipe, boolean shared, int znodesBehindCurator)
+            throws Exception {
         String path = "/turns/" + recipe + shared;
         LockSpec spec = shared ? LockSpec.shared(path) : LockSpec.exclusive(path);
         List<AutoCloseable> line = new ArrayList<>();
@@ -97,7 +98,10 @@ class CuratorLineTest {
         try (var first = theirs("0", CuratorRecipe.READ, "/readers")) {
             await().atMost(SOON).until(() -> holders.size() == 1);
             Lease second = locks.acquire(LockSpec.shared("/readers")).block(SOON);
-            CuratorRecipe.READ.hold(curator, "/readers", () -> assertThat(scene.children("/readers")).hasSize(3));
+            CuratorRecipe.READ.hold(
+                    curator,
+                    "/readers",
+                    () -> assertThat(scene.children("/readers")).hasSize(3));
             second.release().block(SOON);
         }
     }
@@ -121,8 +125,11 @@ class CuratorLineTest {
     /** Clients of 5cbbbc4 read the end of a name, and take the lock if their own name is the first of all. */
     @Test
     void earlierClientsKeepTheirPlaceAndRespectOurs() throws Exception {
-        String start = "/earlier/in" + Long.toHexString(client.create("/earlier", null).block(SOON).zxid().value());
-        Mono<ZnodePath> entering = client.create(start + "-sole-lock-", null, CreateMode.EPHEMERAL_SEQUENTIAL).map(created -> created.path());
+        String start = "/earlier/in"
+                + Long.toHexString(
+                        client.create("/earlier", null).block(SOON).zxid().value());
+        Mono<ZnodePath> entering = client.create(start + "-sole-lock-", null, CreateMode.EPHEMERAL_SEQUENTIAL)
+                .map(created -> created.path());
         ZnodePath holder = entering.block(SOON);
         ZnodePath impatient = entering.block(SOON);
         try (var waiting = ours("ours", LockSpec.exclusive("/earlier"))) {
@@ -137,7 +144,8 @@ class CuratorLineTest {
     }
 
     private AutoCloseable ours(String name, LockSpec spec) {
-        return locks.using(spec, fence -> Mono.never().doFirst(() -> holders.add(name))).subscribe()::dispose;
+        return locks.using(spec, fence -> Mono.never().doFirst(() -> holders.add(name)))
+                .subscribe()::dispose;
     }
 
     private AutoCloseable theirs(String name, CuratorRecipe recipe, String path) {
@@ -156,6 +164,7 @@ class CuratorLineTest {
     }
 
     private static void awaitZnodes(String path, int count) {
-        await().atMost(SOON).untilAsserted(() -> assertThat(scene.children(path)).hasSize(count));
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(scene.children(path)).hasSize(count));
     }
 }

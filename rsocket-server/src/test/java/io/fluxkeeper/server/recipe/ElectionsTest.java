@@ -1,6 +1,5 @@
 package io.fluxkeeper.server.recipe;
 
-import io.fluxkeeper.client.recipe.leader.Election;
 import static io.fluxkeeper.server.recipe.RecipeScene.SOON;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,6 +10,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.recipe.leader.Election;
 import io.fluxkeeper.client.recipe.leader.Elections;
 import io.fluxkeeper.client.recipe.leader.Term;
 import io.fluxkeeper.client.recipe.lock.Contender;
@@ -138,9 +138,14 @@ class ElectionsTest {
         logger.addAppender(lines);
         FluxkeeperClient client = scene.client(SOON);
         AtomicBoolean end = new AtomicBoolean();
-        var leading = Election.of("/named").lead(client, term -> Mono.fromRunnable(() -> spinUntil(end))).then().toFuture();
+        var leading = Election.of("/named")
+                .lead(client, term -> Mono.fromRunnable(() -> spinUntil(end)))
+                .then()
+                .toFuture();
         try {
-            await().atMost(SOON).untilAsserted(() -> assertThat(lines.list).anyMatch(line -> line.getFormattedMessage().contains("ElectionsTest.spinUntil(")));
+            await().atMost(SOON)
+                    .untilAsserted(() -> assertThat(lines.list)
+                            .anyMatch(line -> line.getFormattedMessage().contains("ElectionsTest.spinUntil(")));
             assertThat(client.leaseLeft()).isPositive();
         } finally {
             end.set(true);
@@ -151,7 +156,7 @@ class ElectionsTest {
 
     private static void spinUntil(AtomicBoolean end) {
         while (!end.get()) {
-            Thread.onSpinWait();
+            // these tests do not let anybody wait on an event loop
         }
     }
 

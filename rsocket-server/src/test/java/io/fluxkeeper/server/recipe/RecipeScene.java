@@ -1,23 +1,26 @@
 package io.fluxkeeper.server.recipe;
 
-import io.fluxkeeper.server.config.ConfigKey;
-import java.util.function.UnaryOperator;
-import io.fluxkeeper.client.FluxkeeperClientBuilder;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.FluxkeeperClientBuilder;
 import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.server.FluxkeeperServer;
+import io.fluxkeeper.server.config.ConfigKey;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /** A peer and clients of it. */
 final class RecipeScene implements AutoCloseable {
     static final Duration SOON = Duration.ofSeconds(60);
 
-    final FluxkeeperServer server = FluxkeeperServer.builder().set(ConfigKey.ZOOKEEPER_PORT, "0").start().block(SOON);
+    final FluxkeeperServer server = FluxkeeperServer.builder()
+            .set(ConfigKey.ZOOKEEPER_PORT, "0")
+            .start()
+            .block(SOON);
     private final List<FluxkeeperClient> clients = new ArrayList<>();
 
     RecipeScene() {

@@ -1,36 +1,37 @@
 package io.fluxkeeper.server.recipe;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import io.fluxkeeper.core.znode.CreateMode;
-import io.fluxkeeper.client.Freshness;
-import org.junit.jupiter.api.AfterAll;
-import io.fluxkeeper.core.znode.Acl;
-import io.fluxkeeper.client.recipe.lock.Locks;
-import io.fluxkeeper.client.TreeEvent;
-import io.fluxkeeper.core.znode.ZnodePath;
-import java.util.List;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Timeout;
-import io.fluxkeeper.core.Zxid;
-import java.io.ByteArrayOutputStream;
-import org.junit.jupiter.api.BeforeAll;
-import java.io.InputStream;
-import io.fluxkeeper.core.znode.QuotaLimits;
-import io.fluxkeeper.client.NoNodeException;
-import io.fluxkeeper.client.BadRequestException;
-import io.fluxkeeper.core.protocol.ReadOperation;
-import io.fluxkeeper.client.WatchSpec;
-import io.fluxkeeper.core.protocol.Condition;
-import io.fluxkeeper.client.FluxkeeperClient;
-import java.io.PrintStream;
-import io.fluxkeeper.client.cli.Cli;
-import io.fluxkeeper.client.ChildrenSpec;
-import org.junit.jupiter.api.Test;
 import static io.fluxkeeper.server.recipe.RecipeScene.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+
+import io.fluxkeeper.client.BadRequestException;
+import io.fluxkeeper.client.ChildrenSpec;
+import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.Freshness;
+import io.fluxkeeper.client.NoNodeException;
+import io.fluxkeeper.client.TreeEvent;
+import io.fluxkeeper.client.WatchSpec;
+import io.fluxkeeper.client.cli.Cli;
+import io.fluxkeeper.client.recipe.lock.Locks;
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.protocol.Condition;
+import io.fluxkeeper.core.protocol.ReadOperation;
+import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.znode.CreateMode;
+import io.fluxkeeper.core.znode.QuotaLimits;
+import io.fluxkeeper.core.znode.ZnodePath;
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Clients and commands with a root, checked by a client without one. */
 @Timeout(120)
@@ -63,37 +64,65 @@ class RootPathTest {
     void callsAndTheirAnswersAreRelativeToARootThatIsCreated() {
         FluxkeeperClient client = below("/teams/new/calls");
         assertThat(client.create("/a", null).block(SOON).path()).hasToString("/a");
-        assertThat(client.create("/", null, CreateMode.EPHEMERAL_SEQUENTIAL).block(SOON).path()).hasToString("/0000000001");
-        client.withoutRoot().create("/teams/new/calls-not", null, CreateMode.EPHEMERAL).block(SOON);
+        assertThat(client.create("/", null, CreateMode.EPHEMERAL_SEQUENTIAL)
+                        .block(SOON)
+                        .path())
+                .hasToString("/0000000001");
+        client.withoutRoot()
+                .create("/teams/new/calls-not", null, CreateMode.EPHEMERAL)
+                .block(SOON);
         client.set("/a", ONE).block(SOON);
 
         assertThat(whole.get("/teams/new/calls/a").block(SOON).text()).isEqualTo("1");
-        assertThat(client.getInParts("/a", 1, Freshness.local()).blockLast(SOON).text()).isEqualTo("1");
+        assertThat(client.getInParts("/a", 1, Freshness.local()).blockLast(SOON).text())
+                .isEqualTo("1");
         assertThat(client.childNames(ChildrenSpec.of("/")).toIterable()).containsExactly("0000000001", "a");
-        assertThat(client.list(ChildrenSpec.of("/"), true).blockLast(SOON).text()).isEqualTo("1");
+        assertThat(client.list(ChildrenSpec.of("/"), true).blockLast(SOON).text())
+                .isEqualTo("1");
         assertThat(client.ephemerals().map(ZnodePath::value).toIterable()).containsExactly("/0000000001");
         assertThatThrownBy(() -> client.get("/b").block(SOON))
                 .hasMessageContaining("/teams/new/calls/b")
-                .isInstanceOfSatisfying(NoNodeException.class, missing -> assertThat(missing.path()).isEqualTo("/b"));
+                .isInstanceOfSatisfying(
+                        NoNodeException.class,
+                        missing -> assertThat(missing.path()).isEqualTo("/b"));
     }
 
     @Test
     void soIsEveryPartOfATransactionOrOfSeveralReads() {
         FluxkeeperClient client = below("/teams/multi");
         Zxid created = client.create("/a", ONE).block(SOON).zxid();
-        var chosen = client.when(Condition.exists("/a"), Condition.absent("/teams"), Condition.version("/a", 0), Condition.czxid("/a", created), Condition.data("/a", ONE))
+        var chosen = client.when(
+                        Condition.exists("/a"),
+                        Condition.absent("/teams"),
+                        Condition.version("/a", 0),
+                        Condition.czxid("/a", created),
+                        Condition.data("/a", ONE))
                 .then(multi -> multi.create("/b", null, CreateMode.PERSISTENT))
                 .commit()
                 .block(SOON);
         assertThat(chosen.results()).extracting("path").containsExactly(ZnodePath.of("/b"));
 
-        var done = client.multi().create("/c", null, CreateMode.PERSISTENT).check("/a", 0).set("/c", ONE, 0).setAcl("/c", null, 0).delete("/a", 0).deleteSubtree("/b", true).commit().block(SOON);
+        var done = client.multi()
+                .create("/c", null, CreateMode.PERSISTENT)
+                .check("/a", 0)
+                .set("/c", ONE, 0)
+                .setAcl("/c", null, 0)
+                .delete("/a", 0)
+                .deleteSubtree("/b", true)
+                .commit()
+                .block(SOON);
         ZnodePath c = ZnodePath.of("/c");
         assertThat(done.results().get(0)).extracting("path").isEqualTo(c);
         assertThat(scene.children("/teams/multi")).containsExactly("c");
 
-        List<ReadOperation> reads = List.of(new ReadOperation.Get(c), new ReadOperation.Exists(c), new ReadOperation.Children(c), new ReadOperation.GetAcl(c));
-        assertThat(client.multiRead(reads).block(SOON).results()).extracting("stat.czxid").containsOnly(done.zxid());
+        List<ReadOperation> reads = List.of(
+                new ReadOperation.Get(c),
+                new ReadOperation.Exists(c),
+                new ReadOperation.Children(c),
+                new ReadOperation.GetAcl(c));
+        assertThat(client.multiRead(reads).block(SOON).results())
+                .extracting("stat.czxid")
+                .containsOnly(done.zxid());
     }
 
     @Test
@@ -102,8 +131,15 @@ class RootPathTest {
         Zxid before = client.lastSeen();
         client.create("/twice", null).block(SOON);
 
-        assertThat(client.observe("/").ofType(TreeEvent.Present.class).take(2).map(event -> event.path().value()).toIterable()).containsExactly("/", "/twice");
-        assertThat(client.watch(WatchSpec.znode("/twice").after(before)).blockFirst(SOON)).extracting("path").hasToString("/twice");
+        assertThat(client.observe("/")
+                        .ofType(TreeEvent.Present.class)
+                        .take(2)
+                        .map(event -> event.path().value())
+                        .toIterable())
+                .containsExactly("/", "/twice");
+        assertThat(client.watch(WatchSpec.znode("/twice").after(before)).blockFirst(SOON))
+                .extracting("path")
+                .hasToString("/twice");
     }
 
     @Test
@@ -121,7 +157,10 @@ class RootPathTest {
         Locks second = Locks.of(below("/gone/second"));
         whole.deleteSubtree("/gone").blockLast(SOON);
 
-        first.usingLock("/lock", outer -> second.usingLock("/lock", fence -> fence.write(multi -> multi.set("/", ONE, -1)))).blockLast(SOON);
+        first.usingLock(
+                        "/lock",
+                        outer -> second.usingLock("/lock", fence -> fence.write(multi -> multi.set("/", ONE, -1))))
+                .blockLast(SOON);
 
         assertThat(whole.get("/gone/second").block(SOON).text()).isEqualTo("1");
         scene.expectNothingLeftAt("/gone/first/lock");
@@ -141,7 +180,8 @@ class RootPathTest {
     @Test
     void wrongRootsAndPathsAreNamed() {
         assertThatThrownBy(() -> below("app")).hasMessage("root: a path starts with /: \"app\"");
-        assertThatThrownBy(() -> FluxkeeperClient.builder().addresses("127.0.0.1:1/a,127.0.0.1:2/b")).hasMessage("a client has one root, not both /a and /b");
+        assertThatThrownBy(() -> FluxkeeperClient.builder().addresses("127.0.0.1:1/a,127.0.0.1:2/b"))
+                .hasMessage("a client has one root, not both /a and /b");
         FluxkeeperClient client = below("/teams/wrong");
         for (String path : List.of("x", "", "/../x")) {
             assertThatThrownBy(() -> client.create(path, null).block(SOON)).isInstanceOf(BadRequestException.class);
@@ -156,7 +196,8 @@ class RootPathTest {
         run(0, "/cli", "cp", "-r", "/", "/", "--to", address("/copy"));
         assertThat(whole.get("/copy/zookeeper").block(SOON).text()).isEqualTo("ours");
 
-        assertThat(run(2, "/cli", "cp", "-r", "--replace", "/zookeeper", "/cli", "--to", address(""))).contains("both ensembles are the same");
+        assertThat(run(2, "/cli", "cp", "-r", "--replace", "/zookeeper", "/cli", "--to", address("")))
+                .contains("both ensembles are the same");
         assertThat(run(2, "/cli", "delete", "-r", "/")).contains("connect without it");
         run(0, "/cli", "delete", "-r", "/zookeeper");
         assertThat(scene.children("/cli")).isEmpty();
@@ -169,7 +210,8 @@ class RootPathTest {
     private static String run(int expectedCode, String root, String... words) {
         ByteArrayOutputStream said = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(said, true, UTF_8);
-        String[] line = Stream.concat(Stream.of("-c", address(root)), Stream.of(words)).toArray(String[]::new);
+        String[] line =
+                Stream.concat(Stream.of("-c", address(root)), Stream.of(words)).toArray(String[]::new);
         int code = Cli.run(line, InputStream.nullInputStream(), out, out, new AtomicBoolean());
         assertThat(code).as(said.toString(UTF_8)).isEqualTo(expectedCode);
         return said.toString(UTF_8);

@@ -1,31 +1,30 @@
 package io.fluxkeeper.server.recipe;
 
-import java.util.List;
-import org.junit.jupiter.params.provider.CsvSource;
-import com.fasterxml.jackson.core.type.TypeReference;
-import io.fluxkeeper.client.ZnodeHandle;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.Test;
-import io.fluxkeeper.client.ChildrenSpec;
-import io.fluxkeeper.client.recipe.member.Group;
-import io.fluxkeeper.core.znode.ZnodePath;
-import io.fluxkeeper.core.znode.ZnodeData;
-import reactor.test.StepVerifier;
-import io.fluxkeeper.client.TreeEvent;
-import io.fluxkeeper.client.BadVersionException;
-import io.fluxkeeper.client.FluxkeeperClient;
-import reactor.core.publisher.Flux;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.Map;
-import io.fluxkeeper.client.ClientClosedException;
-import io.fluxkeeper.client.ObserveSpec;
-import io.fluxkeeper.client.Znode;
-import org.junit.jupiter.api.AutoClose;
 import static io.fluxkeeper.server.recipe.RecipeScene.SOON;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import io.fluxkeeper.client.BadVersionException;
+import io.fluxkeeper.client.ChildrenSpec;
+import io.fluxkeeper.client.ClientClosedException;
+import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.ObserveSpec;
+import io.fluxkeeper.client.TreeEvent;
+import io.fluxkeeper.client.Znode;
+import io.fluxkeeper.client.ZnodeHandle;
+import io.fluxkeeper.client.recipe.member.Group;
+import io.fluxkeeper.core.znode.ZnodeData;
+import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import reactor.core.publisher.Flux;
+import reactor.test.StepVerifier;
 
 /** Text, JSON and the present state, without replies and bytes. */
 @Timeout(120)
@@ -41,10 +40,13 @@ class ZnodeHandleTest {
     void putCreatesOrReplacesAndAMissingZnodeIsEmpty() {
         ZnodeHandle limits = client.at("/config/of").child("limits");
         assertThat(limits.text().blockOptional(SOON)).isEmpty();
-        Flux.range(0, 3).flatMap(racing -> limits.put(ZnodeData.json(new Limits(7)))).blockLast(SOON);
+        Flux.range(0, 3)
+                .flatMap(racing -> limits.put(ZnodeData.json(new Limits(7))))
+                .blockLast(SOON);
 
         assertThat(limits.json(Limits.class).block(SOON)).isEqualTo(new Limits(7));
-        assertThat(limits.json(new TypeReference<Map<String, Long>>() {}).block(SOON)).containsEntry("requests", 7L);
+        assertThat(limits.json(new TypeReference<Map<String, Long>>() {}).block(SOON))
+                .containsEntry("requests", 7L);
         assertThat(limits.get().block(SOON).version()).isEqualTo(2);
         assertThatThrownBy(() -> limits.set(null, 1).block(SOON)).isInstanceOf(BadVersionException.class);
         assertThat(limits.delete().repeat(1).toIterable()).containsExactly(true, false);
@@ -54,7 +56,9 @@ class ZnodeHandleTest {
     @CsvSource({"'{\"requests\":\"many\"}',requests:", "null,it is null", "'',No content"})
     void wrongJsonNamesThePathAndWhatIsWrong(String data, String reason) {
         ZnodeHandle wrong = client.at("/wrong");
-        assertThatThrownBy(() -> wrong.put(ZnodeData.text(data)).then(wrong.json(Limits.class)).block(SOON))
+        assertThatThrownBy(() -> wrong.put(ZnodeData.text(data))
+                        .then(wrong.json(Limits.class))
+                        .block(SOON))
                 .hasMessageContainingAll("/wrong: the data is no", "Limits", reason);
     }
 
@@ -62,10 +66,17 @@ class ZnodeHandleTest {
     void thePresentStateEnds() {
         client.at("/state/a/b").put(ZnodeData.text("deep")).block(SOON);
 
-        assertThat(client.observe(ObserveSpec.subtree("/state").untilExact().downTo(1).includingData()).map(TreeEvent::item).collectList().block(SOON))
+        assertThat(client.observe(ObserveSpec.subtree("/state")
+                                .untilExact()
+                                .downTo(1)
+                                .includingData())
+                        .map(TreeEvent::item)
+                        .collectList()
+                        .block(SOON))
                 .containsExactly("reset", "present", "present", "exact");
         assertThat(client.at("/state").subtree().map(Znode::text).toIterable()).containsExactly("", "", "deep");
-        assertThat(client.at("/state").children().map(Znode::path).toIterable()).containsExactly(ZnodePath.of("/state/a"));
+        assertThat(client.at("/state").children().map(Znode::path).toIterable())
+                .containsExactly(ZnodePath.of("/state/a"));
         assertThat(client.at("/nothing").subtree().toIterable()).isEmpty();
     }
 
@@ -94,7 +105,8 @@ class ZnodeHandleTest {
 
     @Test
     void longAndBinaryDataStayOneShortLine() {
-        assertThat(ZnodeData.describe(ZnodeData.text("€".repeat(100)))).isEqualTo('"' + "€".repeat(66) + "\"... (300 bytes)");
+        assertThat(ZnodeData.describe(ZnodeData.text("€".repeat(100))))
+                .isEqualTo('"' + "€".repeat(66) + "\"... (300 bytes)");
         assertThat(ZnodeData.describe(new byte[] {'a', (byte) 0xe2})).isEqualTo("0x61e2");
         assertThat(ZnodeData.describe(new byte[17])).isEqualTo("0x" + "00".repeat(16) + "... (17 bytes)");
     }

@@ -1,15 +1,16 @@
 package io.fluxkeeper.client.recipe.leader;
 
-import java.util.List;
 import io.fluxkeeper.client.FluxkeeperClient;
-import io.fluxkeeper.client.recipe.lock.DistributedLock;
-import reactor.core.publisher.Flux;
-import java.util.function.Function;
 import io.fluxkeeper.client.recipe.lock.Contender;
-import org.reactivestreams.Publisher;
-import java.time.Duration;
-import java.util.Optional;
+import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.client.recipe.lock.LockSpec;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.reactivestreams.Publisher;
+import reactor.core.publisher.Flux;
+
 /**
  * The election of one leader among all candidates at a path, with the guarantees of {@link Elections}. Immutable.
  *

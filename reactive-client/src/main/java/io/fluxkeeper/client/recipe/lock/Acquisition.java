@@ -1,15 +1,15 @@
 package io.fluxkeeper.client.recipe.lock;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Set;
-import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.SessionEvent;
 import io.fluxkeeper.client.SessionExpiredException;
 import io.fluxkeeper.client.recipe.support.Outlasting;
 import io.fluxkeeper.client.recipe.support.Tenure;
+import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscription;
@@ -83,7 +83,8 @@ final class Acquisition implements Subscription {
                 .flatMap(opened -> {
                     FluxkeeperClient session = client.inSession(opened.session());
                     Tenure tenure = Tenure.of(session, opened.session(), spec.notice());
-                    return Entrance.to(spec, session, Set.copyOf(withCurator)).doOnNext(entrance -> enter(entrance, tenure));
+                    return Entrance.to(spec, session, Set.copyOf(withCurator))
+                            .doOnNext(entrance -> enter(entrance, tenure));
                 });
         follow(entering, () -> {});
     }
@@ -183,7 +184,9 @@ final class Acquisition implements Subscription {
         if (failure instanceof Line.BehindCuratorException behind) {
             withCurator.add(behind.path);
         }
-        boolean lostItsPlace = failure instanceof Line.PlaceGoneException || failure instanceof Line.BehindCuratorException || failure instanceof SessionExpiredException;
+        boolean lostItsPlace = failure instanceof Line.PlaceGoneException
+                || failure instanceof Line.BehindCuratorException
+                || failure instanceof SessionExpiredException;
         boolean onlyTries = spec.patience() != null && spec.patience().isZero();
         if (!lostItsPlace && (onlyTries || !Outlasting.passes(failure))) {
             fail(failure);

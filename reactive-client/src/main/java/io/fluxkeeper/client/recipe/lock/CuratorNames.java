@@ -1,11 +1,11 @@
 package io.fluxkeeper.client.recipe.lock;
 
-import io.fluxkeeper.core.Zxid;
-import java.util.regex.Matcher;
-import org.jspecify.annotations.Nullable;
-import java.util.regex.Pattern;
-import java.util.List;
 import io.fluxkeeper.client.recipe.lock.Ticket.Kind;
+import io.fluxkeeper.core.Zxid;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes one line of our places and those of Curator's {@code LeaderLatch} and {@code InterProcessReadWriteLock}. Each of
@@ -28,7 +28,8 @@ final class CuratorNames {
     /** Sorts after the names of places, so a twin never hides who is first. */
     private static final String TWIN = "-twin-";
 
-    private static final Pattern PLACE = Pattern.compile("(?<!" + TWIN + ")(" + String.join("|", LATCH, READ, WRITE) + ")([0-9]{10}|-[0-9]{9,10})$");
+    private static final Pattern PLACE =
+            Pattern.compile("(?<!" + TWIN + ")(" + String.join("|", LATCH, READ, WRITE) + ")([0-9]{10}|-[0-9]{9,10})$");
 
     private CuratorNames() {}
 
@@ -51,7 +52,8 @@ final class CuratorNames {
     static @Nullable Ticket ticket(String name) {
         Matcher place = PLACE.matcher(name);
         return place.find()
-                ? Ticket.numbered(name, place.group(1).equals(READ) ? Kind.SHARED : Kind.EXCLUSIVE, place.group(2), true)
+                ? Ticket.numbered(
+                        name, place.group(1).equals(READ) ? Kind.SHARED : Kind.EXCLUSIVE, place.group(2), true)
                 : null;
     }
 }

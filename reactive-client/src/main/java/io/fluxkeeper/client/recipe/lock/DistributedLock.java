@@ -1,11 +1,12 @@
 package io.fluxkeeper.client.recipe.lock;
 
-import java.util.List;
 import io.fluxkeeper.client.FluxkeeperClient;
-import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
+import java.util.List;
 import java.util.function.Function;
 import org.reactivestreams.Publisher;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
 /**
  * A lock that all programs share, with the guarantees of {@link Locks}. Immutable.
  *

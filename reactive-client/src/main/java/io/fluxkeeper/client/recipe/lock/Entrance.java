@@ -1,9 +1,7 @@
 package io.fluxkeeper.client.recipe.lock;
 
-import java.util.Set;
-import java.util.Collections;
-import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.OutcomeUnknownException;
 import io.fluxkeeper.client.TreeEvent;
@@ -18,8 +16,10 @@ import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -40,7 +40,7 @@ final class Entrance {
         this.session = session;
         this.spec = spec;
         this.directories = directories;
-this.withCurator = withCurator;
+        this.withCurator = withCurator;
         this.data = Note.newFor(spec.holder()).toBytes();
     }
 
@@ -76,7 +76,8 @@ this.withCurator = withCurator;
         LockSpec.Part part = spec.parts().get(index);
         Zxid directory = directories.get(index);
         boolean twins = withCurator.contains(part.path());
-        List<String> names = new ArrayList<>(Collections.nCopies(part.permits(), Ticket.prefix(directory, part.kind(), twins)));
+        List<String> names =
+                new ArrayList<>(Collections.nCopies(part.permits(), Ticket.prefix(directory, part.kind(), twins)));
         if (twins) {
             names.addAll(CuratorNames.twins(directory, part.kind()));
         }
@@ -106,7 +107,7 @@ this.withCurator = withCurator;
                 tickets.add(ticket);
             }
             places.add(new Place(part, directories.get(i), List.copyOf(tickets), paths.subList(next, end)));
- next = end;
+            next = end;
         }
         return new Places(session, List.copyOf(places), data, zxid);
     }

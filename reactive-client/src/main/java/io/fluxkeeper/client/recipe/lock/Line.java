@@ -1,6 +1,5 @@
 package io.fluxkeeper.client.recipe.lock;
 
-import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.client.ChildrenSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.Freshness;
@@ -12,6 +11,7 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.EventType;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.Stat;
+import io.fluxkeeper.core.znode.ZnodePath;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
@@ -96,10 +96,9 @@ final class Line {
     /** What has to happen before it can be the place's turn; empty if it is. */
     private Mono<WatchSpec> obstacle() {
         Mono<WatchSpec> thorough = Mono.defer(this::lookAtAll);
-        Mono<WatchSpec> obstacle =
-                place.part().kind() == Kind.EXCLUSIVE
-                        ? isFirstOfAll().flatMap(first -> first ? Mono.empty() : thorough)
-                        : thorough;
+        Mono<WatchSpec> obstacle = place.part().kind() == Kind.EXCLUSIVE
+                ? isFirstOfAll().flatMap(first -> first ? Mono.empty() : thorough)
+                : thorough;
         return obstacle.onErrorMap(NoNodeException.class, gone -> new PlaceGoneException(path));
     }
 

@@ -1,6 +1,5 @@
 package io.fluxkeeper.client.recipe.lock;
 
-import java.util.stream.Stream;
 import io.fluxkeeper.client.ClientClosedException;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.OutcomeUnknownException;
@@ -13,6 +12,7 @@ import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
@@ -50,7 +50,10 @@ record Places(FluxkeeperClient session, List<Place> all, byte[] data, Zxid taken
      * is sent as long as that lives.
      */
     Mono<Void> leave() {
-        List<Operation> deletions = Stream.concat(paths().stream(), all.stream().flatMap(place -> place.twins().stream())).map(Places::deletion).toList();
+        List<Operation> deletions = Stream.concat(
+                        paths().stream(), all.stream().flatMap(place -> place.twins().stream()))
+                .map(Places::deletion)
+                .toList();
         return session.multi(deletions)
                 .then()
                 .onErrorResume(RefusedException.class, oneIsGone -> leaveOneByOne(deletions))

@@ -2,6 +2,7 @@ package io.fluxkeeper.client.recipe.lock;
 
 import io.fluxkeeper.core.Zxid;
 import org.jspecify.annotations.Nullable;
+
 /**
  * The name of a place in a line: {@code in100000000a2-latch--__WRIT__-sole-lock-0000000007}. It begins with the
  * transaction that created the directory, so no name ever comes again, also when the directory was deleted and its numbers
@@ -48,7 +49,9 @@ record Ticket(String name, Kind kind, int number, boolean needsTwins) {
             }
         }
         int at = name.lastIndexOf(ANY_LOCK);
-        return at < 0 ? CuratorNames.ticket(name) : numbered(name, Kind.EXCLUSIVE, name.substring(at + ANY_LOCK.length()), false);
+        return at < 0
+                ? CuratorNames.ticket(name)
+                : numbered(name, Kind.EXCLUSIVE, name.substring(at + ANY_LOCK.length()), false);
     }
 
     /** Null if that is no number. */

@@ -1,11 +1,12 @@
 package io.fluxkeeper.client.recipe.member;
 
-import java.util.List;
-import reactor.core.publisher.Mono;
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
-import io.fluxkeeper.core.znode.ZnodePath;
+import reactor.core.publisher.Mono;
+
 /** The processes that are present at a path, with the guarantees of {@link Groups}. Immutable. */
 public final class Group {
     private final ZnodePath path;

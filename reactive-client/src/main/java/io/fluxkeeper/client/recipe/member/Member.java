@@ -1,8 +1,8 @@
 package io.fluxkeeper.client.recipe.member;
 
-import io.fluxkeeper.core.znode.ZnodeData;
-import io.fluxkeeper.core.znode.WithData;
 import io.fluxkeeper.core.SessionId;
+import io.fluxkeeper.core.znode.WithData;
+import io.fluxkeeper.core.znode.ZnodeData;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
  * @param joined grows with each one that joins, and tells one time of being there from another
  */
 public record Member(String name, byte @Nullable [] data, SessionId session, long joined) implements WithData {
-@Override
-public String toString() {
-return "Member[name=" + name + ", data=" + ZnodeData.describe(data) + ", session=" + session + ", joined=" + joined + "]";
-}
+    @Override
+    public String toString() {
+        return "Member[name=" + name + ", data=" + ZnodeData.describe(data) + ", session=" + session + ", joined="
+                + joined + "]";
+    }
 }

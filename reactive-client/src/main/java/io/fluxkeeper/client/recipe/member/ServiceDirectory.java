@@ -1,11 +1,12 @@
 package io.fluxkeeper.client.recipe.member;
 
-import java.util.List;
-import reactor.core.publisher.Mono;
-import org.jspecify.annotations.Nullable;
 import io.fluxkeeper.client.FluxkeeperClient;
-import reactor.core.publisher.Flux;
 import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
 /** The services that are registered below a path, in Curator's layout, with the guarantees of {@link Services}. Immutable. */
 public final class ServiceDirectory {
     private final ZnodePath base;

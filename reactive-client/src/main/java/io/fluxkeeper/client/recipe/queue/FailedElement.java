@@ -1,7 +1,7 @@
 package io.fluxkeeper.client.recipe.queue;
 
-import io.fluxkeeper.core.znode.ZnodeData;
 import io.fluxkeeper.core.znode.WithData;
+import io.fluxkeeper.core.znode.ZnodeData;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param reason of the last failure
  */
 public record FailedElement(String name, byte @Nullable [] data, String reason) implements WithData {
-@Override
-public String toString() {
-return "FailedElement[name=" + name + ", data=" + ZnodeData.describe(data) + ", reason=" + reason + "]";
-}
+    @Override
+    public String toString() {
+        return "FailedElement[name=" + name + ", data=" + ZnodeData.describe(data) + ", reason=" + reason + "]";
+    }
 }
