@@ -33,6 +33,13 @@
         <module>live-config</module>
       </modules>
     </profile>
+    <!-- Brings Kotlin's compiler along, so it is built only on request. -->
+    <profile>
+      <id>kotlin</id>
+      <modules>
+        <module>kotlin</module>
+      </modules>
+    </profile>
     <!-- Real systems on Fluxkeeper. Their jars are hundreds of megabytes, so nothing else builds them. -->
     <profile>
       <id>systems</id>
