@@ -81,6 +81,12 @@ public final class ClientListener {
                 }));
     }
 
+    /** Serves a connection that came by no socket, on its event loop. @param frames whole ones, of that channel */
+    public Mono<Void> accept(Channel channel, DuplexConnection frames) {
+        begin(channel);
+        return serve(frames, Connection.from(channel), 0);
+    }
+
     private Mono<DisposableServer> tcpServer(InetSocketAddress address) {
         return bounded(TcpServer.create())
                 .bindAddress(() -> address)

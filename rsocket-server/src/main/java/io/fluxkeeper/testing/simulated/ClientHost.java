@@ -1,0 +1,91 @@
+package io.fluxkeeper.testing.simulated;
+
+import io.fluxkeeper.client.connection.Address;
+import io.fluxkeeper.client.connection.SimulatedHost;
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.protocol.ApiCodec;
+import io.fluxkeeper.link.KeepAlive;
+import io.fluxkeeper.link.LiveConnection;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.EventLoop;
+import io.rsocket.DuplexConnection;
+import io.rsocket.transport.ClientTransport;
+import java.net.ConnectException;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import reactor.core.Disposable;
+import reactor.core.publisher.Mono;
+
+/** Gives the clients of one process its loop, the virtual clock, and connections to the simulated peers. */
+final class ClientHost extends SimulatedHost {
+    /** After which TCP repeats an unanswered attempt; the client's {@code connectTimeout} ends that. */
+    private static final Duration DIAL_AGAIN = Duration.ofSeconds(1);
+
+    private final World world;
+    private final Peers peers;
+    private final VirtualLoop process;
+
+    /** Of the process that is running. */
+    ClientHost(World world, Peers peers) {
+        this.world = world;
+        this.peers = peers;
+        this.process = world.timeline().current();
+    }
+
+    @Override
+    public long nanos() {
+        return world.timeline().nanos();
+    }
+
+    @Override
+    public Disposable schedule(Duration delay, Runnable task) {
+        return process.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    protected long nextSeed() {
+        return world.random().nextLong();
+    }
+
+    @Override
+    protected EventLoop events() {
+        return process;
+    }
+
+    @Override
+    protected ByteBufAllocator buffers() {
+        return WireChannel.BUFFERS;
+    }
+
+    @Override
+    protected ClientTransport transport(Address address, KeepAlive keepAlive, LiveConnection.Listener listener) {
+        PeerId peer = peers.at(address);
+        return new ClientTransport() {
+            @Override
+            public int maxFrameLength() {
+                return ApiCodec.MESSAGE_BYTES_MAX;
+            }
+
+            @Override
+            public Mono<DuplexConnection> connect() {
+                return dial(peer).map(channel -> LiveConnection.dialled(channel.begin(), channel, keepAlive, listener));
+            }
+        };
+    }
+
+    private Mono<WireChannel> dial(PeerId peer) {
+        return Mono.delay(Duration.ofNanos(world.network().latencyNanos()))
+                .filter(arrived -> world.network().connects(process.machine(), Peers.machine(peer)))
+                .repeatWhenEmpty(unanswered -> unanswered.delayElements(DIAL_AGAIN))
+                .flatMap(answered -> connect(peers.host(peer)));
+    }
+
+    private Mono<WireChannel> connect(ReplicaHost peer) {
+        if (peer.process().isTerminated()) {
+            return Mono.error(new ConnectException("Connection refused"));
+        }
+        WireChannel channel = new WireChannel(world.network(), process, peer.process());
+        peer.process().run(() -> peer.accept(channel.otherEnd()));
+        return Mono.just(channel);
+    }
+}

@@ -1,0 +1,146 @@
+package io.fluxkeeper.testing.simulated;
+
+import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.consensus.Input;
+import io.fluxkeeper.core.consensus.PeerMessage;
+import io.fluxkeeper.core.replica.contract.ReplicaEffect;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The links between peers: one for each pair of processes, dialled again when it has ended. */
+final class Mesh {
+    private static final long REDIAL_NANOS_MAX = Duration.ofMillis(200).toNanos();
+
+    /** A link that is found silent twice in a row, so far apart, is closed, as its keep-alive would do. */
+    private static final long KEEP_ALIVE_NANOS = Duration.ofSeconds(3).toNanos();
+
+    private final World world;
+    private final Map<Long, PeerConnection> links = new HashMap<>();
+    private long lastNumber;
+
+    Mesh(World world) {
+        this.world = world;
+    }
+
+    /** Until one of them is killed. */
+    void keepLinked(ReplicaHost one, ReplicaHost other) {
+        if (one.process().isTerminated() || other.process().isTerminated()) {
+            return;
+        }
+        world.timeline().after(world.random().nextLong(REDIAL_NANOS_MAX), () -> {
+            if (canTalk(one, other)) {
+                new PeerConnection(++lastNumber, one, other).open();
+            } else {
+                keepLinked(one, other);
+            }
+        });
+    }
+
+    private boolean canTalk(ReplicaHost one, ReplicaHost other) {
+        return one.process().isRunning()
+                && other.process().isRunning()
+                && world.network()
+                        .connects(one.process().machine(), other.process().machine());
+    }
+
+    void send(ReplicaHost from, ReplicaEffect.SendFrame frame) {
+        PeerConnection link = links.get(frame.link());
+        if (link != null) {
+            link.endAt(from).send(frame.messages());
+        }
+    }
+
+    void disconnect(ReplicaHost by, long number) {
+        PeerConnection link = links.get(number);
+        if (link != null) {
+            link.endAt(by).close();
+        }
+    }
+
+    /** Who answers at the other end of that link; null if nobody does. */
+    @Nullable ReplicaHost partner(ReplicaHost of, long number) {
+        PeerConnection link = links.get(number);
+        return link != null && link.isHeard() ? link.endAt(of).partner : null;
+    }
+
+    private final class PeerConnection {
+        private final long number;
+        private final End first;
+        private final End second;
+
+        PeerConnection(long number, ReplicaHost one, ReplicaHost other) {
+            this.number = number;
+            this.first = new End(one, other);
+            this.second = new End(other, one);
+        }
+
+        void open() {
+            links.put(number, this);
+            for (End end : List.of(first, second)) {
+                end.host.tell(new Input.LinkUp(end.partner.id(), number, SemanticsVersion.known(), true));
+            }
+            keepAlive(true);
+        }
+
+        End endAt(ReplicaHost host) {
+            return host == first.host ? first : second;
+        }
+
+        boolean isHeard() {
+            return canTalk(first.host, second.host);
+        }
+
+        private void keepAlive(boolean heardBefore) {
+            boolean heard = isHeard();
+            if (!heard && !heardBefore) {
+                first.close();
+                second.close();
+            } else if (links.containsKey(number)) {
+                world.timeline().after(KEEP_ALIVE_NANOS, () -> keepAlive(heard));
+            }
+        }
+
+        private final class End {
+            private final ReplicaHost host;
+            private final ReplicaHost partner;
+            private final Wire out;
+            private boolean closed;
+
+            End(ReplicaHost host, ReplicaHost partner) {
+                this.host = host;
+                this.partner = partner;
+                this.out = world.network()
+                        .wire(
+                                host.process(),
+                                partner.process(),
+                                () -> endAt(partner).close());
+            }
+
+            void send(List<PeerMessage> messages) {
+                out.send(() -> endAt(partner).receive(messages));
+            }
+
+            private void receive(List<PeerMessage> messages) {
+                if (!closed) {
+                    messages.forEach(message -> host.tell(new Input.Received(partner.id(), number, message)));
+                }
+            }
+
+            void close() {
+                if (closed) {
+                    return;
+                }
+                closed = true;
+                out.close();
+                host.tell(new Input.LinkDown(partner.id(), number));
+                if (endAt(partner).closed) {
+                    links.remove(number);
+                    keepLinked(host, partner);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,121 @@
+package io.fluxkeeper.testing.simulated;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+
+/** Which machines reach each other, how long that takes, and the connections between their processes. */
+final class Network {
+    private static final long LATENCY_NANOS_MIN = 100_000;
+    private static final long LATENCY_NANOS_MAX = 5_000_000;
+
+    /** One message in so many is late, by up to so many times the usual. */
+    private static final int LATE_ONE_IN = 50;
+
+    private static final int LATE_TIMES = 10;
+
+    /** To a follower, twice to the leader and back, and to the client. */
+    private static final int WRITE_HOPS = 6;
+
+    private final Timeline timeline;
+    private final RandomGenerator random;
+
+    /** Differs from run to run, since some races need a fast network and others a slow one. */
+    private final long spreadNanos;
+
+    private final Set<String> cutOff = new HashSet<>();
+    private final Set<Set<String>> cutLinks = new HashSet<>();
+    private final Set<Wire> wires = new LinkedHashSet<>();
+    private final Map<VirtualLoop, Runnable> ambushes = new HashMap<>();
+
+    Network(Timeline timeline, RandomGenerator random) {
+        this.timeline = timeline;
+        this.random = random;
+        this.spreadNanos = random.nextLong(LATENCY_NANOS_MIN, LATENCY_NANOS_MAX);
+    }
+
+    long latencyNanos() {
+        return LATENCY_NANOS_MIN
+                + random.nextLong(random.nextInt(LATE_ONE_IN) == 0 ? LATE_TIMES * spreadNanos : spreadNanos);
+    }
+
+    boolean isCutOff(String machine) {
+        return cutOff.contains(machine);
+    }
+
+    boolean connects(String one, String other) {
+        return !cutOff.contains(one)
+                && !cutOff.contains(other)
+                && (cutLinks.isEmpty() || !cutLinks.contains(Set.of(one, other)));
+    }
+
+    /** One direction of a connection. @param ended runs at the receiver, after all that it gets */
+    Wire wire(VirtualLoop from, VirtualLoop to, Runnable ended) {
+        Wire wire = new Wire(timeline, this, from, to, ended);
+        wires.add(wire);
+        return wire;
+    }
+
+    /** Runs the fault when the next message of that process, or the answer to it, is likely to be on its way. */
+    void ambush(VirtualLoop process, Runnable fault) {
+        ambushes.put(process, fault);
+    }
+
+    void sent(VirtualLoop process) {
+        Runnable fault = ambushes.remove(process);
+        if (fault != null) {
+            timeline.after(random.nextLong(WRITE_HOPS * latencyNanos()), fault);
+        }
+    }
+
+    void forget(Wire wire) {
+        wires.remove(wire);
+    }
+
+    void cutOff(String machine) {
+        timeline.note(machine + " is cut off");
+        cutOff.add(machine);
+    }
+
+    void reconnect(String machine) {
+        if (cutOff.remove(machine)) {
+            timeline.note(machine + " is reachable again");
+            wires.forEach(Wire::carry);
+        }
+    }
+
+    void cutLink(String one, String other) {
+        timeline.note("the link between " + one + " and " + other + " is cut");
+        cutLinks.add(Set.of(one, other));
+    }
+
+    void mendLink(String one, String other) {
+        timeline.note("the link between " + one + " and " + other + " is back");
+        cutLinks.remove(Set.of(one, other));
+        wires.forEach(Wire::carry);
+    }
+
+    void heal() {
+        timeline.note("the network is healed");
+        cutOff.clear();
+        cutLinks.clear();
+        wires.forEach(Wire::carry);
+    }
+
+    /** Breaks all connections of the process. */
+    void reset(VirtualLoop process) {
+        wires.stream().filter(wire -> wire.touches(process)).forEach(wire -> wire.reset(random));
+    }
+
+    /** Ends the process, and with it its connections. */
+    void kill(VirtualLoop process) {
+        if (!process.isTerminated()) {
+            timeline.note(process.machine() + " is killed");
+            process.kill();
+            reset(process);
+        }
+    }
+}

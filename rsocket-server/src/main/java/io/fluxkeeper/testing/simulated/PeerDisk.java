@@ -1,0 +1,99 @@
+package io.fluxkeeper.testing.simulated;
+
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.consensus.Algorithm;
+import io.fluxkeeper.core.consensus.AtomicBroadcast;
+import io.fluxkeeper.core.consensus.Ensemble;
+import io.fluxkeeper.core.consensus.RecoveredLog;
+import io.fluxkeeper.core.consensus.paxos.MultiPaxos;
+import io.fluxkeeper.core.consensus.paxos.PaxosLimits;
+import io.fluxkeeper.core.consensus.paxos.PaxosTiming;
+import io.fluxkeeper.core.consensus.zab.Zab;
+import io.fluxkeeper.core.consensus.zab.ZabLimits;
+import io.fluxkeeper.core.consensus.zab.ZabTiming;
+import io.fluxkeeper.core.journal.FaultyFiles;
+import io.fluxkeeper.core.journal.JournalSettings;
+import io.fluxkeeper.core.replica.Replica;
+import io.fluxkeeper.core.replica.contract.ReplicaConfig;
+import io.fluxkeeper.core.session.EnsembleSettings;
+import io.fluxkeeper.core.state.PeerRecovery;
+import io.fluxkeeper.core.store.VersionedStateFiles;
+import io.fluxkeeper.server.config.EnsembleTiming;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
+
+/** A peer's data directory in memory, which outlives its processes, and the replica that starts on it. */
+final class PeerDisk {
+    static final int TICK_MILLIS = (int) EnsembleTiming.DEFAULT.tickTime().toMillis();
+
+    /** Far smaller than a server's, so that a run takes little memory. */
+    private static final JournalSettings JOURNAL = new JournalSettings(64 << 10, 1 << 10, 4 << 10);
+
+    /** Likewise; a peer that has missed more transactions copies the leader's state. */
+    private static final int HISTORY_ENTRIES = 500;
+
+    private static final long HISTORY_BYTES = 4L << 20;
+    private static final long PINNED_BYTES_MAX = 256L << 20;
+
+    private final Ensemble ensemble;
+    private final Algorithm consensus;
+    private final FaultyFiles files = new FaultyFiles();
+    private final VersionedStateFiles states = new VersionedStateFiles();
+    private int starts;
+
+    PeerDisk(Ensemble ensemble, Algorithm consensus) {
+        this.ensemble = ensemble;
+        this.consensus = consensus;
+    }
+
+    PeerId id() {
+        return ensemble.self();
+    }
+
+    VersionedStateFiles states() {
+        return states;
+    }
+
+    /** After a loss of power: of what was not synced, chance keeps some. */
+    PeerRecovery.Recovered recover(RandomGenerator random) {
+        files.crash(random);
+        states.crash(random);
+        PeerRecovery.Options options = new PeerRecovery.Options(
+                id(),
+                consensus,
+                EnsembleSettings.DEFAULT,
+                ensemble.peers(),
+                false,
+                JOURNAL,
+                SemanticsVersion.known(),
+                random.nextInt());
+        try {
+            return PeerRecovery.start(files, states, options);
+        } catch (IOException defect) {
+            throw new UncheckedIOException(defect);
+        }
+    }
+
+    Replica replica(PeerRecovery.Recovered recovered, SplittableRandom random) {
+        return new Replica(
+                new ReplicaConfig(ensemble, ++starts, TICK_MILLIS, ReplicaConfig.Bounds.DEFAULT, "simulated", true),
+                broadcast(recovered.log(), random),
+                recovered.state(),
+                recovered.lastBatch(),
+                recovered.versionNeeded());
+    }
+
+    private AtomicBroadcast broadcast(RecoveredLog log, SplittableRandom random) {
+        long ensembleId = random.nextLong(1, Long.MAX_VALUE);
+        if (consensus == Algorithm.MULTI_PAXOS) {
+            PaxosLimits limits = PaxosLimits.DEFAULT.withHistory(HISTORY_ENTRIES, HISTORY_BYTES, PINNED_BYTES_MAX);
+            return new MultiPaxos(
+                    ensemble, PaxosTiming.DEFAULT, log, limits, ensemble.peers(), ensembleId, random.split());
+        }
+        ZabLimits limits = ZabLimits.DEFAULT.withHistory(HISTORY_ENTRIES, HISTORY_BYTES, PINNED_BYTES_MAX);
+        return new Zab(ensemble, ZabTiming.DEFAULT, log, limits, ensemble.peers(), ensembleId);
+    }
+}

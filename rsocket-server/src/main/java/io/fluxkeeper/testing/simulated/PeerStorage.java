@@ -1,0 +1,172 @@
+package io.fluxkeeper.testing.simulated;
+
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.Effect;
+import io.fluxkeeper.core.consensus.Input;
+import io.fluxkeeper.core.journal.Journal;
+import io.fluxkeeper.core.journal.JournalBatch;
+import io.fluxkeeper.core.replica.contract.ReplicaEffect;
+import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.core.session.EnsembleSettings;
+import io.fluxkeeper.core.state.PeerRecovery;
+import io.fluxkeeper.core.state.StateMachine;
+import io.fluxkeeper.core.store.StateDelta;
+import io.fluxkeeper.core.store.StateMeta;
+import io.fluxkeeper.core.store.StateStore;
+import io.fluxkeeper.core.store.StateStores;
+import io.fluxkeeper.core.store.StateTable;
+import io.fluxkeeper.core.store.VersionedStateFiles;
+import io.fluxkeeper.server.loop.Mailbox;
+import io.fluxkeeper.server.loop.StoreThread;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongFunction;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** What a server's threads for journal and store do, in the virtual time of one process. */
+final class PeerStorage {
+    private static final long SYNC_NANOS_MAX = Duration.ofMillis(4).toNanos();
+    private static final long COMMIT_NANOS =
+            StoreThread.Settings.DEFAULT.commitInterval().toNanos();
+    private static final int CHUNK_BYTES = 256 << 10;
+
+    private final VirtualLoop process;
+    private final Mailbox mailbox;
+    private final RandomGenerator random;
+    private final Journal journal;
+    private final VersionedStateFiles states;
+    private final List<JournalBatch> unsynced = new ArrayList<>();
+
+    /** States that other peers may fetch, by transfer. */
+    private final Map<Long, StateStore.Pin> offered = new HashMap<>();
+
+    private StateStore store;
+    private boolean commitDue;
+
+    /** Files in memory fail only by a defect. */
+    private interface DiskWork {
+        void run() throws IOException;
+    }
+
+    PeerStorage(
+            VirtualLoop process,
+            Mailbox mailbox,
+            RandomGenerator random,
+            PeerRecovery.Recovered recovered,
+            VersionedStateFiles states) {
+        this.process = process;
+        this.mailbox = mailbox;
+        this.random = random;
+        this.journal = recovered.journal();
+        this.store = recovered.store();
+        this.states = states;
+        if (store.uncommittedBytes() > 0) {
+            now(this::commit);
+        }
+    }
+
+    void append(JournalBatch batch) {
+        unsynced.add(batch);
+        if (unsynced.size() == 1) {
+            process.after(random.nextLong(SYNC_NANOS_MAX), () -> now(this::sync));
+        }
+    }
+
+    private void sync() throws IOException {
+        journal.append(unsynced);
+        tell(new Input.Persisted(unsynced.get(unsynced.size() - 1).number()));
+        unsynced.clear();
+    }
+
+    void trim(Zxid zxid) {
+        now(() -> journal.trim(zxid));
+    }
+
+    void fold(StateDelta delta) {
+        now(() -> store.fold(delta));
+        if (!commitDue) {
+            commitDue = true;
+            process.after(COMMIT_NANOS, () -> now(this::commit));
+        }
+    }
+
+    private void commit() throws IOException {
+        commitDue = false;
+        store.commit();
+        states.synced();
+        tell(new Input.StateCommitted(store.meta().applied()));
+    }
+
+    void readChanges(ReplicaEffect.ReadChanges asked) {
+        now(() -> mailbox.internal(
+                ReplicaInput.ChangesRead.of(store.read(StateTable.CHANGES, asked.fromKey(), asked.bytesMax()))));
+    }
+
+    /** @param partners the storage at the other end of a link; null if that does not answer */
+    void transfer(ReplicaEffect.StateTransfer transfer, LongFunction<@Nullable PeerStorage> partners) {
+        Effect.Transfer step = transfer.step();
+        if (step instanceof Effect.OfferState offer) {
+            now(() -> offer(offer.transfer()));
+        } else if (step instanceof Effect.ReleaseState release) {
+            release(release.transfer());
+        } else if (step instanceof Effect.FetchState fetch) {
+            now(() -> fetch(fetch.transfer(), partners.apply(fetch.link()), transfer.lastChange()));
+        } else if (step instanceof Effect.DiscardState discard) {
+            states.delete(discard.file());
+        } else if (step instanceof Effect.InstallState install) {
+            states.delete(store.fileName());
+            now(() -> store = states.open(install.file()));
+        }
+    }
+
+    private void offer(long transfer) throws IOException {
+        StateStore.Pin pin = store.pin();
+        offered.put(transfer, pin);
+        tell(new Input.StatePinned(
+                transfer, pin.meta().applied(), pin.meta().chain(), pin.meta().digest()));
+    }
+
+    private void release(long transfer) {
+        StateStore.Pin pin = offered.remove(transfer);
+        if (pin != null) {
+            now(pin::close);
+            tell(new Input.StateReleased(transfer));
+        }
+    }
+
+    private void fetch(long transfer, @Nullable PeerStorage giver, Zxid lastChange) throws IOException {
+        StateStore.Pin pin = giver == null ? null : giver.offered.get(transfer);
+        if (giver == null || pin == null) {
+            tell(new Input.StateFetchFailed(transfer, "the link is gone"));
+            return;
+        }
+        StateStores.StateReceiver receiver = states.receive();
+        pin.chunks(CHUNK_BYTES).forEachRemaining(chunk -> now(() -> receiver.accept(chunk)));
+        StateMeta meta = pin.meta();
+        String file = receiver.finish(meta);
+        giver.release(transfer);
+        StateMachine.Loader loader = StateMachine.loader(EnsembleSettings.DEFAULT, lastChange);
+        states.open(file).load(loader);
+        mailbox.internal(new ReplicaInput.StateFetched(
+                new Input.StateFetched(transfer, file, meta.applied(), meta.chain(), meta.digest()),
+                loader.finish(meta)));
+    }
+
+    private void tell(Input input) {
+        mailbox.internal(new ReplicaInput.Consensus(input));
+    }
+
+    private static void now(DiskWork work) {
+        try {
+            work.run();
+        } catch (IOException defect) {
+            throw new UncheckedIOException(defect);
+        }
+    }
+}

@@ -1,0 +1,99 @@
+package io.fluxkeeper.testing.simulated;
+
+import io.fluxkeeper.client.connection.Address;
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.consensus.Algorithm;
+import io.fluxkeeper.core.consensus.Ensemble;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** The peers of a run: their disks, and the last process that was started on each. */
+final class Peers {
+    private static final String HOST = "127.0.0.1";
+
+    private final World world;
+    private final SortedMap<PeerId, PeerDisk> disks = new TreeMap<>();
+    private final SortedMap<PeerId, ReplicaHost> hosts = new TreeMap<>();
+    private final Mesh mesh;
+
+    /** Starts them. */
+    Peers(World world, int count, Algorithm consensus) {
+        this.world = world;
+        this.mesh = new Mesh(world);
+        SortedSet<PeerId> ids = new TreeSet<>();
+        IntStream.rangeClosed(1, count).forEach(id -> ids.add(new PeerId(id)));
+        ids.forEach(id -> disks.put(id, new PeerDisk(new Ensemble(id, ids), consensus)));
+        ids.forEach(this::start);
+    }
+
+    static String machine(PeerId peer) {
+        return "peer " + peer;
+    }
+
+    List<PeerId> ids() {
+        return List.copyOf(disks.keySet());
+    }
+
+    String addresses() {
+        return ids().stream().map(id -> HOST + ":" + id).collect(Collectors.joining(","));
+    }
+
+    PeerId at(Address address) {
+        if (!address.host().equals(HOST) || address.port() > disks.size()) {
+            throw new IllegalArgumentException(
+                    "no simulated peer is at " + address + ": connect to ensemble.addresses()");
+        }
+        return new PeerId(address.port());
+    }
+
+    ReplicaHost host(PeerId peer) {
+        ReplicaHost host = hosts.get(peer);
+        if (host == null) {
+            throw new IllegalArgumentException("there is no peer " + peer + "; the peers are " + ids());
+        }
+        return host;
+    }
+
+    /** Of several that believe it, the latest. */
+    Optional<ReplicaHost> leader() {
+        return hosts.values().stream().filter(ReplicaHost::leads).max(Comparator.comparingLong(ReplicaHost::epoch));
+    }
+
+    ReplicaHost awaitLeader() {
+        if (leader().isEmpty()) {
+            world.runUntil("a leader, which needs a majority of the peers", () -> leader().isPresent());
+        }
+        return leader().orElseThrow();
+    }
+
+    boolean allServe() {
+        return hosts.values().stream().allMatch(ReplicaHost::serves);
+    }
+
+    void kill(PeerId peer) {
+        world.network().kill(host(peer).process());
+    }
+
+    /** Has no effect on one that lives. */
+    void restart(PeerId peer) {
+        if (host(peer).process().isTerminated()) {
+            world.timeline().note(machine(peer) + " starts again");
+            start(peer);
+        }
+    }
+
+    private void start(PeerId peer) {
+        hosts.remove(peer);
+        ReplicaHost host = new ReplicaHost(world, mesh, Objects.requireNonNull(disks.get(peer)));
+        hosts.values().forEach(other -> mesh.keepLinked(host, other));
+        hosts.put(peer, host);
+    }
+}

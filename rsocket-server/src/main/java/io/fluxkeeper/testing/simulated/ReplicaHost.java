@@ -1,0 +1,234 @@
+package io.fluxkeeper.testing.simulated;
+
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.consensus.Effect;
+import io.fluxkeeper.core.consensus.Input;
+import io.fluxkeeper.core.consensus.Role;
+import io.fluxkeeper.core.replica.Replica;
+import io.fluxkeeper.core.replica.contract.ReplicaEffect;
+import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.core.state.PeerRecovery;
+import io.fluxkeeper.server.client.ClientListener;
+import io.fluxkeeper.server.front.ClientLimits;
+import io.fluxkeeper.server.front.FrontPort;
+import io.fluxkeeper.server.front.FrontServices;
+import io.fluxkeeper.server.front.Operators;
+import io.fluxkeeper.server.loop.MailboxBounds;
+import io.fluxkeeper.server.loop.PeerMeters;
+import io.fluxkeeper.server.loop.ReplicaLoop;
+import io.fluxkeeper.server.loop.ReplicaMailbox;
+import io.fluxkeeper.server.loop.ReplicaSteps;
+import io.fluxkeeper.server.loop.StateSize;
+import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+
+/** One process of a peer: a server's replica, loop and client port, whose effects go to simulated links and files. */
+final class ReplicaHost implements ReplicaEffect.Handler {
+    private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(PeerDisk.TICK_MILLIS);
+
+    private final Timeline timeline;
+    private final Mesh mesh;
+    private final PeerId id;
+    private final VirtualLoop process;
+    private final ReplicaMailbox mailbox;
+    private final PeerStorage storage;
+    private final FrontPort clients = new FrontPort();
+    private final ClientListener listener;
+    private Effect.Status status;
+
+    /** Starts it. */
+    ReplicaHost(World world, Mesh mesh, PeerDisk disk) {
+        this.timeline = world.timeline();
+        this.mesh = mesh;
+        this.id = disk.id();
+        this.process = new VirtualLoop(timeline, Peers.machine(id));
+        SplittableRandom random = world.random().split();
+        PeerRecovery.Recovered recovered = disk.recover(random);
+        Replica replica = disk.replica(recovered, random);
+        ReplicaLoop loop = new ReplicaLoop(
+                ReplicaSteps.of(replica, new StateSize()),
+                MailboxBounds.DEFAULT,
+                process,
+                timeline::millis,
+                inputs -> {},
+                (part, why) -> failed(why));
+        this.status = replica.view().status();
+        this.mailbox = loop.mailbox();
+        this.storage = new PeerStorage(process, mailbox, random, recovered, disk.states());
+        this.listener = new ClientListener(
+                FrontServices.of(mailbox, clients, ClientLimits.DEFAULT, Operators.NONE),
+                new PeerMeters(new CompositeMeterRegistry(), id.value()),
+                useNative -> process);
+        loop.start(this::perform);
+        process.after(random.nextLong(TICK_NANOS), this::tick);
+    }
+
+    PeerId id() {
+        return id;
+    }
+
+    VirtualLoop process() {
+        return process;
+    }
+
+    boolean serves() {
+        return process.isRunning() && status.serving();
+    }
+
+    boolean leads() {
+        return serves() && status.role() == Role.LEADING;
+    }
+
+    long epoch() {
+        return status.epoch();
+    }
+
+    void tell(Input input) {
+        mailbox.internal(new ReplicaInput.Consensus(input));
+    }
+
+    /** A client's connection. If that ends before its SETUP, there is nobody to tell. */
+    void accept(WireChannel channel) {
+        listener.accept(channel, channel.begin()).subscribe(null, ended -> channel.hangUp());
+    }
+
+    private void tick() {
+        mailbox.tick();
+        process.after(TICK_NANOS, this::tick);
+    }
+
+    private void perform(List<ReplicaEffect> effects) {
+        for (ReplicaEffect effect : effects) {
+            effect.handledBy(this);
+        }
+        clients.endOfDrain();
+    }
+
+    private void failed(Throwable why) {
+        timeline.fail(process.machine() + " has failed", why);
+    }
+
+    @Override
+    public void onPersist(ReplicaEffect.Persist effect) {
+        storage.append(effect.batch());
+    }
+
+    @Override
+    public void onTrimJournal(ReplicaEffect.TrimJournal effect) {
+        storage.trim(effect.zxid());
+    }
+
+    @Override
+    public void onFold(ReplicaEffect.Fold effect) {
+        storage.fold(effect.delta());
+    }
+
+    @Override
+    public void onReadChanges(ReplicaEffect.ReadChanges effect) {
+        storage.readChanges(effect);
+    }
+
+    @Override
+    public void onStateTransfer(ReplicaEffect.StateTransfer effect) {
+        if (effect.step() instanceof Effect.InstallState) {
+            timeline.note(process.machine() + " has copied the state");
+        }
+        storage.transfer(effect, link -> {
+            ReplicaHost partner = mesh.partner(this, link);
+            return partner == null ? null : partner.storage;
+        });
+    }
+
+    @Override
+    public void onSendFrame(ReplicaEffect.SendFrame effect) {
+        mesh.send(this, effect);
+    }
+
+    @Override
+    public void onDisconnect(ReplicaEffect.Disconnect effect) {
+        mesh.disconnect(this, effect.link());
+    }
+
+    @Override
+    public void onReply(ReplicaEffect.Reply effect) {
+        effect.handle().deliver(effect.reply(), effect.reply().zxid());
+    }
+
+    @Override
+    public void onEmit(ReplicaEffect.Emit effect) {
+        clients.emit(effect.subscription(), effect.items());
+    }
+
+    @Override
+    public void onEndSubscription(ReplicaEffect.EndSubscription effect) {
+        clients.end(effect.subscription(), effect.why());
+    }
+
+    @Override
+    public void onCloseConnection(ReplicaEffect.CloseConnection effect) {
+        clients.close(effect.connection(), effect.reason());
+    }
+
+    @Override
+    public void onStatusChanged(ReplicaEffect.StatusChanged effect) {
+        boolean led = leads();
+        status = effect.status();
+        if (leads() && !led) {
+            timeline.note(process.machine() + " leads");
+        }
+    }
+
+    @Override
+    public void onSessionExpired(ReplicaEffect.SessionExpired effect) {
+        timeline.note(effect.session() + " expires");
+    }
+
+    @Override
+    public void onDefect(ReplicaEffect.Defect effect) {
+        failed(effect.defect());
+    }
+
+    @Override
+    public void onStateDiverged(ReplicaEffect.StateDiverged effect) {
+        failed(new IllegalStateException(effect.toString()));
+    }
+
+    @Override
+    public void onStatesDiffer(ReplicaEffect.StatesDiffer effect) {
+        failed(new IllegalStateException(effect.toString()));
+    }
+
+    // The rest is for logs, ZooKeeper's clients, other versions, other members and an orderly stop.
+
+    @Override
+    public void onAppliedUpTo(ReplicaEffect.AppliedUpTo effect) {}
+
+    @Override
+    public void onSynchronized(ReplicaEffect.Synchronized effect) {}
+
+    @Override
+    public void onWouldRefuse(ReplicaEffect.WouldRefuse effect) {}
+
+    @Override
+    public void onQuotaReached(ReplicaEffect.QuotaReached effect) {}
+
+    @Override
+    public void onReplyInLine(ReplicaEffect.ReplyInLine effect) {}
+
+    @Override
+    public void onTellEvent(ReplicaEffect.TellEvent effect) {}
+
+    @Override
+    public void onVersionNeeded(ReplicaEffect.VersionNeeded effect) {}
+
+    @Override
+    public void onMembersChanged(ReplicaEffect.MembersChanged effect) {}
+
+    @Override
+    public void onPeersWanted(ReplicaEffect.PeersWanted effect) {}
+
+    @Override
+    public void onReadyToStop(ReplicaEffect.ReadyToStop effect) {}
+}

@@ -1,0 +1,152 @@
+package io.fluxkeeper.testing.simulated;
+
+import io.fluxkeeper.client.connection.SimulatedHost;
+import io.fluxkeeper.client.recipe.support.Chance;
+import io.fluxkeeper.core.consensus.Algorithm;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
+
+/**
+ * Runs a scenario against real peers and clients in the calling thread, with virtual time, once for each seed. The seed
+ * decides all delays and faults, so a run that fails can be replayed. Immutable; simulations may run in parallel.
+ *
+ * <pre>{@code
+ * Simulation.peers(3).seeds(1_000).run(ensemble -> {
+ *     FluxkeeperClient client = ensemble.client();
+ *     ensemble.killLeader();
+ *     assertEquals(1, ensemble.await(Counter.of("/visits").add(client, 1)));
+ * });
+ * }</pre>
+ */
+public final class Simulation {
+    /** The system property that makes every simulation run that seed alone. */
+    public static final String SEED_PROPERTY = "fluxkeeper.seed";
+
+    private static final int PEERS_MAX = 9;
+    private static final int SEEDS_DEFAULT = 100;
+
+    private final int peerCount;
+    private final Algorithm consensus;
+    private final long firstSeed;
+    private final int seedCount;
+
+    /** A test. It runs many times, so it creates all its state itself. */
+    @FunctionalInterface
+    public interface Scenario {
+        void run(SimulatedEnsemble ensemble) throws Exception;
+    }
+
+    /** @param failure null if it has passed */
+    record Outcome(Timeline timeline, @Nullable Throwable failure) {}
+
+    private Simulation(int peerCount, Algorithm consensus, long firstSeed, int seedCount) {
+        this.peerCount = peerCount;
+        this.consensus = consensus;
+        this.firstSeed = firstSeed;
+        this.seedCount = seedCount;
+    }
+
+    /** With Zab and the seeds 1 to 100. @param count 3 for an ensemble that survives the death of its leader */
+    public static Simulation peers(int count) {
+        if (count < 1 || count > PEERS_MAX) {
+            throw new IllegalArgumentException("a simulation has 1 to " + PEERS_MAX + " peers, not " + count);
+        }
+        return new Simulation(count, Algorithm.ZAB, 1, SEEDS_DEFAULT);
+    }
+
+    public Simulation consensus(Algorithm algorithm) {
+        return new Simulation(peerCount, algorithm, firstSeed, seedCount);
+    }
+
+    /** With the seeds 1 to {@code count}. */
+    public Simulation seeds(int count) {
+        return seeds(1, count);
+    }
+
+    /** With so many seeds, from that one on. */
+    public Simulation seeds(long first, int count) {
+        if (count < 1) {
+            throw new IllegalArgumentException("a simulation has 1 seed or more, not " + count);
+        }
+        return new Simulation(peerCount, consensus, first, count);
+    }
+
+    /** With that seed alone. */
+    public Simulation seed(long seed) {
+        return seeds(seed, 1);
+    }
+
+    /**
+     * Runs the scenario with a new ensemble for each seed. The first seed that fails runs a second time, to see whether
+     * it can be replayed.
+     *
+     * @throws AssertionError with that seed, the history of its run, and the failure as its cause
+     */
+    public void run(Scenario scenario) {
+        if (SimulatedHost.isInUse()) {
+            throw new IllegalStateException("a simulation cannot run inside another one");
+        }
+        Simulation chosen = withSeedOf(System.getProperty(SEED_PROPERTY));
+        for (int i = 0; i < chosen.seedCount; i++) {
+            long seed = chosen.firstSeed + i;
+            Outcome outcome = runOnce(seed, scenario);
+            if (outcome.failure() != null) {
+                throw new AssertionError(report(seed, outcome, scenario), outcome.failure());
+            }
+        }
+    }
+
+    private Simulation withSeedOf(@Nullable String property) {
+        try {
+            return property == null ? this : seed(Long.parseLong(property.strip()));
+        } catch (NumberFormatException wrong) {
+            throw new IllegalArgumentException(
+                    "-D" + SEED_PROPERTY + " is a whole number, not \"" + property + "\"", wrong);
+        }
+    }
+
+    Outcome runOnce(long seed, Scenario scenario) {
+        World world = World.of(seed);
+        Timeline timeline = world.timeline();
+        Peers peers = new Peers(world, peerCount, consensus);
+        Disposable standIns = Disposables.composite(
+                VirtualSchedulers.use(timeline),
+                Chance.use(world.random().split()),
+                SimulatedHost.use(() -> new ClientHost(world, peers)));
+        try {
+            world.runUntil("the peers to serve", peers::allServe);
+            scenario.run(new SimulatedEnsemble(seed, world, peers));
+            timeline.requireNoFailure();
+            return new Outcome(timeline, null);
+        } catch (Exception | AssertionError failure) {
+            return new Outcome(timeline, failure);
+        } finally {
+            timeline.end();
+            standIns.dispose();
+        }
+    }
+
+    private String report(long seed, Outcome failed, Scenario scenario) {
+        String what = String.valueOf(failed.failure());
+        List<String> lines = new ArrayList<>();
+        lines.add("seed " + seed + " fails; replay it with -D" + SEED_PROPERTY + "=" + seed);
+        lines.add(what);
+        if (what.contains("blocking, which is not supported")) {
+            lines.add("A simulation has one thread: use ensemble.await(mono) in place of block().");
+        }
+        if (!Thread.currentThread().isInterrupted() && !isSame(failed, runOnce(seed, scenario))) {
+            lines.add("A second run of this seed went differently. Look for state that outlives a run, the system's"
+                    + " clock, other threads, random numbers without a seed, or Retry.backoff without jitter(0).");
+        }
+        lines.addAll(failed.timeline().history());
+        return String.join("\n", lines);
+    }
+
+    private static boolean isSame(Outcome failed, Outcome again) {
+        return again.failure() != null
+                && again.timeline().fingerprint() == failed.timeline().fingerprint();
+    }
+}

@@ -1,0 +1,120 @@
+package io.fluxkeeper.testing.simulated;
+
+import io.fluxkeeper.core.PeerId;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
+/** A time of random faults. They overlap, and all are over at its end. */
+final class Trouble {
+    /** Between two faults. */
+    private static final long CALM_NANOS_MAX = Duration.ofSeconds(3).toNanos();
+
+    /** Twice the silence after which peers give up on each other. */
+    private static final Duration PEER_FAULT_MAX = Duration.ofSeconds(3);
+
+    private final World world;
+    private final Peers peers;
+    private final Collection<SimulatedProcess> processes;
+    private final List<Fault> faults;
+    private final RandomGenerator random;
+    private final long endNanos;
+
+    Trouble(World world, Peers peers, Collection<SimulatedProcess> processes, List<Fault> faults, Duration length) {
+        this.world = world;
+        this.peers = peers;
+        this.processes = processes;
+        this.faults = faults;
+        this.random = world.random().split();
+        this.endNanos = world.timeline().nanos() + Timeline.nanosOf(length);
+    }
+
+    /** Plans the next fault, which plans the one after it. */
+    void plan() {
+        long calm = random.nextLong(CALM_NANOS_MAX);
+        if (calm < nanosLeft()) {
+            world.timeline().after(calm, () -> {
+                strike(anyOf(faults));
+                plan();
+            });
+        }
+    }
+
+    private void strike(Fault fault) {
+        Network network = world.network();
+        switch (fault) {
+            case KILL_PEER ->
+                strikePeer((peer, length) -> during(length, () -> peers.kill(peer), () -> peers.restart(peer)));
+            case PAUSE_PEER ->
+                strikePeer((peer, length) -> peers.host(peer).process().pause(length));
+            case CUT_OFF_PEER ->
+                strikePeer((peer, length) -> during(
+                        length,
+                        () -> network.cutOff(Peers.machine(peer)),
+                        () -> network.reconnect(Peers.machine(peer))));
+            case CUT_LINK -> strikePeer(this::cutLink);
+            case KILL_PROCESS -> strikeProcess((process, length) -> during(length, process::kill, process::restart));
+            case PAUSE_PROCESS -> strikeProcess(SimulatedProcess::pause);
+            case CUT_OFF_PROCESS ->
+                strikeProcess((process, length) -> during(length, process::cutOff, process::reconnect));
+            case BREAK_CONNECTIONS -> strikeProcess((process, length) -> process.breakConnections());
+        }
+    }
+
+    private void cutLink(PeerId peer, Duration length) {
+        String one = Peers.machine(peer);
+        List<String> linked = peers.ids().stream()
+                .map(Peers::machine)
+                .filter(other -> !other.equals(one) && world.network().connects(one, other))
+                .toList();
+        if (!linked.isEmpty()) {
+            String other = anyOf(linked);
+            during(
+                    length,
+                    () -> world.network().cutLink(one, other),
+                    () -> world.network().mendLink(one, other));
+        }
+    }
+
+    private void strikePeer(BiConsumer<PeerId, Duration> fault) {
+        PeerId any = anyOf(peers.ids());
+        PeerId peer = random.nextBoolean() ? peers.leader().map(ReplicaHost::id).orElse(any) : any;
+        strikeIfWell(peers.host(peer).process(), PEER_FAULT_MAX, length -> fault.accept(peer, length));
+    }
+
+    private void strikeProcess(BiConsumer<SimulatedProcess, Duration> fault) {
+        if (!processes.isEmpty()) {
+            SimulatedProcess process = anyOf(List.copyOf(processes));
+            Runnable strike = () -> strikeIfWell(
+                    process.loop(), process.sessionTimeout().multipliedBy(2), length -> fault.accept(process, length));
+            if (random.nextBoolean()) {
+                strike.run();
+            } else {
+                world.network().ambush(process.loop(), strike); // a random moment hardly ever meets a request
+            }
+        }
+    }
+
+    /** What the scenario itself has killed or cut off stays so. */
+    private void strikeIfWell(VirtualLoop victim, Duration longest, Consumer<Duration> fault) {
+        if (nanosLeft() > 0 && victim.isRunning() && !world.network().isCutOff(victim.machine())) {
+            fault.accept(Duration.ofNanos(Math.min(nanosLeft(), random.nextLong(longest.toNanos()))));
+        }
+    }
+
+    private void during(Duration length, Runnable begin, Runnable end) {
+        begin.run();
+        world.timeline().after(length.toNanos(), end);
+    }
+
+    private long nanosLeft() {
+        return endNanos - world.timeline().nanos();
+    }
+
+    private <T> T anyOf(List<T> all) {
+        return all.get(random.nextInt(all.size()));
+    }
+}

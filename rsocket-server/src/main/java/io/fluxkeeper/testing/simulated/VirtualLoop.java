@@ -1,0 +1,188 @@
+package io.fluxkeeper.testing.simulated;
+
+import io.netty.channel.AbstractEventLoop;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.DefaultChannelPromise;
+import io.netty.util.concurrent.DefaultPromise;
+import io.netty.util.concurrent.Future;
+import io.netty.util.concurrent.ScheduledFuture;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.concurrent.Delayed;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import reactor.core.Disposable;
+
+/** All threads of one simulated process, as an event loop on the timeline. It can be paused and killed. */
+final class VirtualLoop extends AbstractEventLoop {
+    private final Timeline timeline;
+    private final String machine;
+
+    /** What became due in a pause: a task for each timer, and what arrives until the others give up on it. */
+    private final ArrayDeque<Runnable> overdue = new ArrayDeque<>();
+
+    private int pauses;
+    private boolean dead;
+
+    VirtualLoop(Timeline timeline, String machine) {
+        this.timeline = timeline;
+        this.machine = machine;
+    }
+
+    /** Its name in the network, which the next process there has too. */
+    String machine() {
+        return machine;
+    }
+
+    boolean isRunning() {
+        return !dead && pauses == 0;
+    }
+
+    /** None of its code runs any more. */
+    void kill() {
+        dead = true;
+        overdue.clear();
+    }
+
+    void pause(Duration length) {
+        timeline.after(Timeline.nanosOf(length), this::goOn);
+        timeline.note(machine + " pauses for " + length.toMillis() + " ms");
+        pauses++;
+    }
+
+    private void goOn() {
+        pauses--;
+        while (isRunning() && !overdue.isEmpty()) {
+            run(overdue.remove());
+        }
+    }
+
+    /** Now, or after the pause, or never. */
+    void run(Runnable task) {
+        if (isRunning()) {
+            timeline.runIn(this, task);
+        } else if (!dead) {
+            overdue.add(task);
+        }
+    }
+
+    /** A timer that cannot be cancelled. */
+    void after(long delayNanos, Runnable task) {
+        timeline.after(delayNanos, () -> run(task));
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        timeline.soon(() -> run(task));
+    }
+
+    @Override
+    public Alarm schedule(Runnable task, long delay, TimeUnit unit) {
+        return new Alarm(task, unit.toNanos(delay));
+    }
+
+    @Override
+    public boolean inEventLoop(Thread thread) {
+        return timeline.current() == this;
+    }
+
+    @Override
+    public ChannelFuture register(Channel channel) {
+        return register(new DefaultChannelPromise(channel, this));
+    }
+
+    @Override
+    public ChannelFuture register(ChannelPromise promise) {
+        promise.channel().unsafe().register(this, promise);
+        return promise;
+    }
+
+    @Deprecated
+    @Override
+    public ChannelFuture register(Channel channel, ChannelPromise promise) {
+        return register(promise);
+    }
+
+    @Override
+    public boolean isShuttingDown() {
+        return dead;
+    }
+
+    @Override
+    public boolean isShutdown() {
+        return dead;
+    }
+
+    @Override
+    public boolean isTerminated() {
+        return dead;
+    }
+
+    @Override
+    public boolean awaitTermination(long timeout, TimeUnit unit) {
+        return dead;
+    }
+
+    @Override
+    public Future<?> shutdownGracefully(long quietPeriod, long timeout, TimeUnit unit) {
+        return terminationFuture();
+    }
+
+    @Override
+    public Future<?> terminationFuture() {
+        return newFailedFuture(new UnsupportedOperationException("only the simulation ends its processes"));
+    }
+
+    @Deprecated
+    @Override
+    public void shutdown() {
+        kill();
+    }
+
+    /** A timer, for Netty and for Reactor. */
+    final class Alarm extends DefaultPromise<@Nullable Void> implements ScheduledFuture<@Nullable Void>, Disposable {
+        private final long dueNanos;
+        private final Disposable event;
+
+        private Alarm(Runnable task, long delayNanos) {
+            super(VirtualLoop.this);
+            dueNanos = timeline.nanos() + delayNanos;
+            event = timeline.after(delayNanos, () -> run(() -> ring(task)));
+        }
+
+        private void ring(Runnable task) {
+            if (setUncancellable()) { // it may have been cancelled while it was overdue
+                task.run();
+                trySuccess(null);
+            }
+        }
+
+        @Override
+        public boolean cancel(boolean interrupt) {
+            event.dispose();
+            return super.cancel(interrupt);
+        }
+
+        @Override
+        public void dispose() {
+            cancel(false);
+        }
+
+        @Override
+        public boolean isDisposed() {
+            return isDone();
+        }
+
+        @Override
+        public long getDelay(TimeUnit unit) {
+            return unit.convert(dueNanos - timeline.nanos(), TimeUnit.NANOSECONDS);
+        }
+
+        @Override
+        public int compareTo(Delayed other) {
+            return Long.compare(getDelay(TimeUnit.NANOSECONDS), other.getDelay(TimeUnit.NANOSECONDS));
+        }
+    }
+}

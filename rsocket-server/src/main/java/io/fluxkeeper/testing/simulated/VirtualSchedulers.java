@@ -1,0 +1,127 @@
+package io.fluxkeeper.testing.simulated;
+
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import reactor.core.Disposable;
+import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
+
+/**
+ * Puts Reactor's schedulers on the timeline, for the threads that run a simulation. Reactor has one factory for the
+ * whole JVM, so all other threads are passed on to the schedulers that they had before.
+ */
+final class VirtualSchedulers implements Schedulers.Factory {
+    private static final ThreadLocal<Timeline> OF_THREAD = new ThreadLocal<>();
+
+    /** Runs under way, on any thread. Guarded by the class, as is the next. */
+    private static int runs;
+
+    private static Schedulers.@Nullable Snapshot before;
+
+    static {
+        // block() would wait for ever, for the very thread that it blocks: this makes it throw.
+        Schedulers.registerNonBlockingThreadPredicate(
+                thread -> thread == Thread.currentThread() && OF_THREAD.get() != null);
+    }
+
+    private final Scheduler parallel = new Switch(Schedulers.parallel());
+    private final Scheduler single = new Switch(Schedulers.single());
+    private final Scheduler elastic = new Switch(Schedulers.boundedElastic());
+
+    /** Until Reactor has its shared schedulers from here, whichever thread asks first. */
+    private volatile boolean installing = true;
+
+    private VirtualSchedulers() {}
+
+    /** For this thread, until the result is disposed of. */
+    static synchronized Disposable use(Timeline timeline) {
+        if (runs == 0) {
+            VirtualSchedulers factory = new VirtualSchedulers();
+            before = Schedulers.setFactoryWithSnapshot(factory);
+            Schedulers.parallel();
+            Schedulers.single();
+            Schedulers.boundedElastic();
+            factory.installing = false;
+        }
+        runs++;
+        OF_THREAD.set(timeline);
+        return VirtualSchedulers::leave;
+    }
+
+    private static synchronized void leave() {
+        OF_THREAD.remove();
+        if (--runs == 0) {
+            Schedulers.resetFrom(before);
+        }
+    }
+
+    private boolean switches() {
+        return installing || OF_THREAD.get() != null;
+    }
+
+    @Override
+    public Scheduler newParallel(int parallelism, ThreadFactory threads) {
+        return switches() ? parallel : Schedulers.Factory.super.newParallel(parallelism, threads);
+    }
+
+    @Override
+    public Scheduler newSingle(ThreadFactory threads) {
+        return switches() ? single : Schedulers.Factory.super.newSingle(threads);
+    }
+
+    @Override
+    public Scheduler newBoundedElastic(int threadsMax, int tasksMax, ThreadFactory threads, int idleSeconds) {
+        return switches()
+                ? elastic
+                : Schedulers.Factory.super.newBoundedElastic(threadsMax, tasksMax, threads, idleSeconds);
+    }
+
+    @Override
+    public Scheduler newThreadPerTaskBoundedElastic(int threadsMax, int tasksMax, ThreadFactory threads) {
+        return switches()
+                ? elastic
+                : Schedulers.Factory.super.newThreadPerTaskBoundedElastic(threadsMax, tasksMax, threads);
+    }
+
+    /** Virtual on the thread of a simulation, real on any other. */
+    private record Switch(Scheduler real) implements Scheduler {
+        @Override
+        public Disposable schedule(Runnable task) {
+            return OF_THREAD.get() == null
+                    ? real.schedule(task)
+                    : createWorker().schedule(task);
+        }
+
+        @Override
+        public Disposable schedule(Runnable task, long delay, TimeUnit unit) {
+            return OF_THREAD.get() == null
+                    ? real.schedule(task, delay, unit)
+                    : createWorker().schedule(task, delay, unit);
+        }
+
+        @Override
+        public Disposable schedulePeriodically(Runnable task, long delay, long period, TimeUnit unit) {
+            return OF_THREAD.get() == null
+                    ? real.schedulePeriodically(task, delay, period, unit)
+                    : createWorker().schedulePeriodically(task, delay, period, unit);
+        }
+
+        @Override
+        public long now(TimeUnit unit) {
+            Timeline timeline = OF_THREAD.get();
+            if (timeline == null) {
+                return real.now(unit);
+            }
+            return unit == TimeUnit.NANOSECONDS
+                    ? timeline.nanos()
+                    : unit.convert(timeline.millis(), TimeUnit.MILLISECONDS);
+        }
+
+        @Override
+        public Scheduler.Worker createWorker() {
+            Timeline timeline = OF_THREAD.get();
+            return timeline == null ? real.createWorker() : new VirtualWorker(timeline);
+        }
+    }
+}

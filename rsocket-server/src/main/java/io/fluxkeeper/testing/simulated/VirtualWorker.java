@@ -1,0 +1,61 @@
+package io.fluxkeeper.testing.simulated;
+
+import java.util.concurrent.TimeUnit;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
+import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
+
+/** Runs Reactor's tasks in the process that has created it, so they pause and die with that. */
+final class VirtualWorker implements Scheduler.Worker {
+    private final Timeline timeline;
+    private final VirtualLoop process;
+    private boolean disposed;
+
+    VirtualWorker(Timeline timeline) {
+        this.timeline = timeline;
+        this.process = timeline.current();
+    }
+
+    @Override
+    public Disposable schedule(Runnable task) {
+        return schedule(task, 0, TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    public Disposable schedule(Runnable task, long delay, TimeUnit unit) {
+        Runnable decorated = Schedulers.onSchedule(task);
+        Runnable unlessDisposed = () -> {
+            if (!disposed) {
+                decorated.run();
+            }
+        };
+        return process.schedule(unlessDisposed, delay, unit);
+    }
+
+    @Override
+    public Disposable schedulePeriodically(Runnable task, long delay, long period, TimeUnit unit) {
+        Disposable.Swap next = Disposables.swap();
+        repeat(task, timeline.nanos() + unit.toNanos(delay), unit.toNanos(period), next);
+        return next;
+    }
+
+    /** At a fixed rate, as real schedulers do: what was missed in a pause comes in a burst. */
+    private void repeat(Runnable task, long dueNanos, long periodNanos, Disposable.Swap next) {
+        Runnable once = () -> {
+            task.run();
+            repeat(task, dueNanos + periodNanos, periodNanos, next);
+        };
+        next.replace(schedule(once, dueNanos - timeline.nanos(), TimeUnit.NANOSECONDS));
+    }
+
+    @Override
+    public void dispose() {
+        disposed = true;
+    }
+
+    @Override
+    public boolean isDisposed() {
+        return disposed;
+    }
+}

@@ -1,0 +1,76 @@
+package io.fluxkeeper.testing.simulated;
+
+import java.util.ArrayDeque;
+import java.util.random.RandomGenerator;
+
+/**
+ * One direction of a connection, like TCP: in order, with a delay. While the network is cut, what was sent waits in
+ * silence, until the sender gives up by its own timeouts.
+ */
+final class Wire {
+    private final Timeline timeline;
+    private final Network network;
+    private final VirtualLoop from;
+    private final VirtualLoop to;
+    private final Runnable ended;
+    private final ArrayDeque<Runnable> underWay = new ArrayDeque<>();
+    private boolean carrying;
+    private boolean closed;
+
+    Wire(Timeline timeline, Network network, VirtualLoop from, VirtualLoop to, Runnable ended) {
+        this.timeline = timeline;
+        this.network = network;
+        this.from = from;
+        this.to = to;
+        this.ended = ended;
+    }
+
+    boolean touches(VirtualLoop process) {
+        return from == process || to == process;
+    }
+
+    /** @param arrival runs at the receiver */
+    void send(Runnable arrival) {
+        if (!closed) {
+            underWay.add(arrival);
+            network.sent(from);
+            carry();
+        }
+    }
+
+    /** After what was sent. */
+    void close() {
+        send(ended);
+        closed = true;
+    }
+
+    /** Closes it; chance decides how much of what is under way still arrives. */
+    void reset(RandomGenerator random) {
+        if (!closed) {
+            for (int lost = random.nextInt(underWay.size() + 1); lost > 0; lost--) {
+                underWay.removeLast();
+            }
+            close();
+        }
+    }
+
+    /** Sets off with what waits. */
+    void carry() {
+        if (!carrying && !underWay.isEmpty()) {
+            carrying = true;
+            timeline.after(network.latencyNanos(), this::arrive);
+        }
+    }
+
+    private void arrive() {
+        carrying = false;
+        if (network.connects(from.machine(), to.machine())) {
+            while (!underWay.isEmpty()) {
+                to.run(underWay.remove());
+            }
+            if (closed) {
+                network.forget(this);
+            }
+        }
+    }
+}

@@ -1,0 +1,70 @@
+package io.fluxkeeper.testing.simulated;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxkeeper.core.consensus.Algorithm;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A seed decides the time of every event of a run. {@code -Dreplay.seeds=N} for more. */
+class ReplayTest {
+    private static final int SEEDS = Integer.getInteger("replay.seeds", 2);
+
+    /** Another JVM has other hash codes, and iterates over {@code Set.of} in another order. */
+    @Test
+    @Timeout(600)
+    void aSeedGivesTheSameRunOnOtherThreadsAndInAnotherJvm(@TempDir Path directory) throws Exception {
+        Path runs = directory.resolve("runs");
+        Path log = directory.resolve("log");
+        Process other = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-Dreplay.seeds=" + SEEDS,
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        ReplayTest.class.getName(),
+                        runs.toString())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        try {
+            CompletableFuture<List<String>> alongside = CompletableFuture.supplyAsync(ReplayTest::runs);
+            List<String> here = runs();
+
+            assertThat(here).doesNotHaveDuplicates();
+            assertThat(alongside.get()).containsExactlyElementsOf(here);
+            assertThat(other.waitFor()).as(Files.readString(log)).isZero();
+            assertThat(Files.readAllLines(runs)).containsExactlyElementsOf(here);
+        } finally {
+            other.destroyForcibly();
+        }
+    }
+
+    public static void main(String[] file) throws IOException {
+        Files.write(Path.of(file[0]), runs());
+    }
+
+    private static List<String> runs() {
+        List<String> runs = new ArrayList<>();
+        RecipeScenarios.all().forEach(scenario -> {
+            for (int seed = 1; seed <= SEEDS; seed++) {
+                Simulation.Outcome run = Simulation.peers(3)
+                        .consensus(Algorithm.values()[seed % 2])
+                        .runOnce(seed, scenario.getPayload());
+                assertThat(run.failure())
+                        .as("%s with seed %d", scenario.getName(), seed)
+                        .isNull();
+                runs.add(scenario.getName() + " " + run.timeline().fingerprint() + " "
+                        + run.timeline().history().hashCode());
+            }
+        });
+        return runs;
+    }
+}
