@@ -290,6 +290,26 @@ public final class FluxkeeperClientBuilder {
     }
 
     /**
+     * Returns a client at once, for an application that must start while the service is away. It tries to connect until it is
+     * closed, and logs why it cannot. Meanwhile calls wait up to their {@code requestTimeout}, watches and recipes wait, and
+     * {@link FluxkeeperClient#sessionStates} emits nothing.
+     *
+     * @throws IllegalArgumentException that names the invalid option
+     */
+    public FluxkeeperClient start() {
+        ClientSession started = ClientSession.inBackground(
+                options(), ClientLoop.next(timer), random == null ? SimulatedHost.newRandom() : random);
+        FluxkeeperClient client = new FluxkeeperClient(started, root);
+        if (session && !root.isNone()) {
+            MissingZnodes.createAhead(new FluxkeeperClient(started, RootPath.NONE), root.top());
+        }
+        if (closeOnExit && !SimulatedHost.isInUse()) {
+            OpenAtExit.add(client);
+        }
+        return client;
+    }
+
+    /**
      * Like {@link #statusOfAllPeers(Duration)}, within {@code connectTimeout}.
      *
      * @throws IllegalArgumentException that names the invalid option

@@ -2,10 +2,14 @@ package io.fluxkeeper.client;
 
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.znode.ZnodePath;
+import java.time.Duration;
 import reactor.core.publisher.Mono;
+import reactor.util.retry.Retry;
 
 /** Creates znodes that the client itself needs, one by one, as ensembles of every semantics version allow. */
 final class MissingZnodes {
+    private static final Duration PAUSE = Duration.ofMillis(20);
+
     private MissingZnodes() {}
 
     /** Creates the znode and its parents, unless they exist. */
@@ -39,6 +43,22 @@ final class MissingZnodes {
                 kept -> Mono.empty(),
                 (unwanted, failure) -> unwanted.close(),
                 FluxkeeperClient::close);
+    }
+
+    /**
+     * For a client that is not connected yet: queues the creation of a znode and its parents ahead of the application's writes, and
+     * again each time that it has waited in vain.
+     */
+    static void createAhead(FluxkeeperClient client, ZnodePath znode) {
+        Mono.just(znode)
+                .expand(path -> Mono.justOrEmpty(path.parent()))
+                .filter(path -> !path.isRoot())
+                .sort()
+                .flatMap(path ->
+                        client.create(path.value(), null).onErrorComplete(RefusedException.class)) // there, or not ours
+                .retryWhen(Retry.fixedDelay(Long.MAX_VALUE, PAUSE).filter(RetryableException.class::isInstance))
+                .onErrorComplete(FluxkeeperException.class) // the application's own calls report the same
+                .subscribe();
     }
 
     private static boolean isUnreadable(Throwable failure) {

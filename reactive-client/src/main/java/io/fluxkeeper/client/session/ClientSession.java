@@ -131,6 +131,17 @@ public final class ClientSession implements CallHost, Attaching.Listener {
         };
     }
 
+    /** A session that nobody waits for: it looks for a peer until it is closed. */
+    public static ClientSession inBackground(ClientOptions options, ClientLoop loop, Random random) {
+        ClientSession session = new ClientSession(options, loop, random);
+        loop.execute(() -> {
+            loop.whenBroken(session::broken);
+            session.deadlines.begin();
+            session.attaching.start();
+        });
+        return session;
+    }
+
     /** As the next, local. */
     public <R extends ServerReply> Mono<R> read(
             Routes.Route<?, R> route, Function<ReadStamp, ? extends ClientRequest> request) {
@@ -198,9 +209,10 @@ public final class ClientSession implements CallHost, Attaching.Listener {
         return heartbeats.leaseLeft(only);
     }
 
-    /** The timeout granted to the current or last session; zero if there was none. Any thread. */
+    /** The timeout granted to the current or last session; before the first, the one asked for. Any thread. */
     public Duration timeout() {
-        return heartbeats.timeout();
+        Duration granted = heartbeats.timeout();
+        return granted.isZero() && options.session() ? options.sessionTimeout() : granted;
     }
 
     /** As long as this is held, the client stays where it is unless it has to leave. Any thread. */
