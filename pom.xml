@@ -13,6 +13,7 @@
     <module>core</module>
     <module>rsocket-server</module>
     <module>reactive-client</module>
+    <module>reactive-client/spring-boot-starter</module>
     <module>samples</module>
   </modules>
 

@@ -31,6 +31,7 @@
       </activation>
       <modules>
         <module>live-config</module>
+        <module>spring-boot</module>
       </modules>
     </profile>
     <!-- Brings Kotlin's compiler along, so it is built only on request. -->

@@ -1,0 +1,34 @@
+package io.fluxkeeper.spring;
+
+import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.FluxkeeperClientBuilder;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.DisposableBean;
+import reactor.core.publisher.Mono;
+
+/** Starts the client, and closes it after all beans that use it. Spring itself would wait a whole request timeout in an outage. */
+final class ClientOwner implements DisposableBean {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientOwner.class);
+
+    private final FluxkeeperClient client;
+    private final Duration shutdownTimeout;
+
+    ClientOwner(FluxkeeperClientBuilder builder, FluxkeeperProperties properties) {
+        LOG.info("Connecting to {}; the application starts without waiting for it", properties);
+        client = builder.start();
+        shutdownTimeout = properties.shutdownTimeout();
+    }
+
+    FluxkeeperClient client() {
+        return client;
+    }
+
+    @Override
+    public void destroy() {
+        Mono<Void> unconfirmed = Mono.fromRunnable(
+                () -> LOG.warn("Fluxkeeper has not confirmed the end of the session, which will expire by itself"));
+        client.close().timeout(shutdownTimeout, unconfirmed).block();
+    }
+}

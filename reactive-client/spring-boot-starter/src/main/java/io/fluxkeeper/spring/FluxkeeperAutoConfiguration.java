@@ -1,0 +1,46 @@
+package io.fluxkeeper.spring;
+
+import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.FluxkeeperClientBuilder;
+import io.micrometer.observation.ObservationRegistry;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** Gives the application one lasting client, which connects in the background. */
+@AutoConfiguration
+@ConditionalOnFluxkeeper
+@EnableConfigurationProperties(FluxkeeperProperties.class)
+public final class FluxkeeperAutoConfiguration {
+    @Bean
+    ConnectionMonitor fluxkeeperConnectionMonitor(FluxkeeperClient client) {
+        return new ConnectionMonitor(client);
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnMissingBean(FluxkeeperClient.class)
+    static class ClientConfiguration {
+        @Bean
+        ClientOwner fluxkeeperClientOwner(
+                FluxkeeperProperties properties,
+                ObjectProvider<ObservationRegistry> observations,
+                ObjectProvider<FluxkeeperClientCustomizer> customizers) {
+            try {
+                FluxkeeperClientBuilder builder = properties.clientBuilder().lasting();
+                observations.ifUnique(builder::observationRegistry);
+                customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
+                return new ClientOwner(builder, properties);
+            } catch (IllegalArgumentException wrong) {
+                throw SetupException.ofClient(wrong);
+            }
+        }
+
+        @Bean(destroyMethod = "")
+        FluxkeeperClient fluxkeeperClient(ClientOwner owner) {
+            return owner.client();
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package io.fluxkeeper.spring.actuate;
+
+import io.fluxkeeper.spring.ConnectionMonitor;
+import io.fluxkeeper.spring.config.PropertiesRebinder;
+import io.fluxkeeper.spring.leader.Leadership;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.TimeGauge;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import java.util.concurrent.TimeUnit;
+
+/** The meters of connection, leadership and configuration. The timer of calls comes from the client's observations. */
+record ClientMetrics(ConnectionMonitor connection, Leadership leadership, PropertiesRebinder rebinder)
+        implements MeterBinder {
+    @Override
+    public void bindTo(MeterRegistry registry) {
+        Gauge.builder("fluxkeeper.client.connected", () -> connection.isConnected() ? 1 : 0)
+                .description("1 while the client is connected to a peer")
+                .register(registry);
+        TimeGauge.builder(
+                        "fluxkeeper.client.lease", () -> connection.leaseLeft().toMillis(), TimeUnit.MILLISECONDS)
+                .description("How long the session is certain to live")
+                .register(registry);
+        FunctionCounter.builder("fluxkeeper.client.disconnections", connection, ConnectionMonitor::disconnections)
+                .description("Connections to peers that have ended")
+                .register(registry);
+        FunctionCounter.builder("fluxkeeper.client.expirations", connection, ConnectionMonitor::expirations)
+                .description("Sessions that have expired")
+                .register(registry);
+        Gauge.builder("fluxkeeper.client.config.invalid", rebinder::invalidCount)
+                .description("Live properties that keep an older value because the current one is invalid")
+                .register(registry);
+        leadership
+                .offices()
+                .subscribe(
+                        office -> Gauge.builder("fluxkeeper.client.leader", () -> leadership.isLeader(office) ? 1 : 0)
+                                .tag("office", office)
+                                .description("1 while this instance leads the office")
+                                .register(registry));
+    }
+}

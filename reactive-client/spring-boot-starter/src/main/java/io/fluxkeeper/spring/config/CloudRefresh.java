@@ -1,0 +1,42 @@
+package io.fluxkeeper.spring.config;
+
+import java.util.Set;
+import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
+import org.springframework.cloud.context.scope.refresh.RefreshScope;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.event.EventListener;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
+
+/** Passes changes on to Spring Cloud, which refreshes its scope, mutable properties and log levels; and follows its own refreshes. */
+final class CloudRefresh {
+    private final ApplicationContext context;
+    private final ImportFollower follower;
+
+    CloudRefresh(ApplicationContext context, ImportFollower follower) {
+        this.context = context;
+        this.follower = follower;
+    }
+
+    @EventListener
+    @Order(Ordered.HIGHEST_PRECEDENCE)
+    void onImportChanged(ConfigurationChangedEvent event) {
+        context.publishEvent(new PassedOn(context, event.keys()));
+        context.getBeanProvider(RefreshScope.class).ifAvailable(RefreshScope::refreshAll);
+    }
+
+    /** Before Spring Cloud binds anything to the new environment. */
+    @EventListener
+    @Order(Ordered.HIGHEST_PRECEDENCE)
+    void onEnvironmentChanged(EnvironmentChangeEvent event) {
+        if (!(event instanceof PassedOn)) {
+            follower.environmentReloaded();
+        }
+    }
+
+    private static final class PassedOn extends EnvironmentChangeEvent {
+        PassedOn(ApplicationContext context, Set<String> keys) {
+            super(context, keys);
+        }
+    }
+}

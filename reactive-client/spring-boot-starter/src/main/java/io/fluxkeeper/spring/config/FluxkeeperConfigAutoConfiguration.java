@@ -1,0 +1,53 @@
+package io.fluxkeeper.spring.config;
+
+import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.spring.ConditionalOnFluxkeeper;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.DependencyDescriptor;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Scope;
+
+/** Refreshes imported configuration. With Fluxkeeper disabled, {@link LiveProperties} keep their local values. */
+@AutoConfiguration
+@EnableConfigurationProperties(ImportProperties.class)
+public final class FluxkeeperConfigAutoConfiguration {
+    @Bean
+    PropertiesRebinder fluxkeeperPropertiesRebinder(ConfigurableApplicationContext context) {
+        return new PropertiesRebinder(context);
+    }
+
+    @Bean
+    @Scope(BeanDefinition.SCOPE_PROTOTYPE)
+    @SuppressWarnings("unchecked") // T is what the injection point asks for
+    <T> LiveProperties<T> fluxkeeperLiveProperties(PropertiesRebinder rebinder, DependencyDescriptor wanted) {
+        return (LiveProperties<T>)
+                rebinder.liveOf(wanted.getResolvableType().getGeneric(0).toClass());
+    }
+
+    @Bean
+    @ConditionalOnFluxkeeper
+    ImportFollower fluxkeeperImportFollower(
+            FluxkeeperClient client,
+            ConfigurableApplicationContext context,
+            PropertiesRebinder rebinder,
+            ImportProperties properties) {
+        return new ImportFollower(client, context, rebinder, properties.refresh());
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnFluxkeeper
+    @ConditionalOnClass(EnvironmentChangeEvent.class)
+    static class WithSpringCloud {
+        @Bean
+        CloudRefresh fluxkeeperCloudRefresh(ApplicationContext context, ImportFollower follower) {
+            return new CloudRefresh(context, follower);
+        }
+    }
+}

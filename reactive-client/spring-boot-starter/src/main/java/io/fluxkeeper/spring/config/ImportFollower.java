@@ -1,0 +1,110 @@
+package io.fluxkeeper.spring.config;
+
+import io.fluxkeeper.client.FluxkeeperClient;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.SmartLifecycle;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
+import reactor.core.publisher.Flux;
+import reactor.core.scheduler.Schedulers;
+import reactor.util.retry.Retry;
+
+/** Keeps the imports in the environment up to date while the application runs. */
+final class ImportFollower implements SmartLifecycle {
+    private static final Logger LOG = LoggerFactory.getLogger(ImportFollower.class);
+    private static final Duration PAUSE_MIN = Duration.ofSeconds(1);
+    private static final Duration PAUSE_MAX = Duration.ofSeconds(30);
+
+    private final FluxkeeperClient client;
+    private final ConfigurableApplicationContext context;
+    private final PropertiesRebinder rebinder;
+    private final boolean refresh;
+
+    /** By name. Guarded by this, as the imports change on different threads. */
+    private final Map<String, ZnodePropertySource> latest = new HashMap<>();
+
+    private volatile Disposable following = Disposables.disposed();
+
+    ImportFollower(
+            FluxkeeperClient client,
+            ConfigurableApplicationContext context,
+            PropertiesRebinder rebinder,
+            boolean refresh) {
+        this.client = client;
+        this.context = context;
+        this.rebinder = rebinder;
+        this.refresh = refresh;
+    }
+
+    @Override
+    public synchronized void start() {
+        Disposable.Composite all = Disposables.composite();
+        for (ZnodePropertySource source : ZnodePropertySource.allOf(context.getEnvironment())) {
+            latest.put(source.getName(), source);
+            all.add(wantedVersions(source)
+                    .publishOn(Schedulers.boundedElastic(), 1)
+                    .subscribe(this::apply));
+        }
+        following = all;
+    }
+
+    private Flux<ZnodePropertySource> wantedVersions(ZnodePropertySource source) {
+        Flux<ZnodePropertySource> versions = source.versions(client)
+                .retryWhen(Retry.backoff(Long.MAX_VALUE, PAUSE_MIN)
+                        .maxBackoff(PAUSE_MAX)
+                        .transientErrors(true)
+                        .doBeforeRetry(again -> LOG.warn(
+                                "{} stays as it is until it can be read: {}",
+                                source.getName(),
+                                again.failure().getMessage())));
+        if (refresh) {
+            return versions;
+        }
+        return source.isRead() ? Flux.empty() : versions.take(1);
+    }
+
+    private synchronized void apply(ZnodePropertySource next) {
+        Set<String> keys = next.changedSince(Objects.requireNonNull(latest.put(next.getName(), next)));
+        context.getEnvironment().getPropertySources().replace(next.getName(), next);
+        if (keys.isEmpty()) {
+            return;
+        }
+        LOG.info("{} has changed: {}", next.getName(), keys);
+        try {
+            rebinder.rebind();
+            context.publishEvent(new ConfigurationChangedEvent(keys));
+        } catch (RuntimeException failed) {
+            LOG.error("A listener has failed at the change of {}", keys, failed);
+        }
+    }
+
+    /** Somebody else has loaded the environment anew. During an outage, that has emptied the optional imports. */
+    synchronized void environmentReloaded() {
+        for (ZnodePropertySource source : ZnodePropertySource.allOf(context.getEnvironment())) {
+            if (source.isRead() && !refresh) {
+                latest.put(source.getName(), source);
+            }
+            context.getEnvironment()
+                    .getPropertySources()
+                    .replace(source.getName(), latest.getOrDefault(source.getName(), source));
+        }
+        rebinder.rebind();
+    }
+
+    @Override
+    public void stop() {
+        following.dispose();
+    }
+
+    @Override
+    public boolean isRunning() {
+        return !following.isDisposed();
+    }
+}

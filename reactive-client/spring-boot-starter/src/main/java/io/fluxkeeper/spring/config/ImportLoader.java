@@ -1,0 +1,76 @@
+package io.fluxkeeper.spring.config;
+
+import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.FluxkeeperException;
+import io.fluxkeeper.client.NotReachableException;
+import io.fluxkeeper.spring.SetupException;
+import java.util.List;
+import org.apache.commons.logging.Log;
+import org.springframework.boot.context.config.ConfigData;
+import org.springframework.boot.context.config.ConfigDataLoader;
+import org.springframework.boot.context.config.ConfigDataLoaderContext;
+import org.springframework.boot.logging.DeferredLogFactory;
+import reactor.core.publisher.Mono;
+
+/**
+ * Reads an import while the application starts. An optional one that cannot be read gets an empty source, which holds its place in
+ * the environment until {@link ImportFollower} fills it.
+ */
+final class ImportLoader implements ConfigDataLoader<ImportedPath> {
+    private final Log log;
+
+    /** So that the start waits once, however many optional imports and profiles there are. */
+    private boolean unreachable;
+
+    ImportLoader(DeferredLogFactory logs) {
+        log = logs.getLog(ImportLoader.class);
+    }
+
+    @Override
+    public ConfigData load(ConfigDataLoaderContext context, ImportedPath imported) {
+        boolean skipped = !imported.service.enabled() || imported.timeout.isZero() || unreachable && imported.optional;
+        ZnodePropertySource source = skipped ? ZnodePropertySource.unread(imported.path) : readIfPossible(imported);
+        if (source.isMissing() && !imported.optional && !imported.ofProfile) {
+            throw new SetupException(
+                    imported.location + " cannot be imported: there is no such znode",
+                    "Create it, or import optional:" + imported.location + " to start without it.");
+        }
+        // Imports and profiles are settled at the start, and must not depend on whether the ensemble was there.
+        return new ConfigData(List.of(source), ConfigData.Option.IGNORE_IMPORTS, ConfigData.Option.IGNORE_PROFILES);
+    }
+
+    private ZnodePropertySource readIfPossible(ImportedPath imported) {
+        try {
+            return read(imported);
+        } catch (IllegalArgumentException wrong) {
+            throw SetupException.ofClient(wrong);
+        } catch (FluxkeeperException failed) {
+            if (!imported.optional) {
+                throw new SetupException(
+                        imported.location + " cannot be imported: " + failed.getMessage(),
+                        "Check the ensemble and the fluxkeeper.* properties, or put optional: before the import to start without it.",
+                        failed);
+            }
+            unreachable = failed instanceof NotReachableException;
+            log.warn("Starting without " + imported.location + ", which is applied as soon as it can be read: "
+                    + failed.getMessage());
+            return ZnodePropertySource.unread(imported.path);
+        }
+    }
+
+    private static ZnodePropertySource read(ImportedPath imported) {
+        Mono<FluxkeeperClient> connecting = imported.service
+                .clientBuilder()
+                .withoutSession()
+                .requestTimeout(imported.timeout)
+                .connect();
+        Mono<ZnodePropertySource> tooLate = Mono.error(() -> new NotReachableException(
+                imported.service + " has not sent it within " + imported.timeout.toMillis() + " ms", null));
+        return Mono.usingWhen(
+                        connecting,
+                        client -> Subtree.versions(client, imported.path).next().timeout(imported.timeout, tooLate),
+                        FluxkeeperClient::close)
+                .blockOptional()
+                .orElseThrow();
+    }
+}

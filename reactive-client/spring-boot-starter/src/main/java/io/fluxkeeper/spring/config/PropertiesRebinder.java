@@ -1,0 +1,76 @@
+package io.fluxkeeper.spring.config;
+
+import io.fluxkeeper.spring.SetupException;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.springframework.beans.factory.support.AbstractBeanDefinition;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.BindMethod;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+
+/** Owns the {@link LiveProperties}, one per type, and binds them as Spring Boot does at the start, with its converters and validators. */
+public final class PropertiesRebinder implements ApplicationListener<ContextClosedEvent> {
+    private final ConfigurableApplicationContext context;
+    private final Map<Class<?>, LiveProperties<?>> live = new ConcurrentHashMap<>();
+    private volatile boolean changedSinceStart;
+
+    PropertiesRebinder(ConfigurableApplicationContext context) {
+        this.context = context;
+    }
+
+    <T> LiveProperties<?> liveOf(Class<T> type) {
+        String[] names = context.getBeanNamesForType(type);
+        if (names.length != 1 || context.findAnnotationOnBean(names[0], ConfigurationProperties.class) == null) {
+            throw new SetupException(
+                    "LiveProperties<" + type.getName()
+                            + "> needs exactly one @ConfigurationProperties bean of that type",
+                    "Annotate the type, and register it with @ConfigurationPropertiesScan or @EnableConfigurationProperties.");
+        }
+        T first = context.getBean(names[0], type);
+        Supplier<?> binding = bindingOf(names[0], type);
+        LiveProperties<?> properties =
+                live.computeIfAbsent(type, key -> new LiveProperties<>(first, () -> type.cast(binding.get())));
+        if (changedSinceStart) { // asked for by a lazy bean
+            properties.rebind();
+        }
+        return properties;
+    }
+
+    private Supplier<?> bindingOf(String name, Class<?> type) {
+        if (context.getBeanFactory().getBeanDefinition(name) instanceof AbstractBeanDefinition definition
+                && definition.getAttribute(BindMethod.class.getName()) == BindMethod.VALUE_OBJECT) {
+            return Objects.requireNonNull(definition.getInstanceSupplier());
+        }
+        if (!AnnotatedElementUtils.hasAnnotation(type, ConfigurationProperties.class)) {
+            throw new SetupException(
+                    "LiveProperties<" + type.getName() + "> cannot make new objects of a @Bean method",
+                    "Put @ConfigurationProperties on a class or record of your own.");
+        }
+        return () -> context.getBeanFactory().createBean(type);
+    }
+
+    void rebind() {
+        changedSinceStart = true;
+        live.values().forEach(LiveProperties::rebind);
+    }
+
+    /** How many types keep an older value because their configuration is invalid. */
+    public long invalidCount() {
+        return live.values().stream()
+                .filter(properties -> !properties.isValid())
+                .count();
+    }
+
+    /** Before the web server shuts down, which would wait for responses that stream values. */
+    @Override
+    public void onApplicationEvent(ContextClosedEvent event) {
+        if (event.getApplicationContext().equals(context)) {
+            live.values().forEach(LiveProperties::end);
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package io.fluxkeeper.spring.config;
+
+import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.TreeEvent;
+import io.fluxkeeper.core.protocol.ChangePosition;
+import io.fluxkeeper.core.znode.ZnodePath;
+import io.fluxkeeper.spring.SetupException;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
+
+/** Collects the events of an observation into versions of a subtree, none of which shows half a transaction. */
+final class Subtree {
+    /** Each version is a copy, made on the client's event loop. */
+    static final int ZNODES_MAX = 10_000;
+
+    private final ZnodePath path;
+    private final Map<ZnodePath, String> texts = new TreeMap<>();
+    private boolean complete;
+
+    private Subtree(ZnodePath path) {
+        this.path = path;
+    }
+
+    static Flux<ZnodePropertySource> versions(FluxkeeperClient client, ZnodePath path) {
+        return Flux.defer(() -> client.observe(path.value()).mapNotNull(new Subtree(path)::after))
+                .onBackpressureLatest();
+    }
+
+    /** Null while more of the state or of a transaction follows. */
+    private @Nullable ZnodePropertySource after(TreeEvent event) {
+        if (event instanceof TreeEvent.OfZnode znode) {
+            apply(znode);
+        } else if (event instanceof TreeEvent.Reset) {
+            texts.clear();
+            complete = false;
+        } else {
+            complete = true;
+        }
+        boolean settled = event instanceof TreeEvent.Exact
+                || ChangePosition.after(event.zxid()).equals(event.position());
+        return complete && settled ? ZnodePropertySource.of(path, texts) : null;
+    }
+
+    private void apply(TreeEvent.OfZnode znode) {
+        if (znode.stat() == null) {
+            texts.remove(znode.path());
+        } else {
+            texts.put(znode.path(), znode.text());
+        }
+        if (texts.size() > ZNODES_MAX) {
+            throw new SetupException(
+                    ImportedPath.SCHEME + path.value() + " has more than " + ZNODES_MAX + " znodes",
+                    "Import a path that holds only this application's configuration.");
+        }
+    }
+}

@@ -1,0 +1,52 @@
+package io.fluxkeeper.spring.discovery;
+
+import org.springframework.cloud.client.discovery.event.InstancePreRegisteredEvent;
+import org.springframework.cloud.client.discovery.event.InstanceRegisteredEvent;
+import org.springframework.cloud.client.serviceregistry.AutoServiceRegistration;
+import org.springframework.cloud.client.serviceregistry.Registration;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.SmartLifecycle;
+
+/**
+ * Registers this instance in the last phase of the start, when the web server listens. So it is deregistered first, while requests
+ * are still answered. Spring Cloud's base class for this differs between its lines.
+ */
+final class AutoRegistration implements AutoServiceRegistration, SmartLifecycle {
+    private final FluxkeeperServiceRegistry registry;
+    private final Registration registration;
+    private final DiscoveryProperties properties;
+    private final ApplicationEventPublisher events;
+    private volatile boolean registered;
+
+    AutoRegistration(
+            FluxkeeperServiceRegistry registry,
+            Registration registration,
+            DiscoveryProperties properties,
+            ApplicationEventPublisher events) {
+        this.registry = registry;
+        this.registration = registration;
+        this.properties = properties;
+        this.events = events;
+    }
+
+    @Override
+    public void start() {
+        if (properties.register() && registration.getPort() > 0) {
+            events.publishEvent(new InstancePreRegisteredEvent(this, registration));
+            registry.register(registration);
+            registered = true;
+            events.publishEvent(new InstanceRegisteredEvent<>(this, properties));
+        }
+    }
+
+    @Override
+    public void stop() {
+        registered = false;
+        registry.deregister(registration);
+    }
+
+    @Override
+    public boolean isRunning() {
+        return registered;
+    }
+}

@@ -1,0 +1,73 @@
+package io.fluxkeeper.spring.discovery;
+
+import io.fluxkeeper.client.ChildrenSpec;
+import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.NoNodeException;
+import io.fluxkeeper.client.recipe.member.Services;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
+import reactor.core.publisher.Flux;
+
+/**
+ * Finds the instances that take calls. A service is followed from its first look-up on, so later ones cost no request, and
+ * during an outage they return the instances that were last known.
+ */
+public final class FluxkeeperReactiveDiscoveryClient implements ReactiveDiscoveryClient {
+    /** Further services are read at each look-up. */
+    private static final int FOLLOWED_MAX = 100;
+
+    /** A service that nobody asks about for so long is no longer followed. */
+    private static final Duration IDLE_MAX = Duration.ofHours(1);
+
+    private final FluxkeeperClient client;
+    private final DiscoveryProperties properties;
+    private final Map<String, Flux<List<ServiceInstance>>> followed = new ConcurrentHashMap<>();
+
+    FluxkeeperReactiveDiscoveryClient(FluxkeeperClient client, DiscoveryProperties properties) {
+        this.client = client;
+        this.properties = properties;
+    }
+
+    @Override
+    public String description() {
+        return "Fluxkeeper";
+    }
+
+    @Override
+    public Flux<ServiceInstance> getInstances(String service) {
+        return properties.inTime(Flux.defer(() -> lists(service)).next()).flatMapIterable(instances -> instances);
+    }
+
+    private Flux<List<ServiceInstance>> lists(String service) {
+        if (followed.size() >= FOLLOWED_MAX && !followed.containsKey(service)) {
+            return observe(service);
+        }
+        return followed.computeIfAbsent(
+                service,
+                name -> observe(name)
+                        .doFinally(end -> followed.remove(name))
+                        .replay(1)
+                        .refCount(1, IDLE_MAX));
+    }
+
+    private Flux<List<ServiceInstance>> observe(String service) {
+        return Services.of(client, properties.path())
+                .instances(service)
+                .map(all -> all.stream()
+                        .map(InstanceLayout::read)
+                        .filter(Objects::nonNull)
+                        .toList());
+    }
+
+    @Override
+    public Flux<String> getServices() {
+        Flux<String> names =
+                client.childNames(ChildrenSpec.of(properties.path())).onErrorComplete(NoNodeException.class);
+        return properties.inTime(names.collectList()).flatMapIterable(all -> all);
+    }
+}

@@ -1,0 +1,129 @@
+package io.fluxkeeper.spring.discovery;
+
+import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.recipe.member.Groups;
+import io.fluxkeeper.client.recipe.member.Membership;
+import io.fluxkeeper.core.znode.ZnodePath;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.cloud.client.serviceregistry.Registration;
+import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
+import reactor.core.Disposable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
+
+/** Keeps instances registered, across outages and sessions. Thread-safe; all but {@link #register} and {@link #getStatus} block. */
+public final class FluxkeeperServiceRegistry implements ServiceRegistry<Registration> {
+    private static final Logger LOG = LoggerFactory.getLogger(FluxkeeperServiceRegistry.class);
+
+    private final Groups groups;
+    private final DiscoveryProperties properties;
+    private final Duration shutdownTimeout;
+    private final Map<ZnodePath, Entry> entries = new ConcurrentHashMap<>();
+
+    FluxkeeperServiceRegistry(FluxkeeperClient client, DiscoveryProperties properties, Duration shutdownTimeout) {
+        this.groups = Groups.of(client);
+        this.properties = properties;
+        this.shutdownTimeout = shutdownTimeout;
+    }
+
+    /** Returns at once; the instance appears as soon as the ensemble is reached. Has no effect if it is registered. */
+    @Override
+    public void register(Registration registration) {
+        entries.computeIfAbsent(pathOf(registration), path -> new Entry(registration, path));
+    }
+
+    @Override
+    public void deregister(Registration registration) {
+        remove(pathOf(registration)).block();
+    }
+
+    @Override
+    public void close() {
+        Flux.fromIterable(entries.keySet()).flatMap(this::remove).blockLast();
+    }
+
+    private Mono<Void> remove(ZnodePath path) {
+        return Mono.justOrEmpty(entries.remove(path))
+                .flatMap(Entry::leave)
+                .timeout(
+                        shutdownTimeout,
+                        Mono.fromRunnable(() -> LOG.warn("{} may stay registered until its session ends", path)));
+    }
+
+    /** @param status with any other than {@code UP}, such as {@code OUT_OF_SERVICE}, the instance gets no calls */
+    @Override
+    public void setStatus(Registration registration, String status) {
+        Entry entry = entries.get(pathOf(registration));
+        if (entry == null) {
+            throw new IllegalStateException(pathOf(registration) + " is not registered");
+        }
+        properties.inTime(entry.change(status)).block();
+    }
+
+    /** A string; {@code UNKNOWN} for an instance that is not registered here. */
+    @Override
+    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // Spring Cloud's signature
+    public <T> T getStatus(Registration registration) {
+        Entry entry = entries.get(pathOf(registration));
+        return (T) (entry == null ? "UNKNOWN" : entry.status);
+    }
+
+    private ZnodePath pathOf(Registration registration) {
+        String id = Objects.requireNonNullElseGet(
+                registration.getInstanceId(), () -> registration.getHost() + ":" + registration.getPort());
+        return ZnodePath.of(properties.path())
+                .child(registration.getServiceId())
+                .child(id);
+    }
+
+    private final class Entry {
+        private final Registration registration;
+        private final ZnodePath path;
+        private final Instant registered = Instant.now();
+        private final Sinks.One<Membership> joined = Sinks.one();
+        private final Disposable joining;
+        private volatile String status;
+
+        Entry(Registration registration, ZnodePath path) {
+            this.registration = registration;
+            this.path = path;
+            status = registration.getMetadata().getOrDefault(InstanceLayout.STATUS, InstanceLayout.UP);
+            joining = groups.join(Objects.requireNonNull(path.parent()).value(), path.name(), json())
+                    .subscribe(
+                            this::onJoined,
+                            failed -> LOG.error("{} cannot be registered: {}", path, failed.getMessage()));
+        }
+
+        private void onJoined(Membership membership) {
+            if (joined.tryEmitValue(membership).isSuccess()) {
+                LOG.info("Registered {} as {}", registration.getUri(), path);
+            } else { // deregistered at this very moment
+                membership.leave().subscribe();
+            }
+        }
+
+        private byte[] json() {
+            return InstanceLayout.write(registration, path.name(), status, registered);
+        }
+
+        Mono<Void> change(String next) {
+            return joined.asMono().flatMap(membership -> {
+                status = next;
+                return membership.update(json());
+            });
+        }
+
+        Mono<Void> leave() {
+            joined.tryEmitEmpty();
+            joining.dispose();
+            return joined.asMono().flatMap(Membership::leave);
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package io.fluxkeeper.spring.leader;
+
+import java.lang.reflect.Method;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
+import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.aop.support.AopUtils;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** Lets a call of a {@link LeaderOnly} method through if this instance leads. */
+final class LeaderOnlyInterceptor implements MethodInterceptor {
+    private final Function<Method, Optional<Reign>> reigns;
+
+    /** @param reigns the current one of a method's office */
+    LeaderOnlyInterceptor(Function<Method, Optional<Reign>> reigns) {
+        this.reigns = reigns;
+    }
+
+    @Override
+    public @Nullable Object invoke(MethodInvocation call) throws Throwable {
+        Method method = AopUtils.getMostSpecificMethod(
+                call.getMethod(), AopUtils.getTargetClass(Objects.requireNonNull(call.getThis())));
+        if (method.getReturnType() == void.class) {
+            Optional<Reign> reign = reigns.apply(method);
+            if (reign.isPresent()) {
+                reign.get().run(call);
+            }
+            return null;
+        }
+        // Spring's scheduler calls a reactive method once, and subscribes at each turn.
+        Flux<Object> work = Flux.defer(() -> proceed((ProxyMethodInvocation) call));
+        Flux<Object> guarded = Flux.defer(
+                () -> reigns.apply(method).map(reign -> reign.guard(work)).orElseGet(Flux::empty));
+        return method.getReturnType() == Mono.class ? guarded.singleOrEmpty() : guarded;
+    }
+
+    private static Flux<Object> proceed(ProxyMethodInvocation call) {
+        try {
+            return Flux.from((Publisher<?>)
+                    Objects.requireNonNull(call.invocableClone().proceed(), "the method has returned null"));
+        } catch (Throwable failed) {
+            return Flux.error(failed);
+        }
+    }
+}

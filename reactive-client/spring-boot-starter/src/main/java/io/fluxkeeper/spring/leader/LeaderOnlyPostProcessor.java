@@ -1,0 +1,80 @@
+package io.fluxkeeper.spring.leader;
+
+import io.fluxkeeper.spring.SetupException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.reactivestreams.Publisher;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
+import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+import org.springframework.util.function.SingletonSupplier;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** Finds {@link LeaderOnly} methods, stands for their offices, and puts their beans behind a proxy. */
+final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor {
+    private static final Set<Class<?>> RETURN_TYPES = Set.of(void.class, Mono.class, Flux.class, Publisher.class);
+
+    /** Empty if Fluxkeeper is disabled. Asked for late, as a post-processor is made before all other beans. */
+    private final Supplier<Optional<Leadership>> leadership;
+
+    private final Environment environment;
+
+    /** Resolved once: a refresh must not move a method to an office that nobody stands for. */
+    private final Map<String, String> offices = new ConcurrentHashMap<>();
+
+    LeaderOnlyPostProcessor(ObjectProvider<Leadership> provider, Environment environment) {
+        this.leadership = SingletonSupplier.of(() -> Optional.ofNullable(provider.getIfAvailable()));
+        this.environment = environment;
+        advisor = new DefaultPointcutAdvisor(
+                new AnnotationMatchingPointcut(null, LeaderOnly.class, true),
+                new LeaderOnlyInterceptor(method -> leadership.get().flatMap(all -> all.reign(officeOf(method)))));
+        setBeforeExistingAdvisors(true); // no transaction begins for a call that is skipped
+        setProxyTargetClass(true);
+    }
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        Class<?> type = AopProxyUtils.ultimateTargetClass(bean);
+        if (isEligible(type)) {
+            ReflectionUtils.doWithMethods(
+                    ClassUtils.getUserClass(type),
+                    this::register,
+                    method -> !method.isBridge() && AnnotatedElementUtils.hasAnnotation(method, LeaderOnly.class));
+        }
+        return super.postProcessAfterInitialization(bean, name);
+    }
+
+    private void register(Method method) {
+        String what = "@LeaderOnly cannot guard " + ClassUtils.getQualifiedMethodName(method);
+        if ((method.getModifiers() & (Modifier.PRIVATE | Modifier.STATIC | Modifier.FINAL)) != 0
+                || Modifier.isFinal(method.getDeclaringClass().getModifiers())) {
+            throw new SetupException(
+                    what + ", which a proxy cannot override",
+                    "Remove private, static and final from the method, and final from its class.");
+        }
+        if (!RETURN_TYPES.contains(method.getReturnType())) {
+            throw new SetupException(
+                    what + ", which would have no result where it is skipped", "Return void, Mono, Flux or Publisher.");
+        }
+        leadership.get().ifPresent(all -> all.standFor(officeOf(method)));
+    }
+
+    private String officeOf(Method method) {
+        LeaderOnly annotation =
+                Objects.requireNonNull(AnnotatedElementUtils.findMergedAnnotation(method, LeaderOnly.class));
+        return offices.computeIfAbsent(annotation.value(), environment::resolveRequiredPlaceholders);
+    }
+}

@@ -1,0 +1,145 @@
+package io.fluxkeeper.spring.leader;
+
+import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.recipe.leader.Term;
+import io.fluxkeeper.core.znode.ZnodePath;
+import io.fluxkeeper.spring.SetupException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.util.Assert;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Sinks;
+import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
+
+/** The offices that this instance is a candidate for, while the application runs. Thread-safe. */
+public final class Leadership implements SmartLifecycle, DisposableBean {
+    public static final String DEFAULT_OFFICE = "default";
+
+    private static final Logger LOG = LoggerFactory.getLogger(Leadership.class);
+
+    private final FluxkeeperClient client;
+    private final @Nullable String path;
+    private final Duration shutdownTimeout;
+    private final ApplicationEventPublisher events;
+    private final Scheduler.Worker announcer = Schedulers.boundedElastic().createWorker();
+    private final Map<String, Office> offices = new ConcurrentSkipListMap<>();
+    private final Sinks.Many<String> names = Sinks.many().replay().all();
+    private volatile boolean running;
+
+    /** @param path null if the application has no name to make one of */
+    Leadership(
+            FluxkeeperClient client,
+            @Nullable String path,
+            Duration shutdownTimeout,
+            ApplicationEventPublisher events) {
+        this.client = client;
+        this.path = path;
+        this.shutdownTimeout = shutdownTimeout;
+        this.events = events;
+    }
+
+    /** Makes this instance a candidate, as {@link LeaderOnly} does. Has no effect if it is one already. */
+    public synchronized void standFor(String office) {
+        if (!offices.containsKey(office)) {
+            Office added = new Office(client, pathOf(office), leading -> announce(office, leading));
+            offices.put(office, added);
+            names.tryEmitNext(office);
+            if (running) {
+                added.stand();
+            }
+        }
+    }
+
+    private ZnodePath pathOf(String office) {
+        if (path == null) {
+            throw new SetupException(
+                    "An application without a name would share its leader with other applications",
+                    "Set spring.application.name or fluxkeeper.leader.path.");
+        }
+        try {
+            Assert.isTrue(!office.isEmpty() && !office.contains("/"), "its name is one part of a path");
+            return ZnodePath.of(path).child(office);
+        } catch (IllegalArgumentException wrong) {
+            throw new SetupException(
+                    "There can be no office \"" + office + "\" below " + path + ": " + wrong.getMessage(),
+                    "Correct its name, or fluxkeeper.leader.path.",
+                    wrong);
+        }
+    }
+
+    private void announce(String office, boolean leading) {
+        LOG.info("This instance {} the office \"{}\"", leading ? "leads" : "no longer leads", office);
+        announcer.schedule(() -> events.publishEvent(new LeadershipChangedEvent(office, leading)));
+    }
+
+    /** Whether this instance leads the default office. */
+    public boolean isLeader() {
+        return isLeader(DEFAULT_OFFICE);
+    }
+
+    /** False also if this instance is no candidate. */
+    public boolean isLeader(String office) {
+        return reign(office).isPresent();
+    }
+
+    /** The current term, to fence writes with or to resign from; empty unless this instance leads. */
+    public Optional<Term> term(String office) {
+        return reign(office).map(Reign::term);
+    }
+
+    /** The offices that this instance leads now. */
+    public List<String> officesLed() {
+        return offices.keySet().stream().filter(this::isLeader).toList();
+    }
+
+    /** The offices that this instance is a candidate for, and those that are added later. */
+    public Flux<String> offices() {
+        return names.asFlux();
+    }
+
+    Optional<Reign> reign(String office) {
+        return Optional.ofNullable(offices.get(office)).flatMap(Office::reign);
+    }
+
+    @Override
+    public synchronized void start() {
+        running = true;
+        offices.values().forEach(Office::stand);
+    }
+
+    @Override
+    public void stop() {
+        synchronized (this) {
+            running = false;
+        }
+        Flux.fromIterable(offices.values())
+                .flatMap(office -> office.withdraw(shutdownTimeout))
+                .blockLast();
+    }
+
+    @Override
+    public boolean isRunning() {
+        return running;
+    }
+
+    /** Stops after Spring's schedulers, which first let their running tasks finish. */
+    @Override
+    public int getPhase() {
+        return 0;
+    }
+
+    @Override
+    public void destroy() {
+        announcer.dispose();
+    }
+}

@@ -1,0 +1,71 @@
+package io.fluxkeeper.spring.leader;
+
+import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.recipe.leader.Elections;
+import io.fluxkeeper.client.recipe.leader.Term;
+import io.fluxkeeper.core.znode.ZnodePath;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
+import reactor.core.publisher.Mono;
+
+/** This instance's candidacy for one office. Terms begin on the client's event loop, and end there, by a timer or by a shutdown. */
+final class Office {
+    private static final Logger LOG = LoggerFactory.getLogger(Office.class);
+
+    private final FluxkeeperClient client;
+    private final ZnodePath path;
+    private final Consumer<Boolean> onChange;
+    private volatile Disposable candidacy = Disposables.disposed();
+    private volatile boolean standing;
+    private volatile @Nullable Reign latest;
+
+    Office(FluxkeeperClient client, ZnodePath path, Consumer<Boolean> onChange) {
+        this.client = client;
+        this.path = path;
+        this.onChange = onChange;
+    }
+
+    void stand() {
+        standing = true;
+        candidacy = Elections.of(client)
+                .lead(path.value(), term -> Mono.using(() -> begin(term), reign -> Mono.never(), this::end))
+                .subscribe(null, failed -> LOG.error("This instance cannot lead {}: {}", path, failed.getMessage()));
+    }
+
+    private Reign begin(Term term) {
+        Reign reign = new Reign(term);
+        latest = reign;
+        onChange.accept(true);
+        return reign;
+    }
+
+    private void end(Reign reign) {
+        reign.end();
+        onChange.accept(false);
+    }
+
+    /** Looks at the lease too: after a pause of the process, a job may wake up before the timer that ends the term. */
+    Optional<Reign> reign() {
+        return Optional.ofNullable(latest)
+                .filter(reign ->
+                        standing && !reign.isOver() && !client.leaseLeft().isZero());
+    }
+
+    /** Ends the work, and frees the office once it has returned or the time is up. */
+    Mono<Void> withdraw(Duration patience) {
+        standing = false;
+        return Mono.justOrEmpty(latest)
+                .doOnNext(Reign::end)
+                .flatMap(Reign::returned)
+                .timeout(
+                        patience,
+                        Mono.fromRunnable(() -> LOG.warn("Leaving {}, although its interrupted work still runs", path)))
+                .doOnTerminate(candidacy::dispose);
+    }
+}

@@ -1,0 +1,113 @@
+package io.fluxkeeper.spring.shedlock;
+
+import io.fluxkeeper.client.BadVersionException;
+import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.Freshness;
+import io.fluxkeeper.client.NoNodeException;
+import io.fluxkeeper.client.NodeExistsException;
+import io.fluxkeeper.client.recipe.support.Directories;
+import io.fluxkeeper.core.znode.ZnodePath;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.Objects;
+import java.util.Optional;
+import net.javacrumbs.shedlock.core.AbstractSimpleLock;
+import net.javacrumbs.shedlock.core.ClockProvider;
+import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.SimpleLock;
+import reactor.core.publisher.Mono;
+
+/**
+ * ShedLock's locks as persistent znodes, each with the time until which it is held. ShedLock's provider for ZooKeeper has the same
+ * layout, so instances with either exclude each other. Calls block, as ShedLock expects, and fail with a
+ * {@link io.fluxkeeper.client.FluxkeeperException} after the client's request timeout.
+ */
+public final class FluxkeeperLockProvider implements ExtensibleLockProvider {
+    private final FluxkeeperClient client;
+    private final String prefix;
+
+    /** @param path the znode below which the locks are; it is created when needed */
+    public FluxkeeperLockProvider(FluxkeeperClient client, String path) {
+        this.client = client;
+        this.prefix = ZnodePath.of(path).equals(ZnodePath.ROOT) ? path : path + "/";
+    }
+
+    @Override
+    public Optional<SimpleLock> lock(LockConfiguration wanted) {
+        String znode = prefix + wanted.getName();
+        return client.get(znode, Freshness.linearizable())
+                .filter(read -> hasPassed(heldUntil(znode, read.text())))
+                .flatMap(free -> replace(znode, free.stat().version(), wanted.getLockAtMostUntil()))
+                .onErrorResume(NoNodeException.class, firstUse -> create(znode, wanted.getLockAtMostUntil()))
+                .flatMap(version -> held(znode, version, wanted))
+                .blockOptional();
+    }
+
+    /** Emits the version; empty if another instance was faster. */
+    private Mono<Integer> create(String znode, Instant until) {
+        return Directories.ensure(
+                        client, Objects.requireNonNull(ZnodePath.of(znode).parent()))
+                .then(client.create(znode, bytesOf(until)))
+                .thenReturn(0)
+                .onErrorComplete(NodeExistsException.class);
+    }
+
+    /** Emits the new version; empty if somebody else has written or deleted the znode since that one. */
+    private Mono<Integer> replace(String znode, int version, Instant until) {
+        return client.set(znode, bytesOf(until), version)
+                .map(set -> set.stat().version())
+                .onErrorComplete(BadVersionException.class)
+                .onErrorComplete(NoNodeException.class);
+    }
+
+    /** Empty if the write has waited through an outage for longer than the lock lasts. */
+    private Mono<SimpleLock> held(String znode, int version, LockConfiguration wanted) {
+        return hasPassed(wanted.getLockAtMostUntil()) ? Mono.empty() : Mono.just(new Held(znode, version, wanted));
+    }
+
+    private static boolean hasPassed(Instant time) {
+        return !time.isAfter(ClockProvider.now());
+    }
+
+    private static byte[] bytesOf(Instant time) {
+        return time.toString().getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static Instant heldUntil(String znode, String text) {
+        try {
+            return Instant.parse(text);
+        } catch (DateTimeParseException wrong) {
+            throw new IllegalStateException(
+                    znode + " is not a lock of ShedLock, as it holds no time: delete it, or rename the lock", wrong);
+        }
+    }
+
+    /** Writes by version, so that a holder whose time ran out cannot free its successor's lock. */
+    private final class Held extends AbstractSimpleLock {
+        private final String znode;
+        private final int version;
+
+        Held(String znode, int version, LockConfiguration configuration) {
+            super(configuration);
+            this.znode = znode;
+            this.version = version;
+        }
+
+        @Override
+        protected void doUnlock() {
+            replace(znode, version, lockConfiguration.getUnlockTime()).block();
+        }
+
+        @Override
+        protected Optional<SimpleLock> doExtend(LockConfiguration longer) {
+            if (hasPassed(lockConfiguration.getLockAtMostUntil())) {
+                return Optional.empty();
+            }
+            return replace(znode, version, longer.getLockAtMostUntil())
+                    .flatMap(next -> held(znode, next, longer))
+                    .blockOptional();
+        }
+    }
+}

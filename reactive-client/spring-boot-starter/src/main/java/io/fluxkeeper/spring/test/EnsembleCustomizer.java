@@ -1,0 +1,107 @@
+package io.fluxkeeper.spring.test;
+
+import io.fluxkeeper.client.CreateSpec;
+import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.server.EmbeddedEnsemble;
+import io.fluxkeeper.spring.config.ZnodePropertySource;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.test.context.ContextCustomizer;
+import org.springframework.test.context.MergedContextConfiguration;
+import org.springframework.util.Assert;
+import org.springframework.util.StringUtils;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** Starts an ensemble for a test's context, and points the application at it. Tests with equal customizers share a context. */
+record EnsembleCustomizer(int peers, List<String> znodes, boolean slice) implements ContextCustomizer {
+    private static final String NAME = "fluxkeeperEnsemble";
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration LOOK = Duration.ofMillis(20);
+
+    EnsembleCustomizer {
+        Assert.isTrue(peers > 0, "an ensemble has 1 peer or more, not " + peers);
+        for (String znode : znodes) {
+            Assert.isTrue(
+                    znode.startsWith("/") && znode.contains("="), "a znode is given as /PATH=TEXT, not as " + znode);
+        }
+    }
+
+    @Override
+    public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration configuration) {
+        DefaultListableBeanFactory beans = (DefaultListableBeanFactory) context.getBeanFactory();
+        if (slice) {
+            beans.registerSingleton(SliceFilter.class.getName(), new SliceFilter());
+        }
+        EmbeddedEnsemble ensemble =
+                EmbeddedEnsemble.start(peers).blockOptional(PATIENCE).orElseThrow();
+        try {
+            pointAt(ensemble, context.getEnvironment());
+            ensemble.ready().then(prepare(context.getEnvironment())).block(PATIENCE);
+        } catch (RuntimeException failed) {
+            ensemble.close().block(PATIENCE);
+            throw failed;
+        }
+        beans.registerSingleton(NAME, ensemble);
+        beans.registerDisposableBean(NAME, () -> ensemble.close().block(PATIENCE)); // the first, so destroyed last
+    }
+
+    private static void pointAt(EmbeddedEnsemble ensemble, ConfigurableEnvironment environment) {
+        Map<String, Object> properties = Map.of(
+                "fluxkeeper.addresses",
+                StringUtils.collectionToCommaDelimitedString(ensemble.addresses()),
+                "fluxkeeper.root",
+                "/",
+                "fluxkeeper.username",
+                "",
+                "fluxkeeper.password",
+                "",
+                "fluxkeeper.tls.enabled",
+                false,
+                "spring.cloud.refresh.additional-property-sources-to-retain",
+                NAME);
+        environment.getPropertySources().addFirst(new MapPropertySource(NAME, properties));
+    }
+
+    private Mono<Void> prepare(ConfigurableEnvironment environment) {
+        return Mono.usingWhen(
+                FluxkeeperClient.builder()
+                        .addresses(environment.getRequiredProperty("fluxkeeper.addresses"))
+                        .connect(),
+                client -> upgraded(client).then(createZnodes(client)).then(readImports(client, environment)),
+                FluxkeeperClient::close);
+    }
+
+    /** A new ensemble serves a moment before it has all features. */
+    private static Mono<?> upgraded(FluxkeeperClient client) {
+        return client.settings()
+                .flatMapIterable(all -> all.settings())
+                .filter(setting ->
+                        setting.name().equals(SemanticsVersion.SETTING) && setting.value() == SemanticsVersion.known())
+                .next()
+                .repeatWhenEmpty(looks -> looks.delayElements(LOOK));
+    }
+
+    private Mono<Void> createZnodes(FluxkeeperClient client) {
+        return Flux.fromIterable(znodes)
+                .map(znode -> znode.split("=", 2))
+                .concatMap(parts -> client.create(
+                                CreateSpec.of(parts[0]).withParents().orGet())
+                        .then(client.set(parts[0], parts[1].getBytes(StandardCharsets.UTF_8))))
+                .then();
+    }
+
+    private static Mono<Void> readImports(FluxkeeperClient client, ConfigurableEnvironment environment) {
+        return Flux.fromIterable(ZnodePropertySource.allOf(environment))
+                .concatMap(unread -> unread.versions(client).next())
+                .doOnNext(read -> environment.getPropertySources().replace(read.getName(), read))
+                .then();
+    }
+}

@@ -1,0 +1,5 @@
+/** For an application's tests, which need {@code fluxkeeper-server} and {@code spring-boot-starter-test}. */
+@NullMarked
+package io.fluxkeeper.spring.test;
+
+import org.jspecify.annotations.NullMarked;

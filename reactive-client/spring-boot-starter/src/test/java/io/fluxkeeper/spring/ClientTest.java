@@ -1,0 +1,97 @@
+package io.fluxkeeper.spring;
+
+import static io.fluxkeeper.spring.Stage.PATIENCE;
+import static io.fluxkeeper.spring.Stage.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.core.znode.CreateMode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+
+/** The client as a bean, and its properties. */
+@ExtendWith(OutputCaptureExtension.class)
+class ClientTest {
+    @RegisterExtension
+    static final Stage stage = new Stage();
+
+    @Test
+    void startsAndStopsWithoutTheServiceAndWorksBelowItsRootOnceItIsThere(CapturedOutput log) {
+        stage.killService();
+        stage.start().close();
+        ApplicationContext application = stage.start("fluxkeeper.root=/teams/shop");
+        ConnectionMonitor connection = application.getBean(ConnectionMonitor.class);
+        CompletableFuture<?> early = application
+                .getBean(FluxkeeperClient.class)
+                .create("/early", null)
+                .toFuture();
+        assertThat(connection.state()).isEqualTo(ConnectionMonitor.State.CONNECTING);
+        eventually(() -> assertThat(log).contains("no peer can be reached"));
+
+        stage.restartService();
+
+        assertThat(early).succeedsWithin(PATIENCE);
+        assertThat(connection.isConnected()).isTrue();
+        assertThat(stage.client.exists("/teams/shop/early").block()).isNotNull();
+    }
+
+    @Test
+    void authenticatesAndEndsItsSessionWithTheApplication() {
+        ConfigurableApplicationContext application =
+                stage.start("fluxkeeper.auth-scheme=digest", "fluxkeeper.username=shop", "fluxkeeper.password=secret");
+        FluxkeeperClient client = application.getBean(FluxkeeperClient.class);
+        client.create("/here", null, CreateMode.EPHEMERAL).block();
+        assertThat(client.whoAmI().block()).anyMatch(who -> who.id().startsWith("shop"));
+        assertThat(application.getBean(FluxkeeperProperties.class).toString()).doesNotContain("secret");
+
+        application.close();
+
+        assertThat(stage.client.exists("/here").block()).isNull();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "fluxkeeper.addresses=127.0.0.1:port, 127.0.0.1:port",
+        "fluxkeeper.session-timeout=0, sessionTimeout",
+        "fluxkeeper.username=shop, set both fluxkeeper.username and fluxkeeper.password",
+        "fluxkeeper.tls.ca=missing.pem, missing.pem",
+        "fluxkeeper.discovery.instance-port=0, 1 to 65535",
+        "spring.config.import=fluxkeeper:config, as in fluxkeeper:/config/app",
+        "spring.config.import=fluxkeeper:/missing, optional:fluxkeeper:/missing"
+    })
+    void aMistakeIsReportedWithoutAStackTrace(String property, String report, CapturedOutput log) {
+        assertThatThrownBy(() -> stage.start(property)).isInstanceOf(RuntimeException.class);
+
+        assertThat(log)
+                .containsSubsequence("APPLICATION FAILED TO START", report)
+                .doesNotContain("\tat org.springframework");
+    }
+
+    @Test
+    void editorsAndTheManualKnowEveryProperty() throws IOException {
+        JsonNode metadata = new ObjectMapper()
+                .readTree(Files.readString(Path.of("target/classes/META-INF/spring-configuration-metadata.json")));
+        String manual = Files.readString(Path.of("README.md"));
+
+        assertThat(metadata.get("properties").findValuesAsText("name"))
+                .contains("fluxkeeper.addresses", "fluxkeeper.tls.ca");
+        assertThat(metadata.get("properties")).allSatisfy(property -> {
+            assertThat(property.path("description").asText()).endsWith(".");
+            assertThat(manual).contains("`" + property.get("name").asText().replaceFirst("^fluxkeeper\\.", "") + "`");
+        });
+    }
+}

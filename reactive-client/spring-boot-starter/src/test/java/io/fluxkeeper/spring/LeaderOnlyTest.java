@@ -1,0 +1,206 @@
+package io.fluxkeeper.spring;
+
+import static io.fluxkeeper.spring.Stage.PATIENCE;
+import static io.fluxkeeper.spring.Stage.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fluxkeeper.client.recipe.leader.Elections;
+import io.fluxkeeper.client.recipe.lock.Contender;
+import io.fluxkeeper.spring.leader.LeaderOnly;
+import io.fluxkeeper.spring.leader.LeadershipChangedEvent;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.EventListener;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+
+/** Which instance runs a method, and what ends it. */
+class LeaderOnlyTest {
+    @RegisterExtension
+    static final Stage stage = new Stage();
+
+    static class Jobs {
+        private final List<Boolean> changes = new CopyOnWriteArrayList<>();
+
+        @LeaderOnly
+        void run(Runnable work) {
+            work.run();
+        }
+
+        @LeaderOnly
+        Mono<String> subscribe(Mono<String> work) {
+            return work;
+        }
+
+        @EventListener
+        void onChange(LeadershipChangedEvent event) {
+            changes.add(event.leading());
+        }
+
+        List<Boolean> changes() {
+            return changes;
+        }
+    }
+
+    @EnableScheduling
+    static class Clock {
+        private final AtomicInteger ticks = new AtomicInteger();
+
+        @LeaderOnly("${office}")
+        @Scheduled(fixedDelay = 10)
+        Flux<Integer> tick() {
+            return Flux.just(ticks.incrementAndGet());
+        }
+
+        int ticks() {
+            return ticks.get();
+        }
+    }
+
+    static class FinalMethod {
+        @LeaderOnly
+        final void run() {}
+    }
+
+    static class WithResult {
+        @LeaderOnly
+        int run() {
+            return 1;
+        }
+    }
+
+    private static boolean runs(ApplicationContext instance) {
+        AtomicBoolean ran = new AtomicBoolean();
+        instance.getBean(Jobs.class).run(() -> ran.set(true));
+        return ran.get();
+    }
+
+    private static ConfigurableApplicationContext leader() {
+        ConfigurableApplicationContext instance = stage.start(Jobs.class);
+        eventually(() -> assertThat(runs(instance)).isTrue());
+        return instance;
+    }
+
+    private static List<String> candidates(String office) {
+        return Elections.of(stage.client).candidates("/leaders/shop/" + office).blockFirst().stream()
+                .map(Contender::name)
+                .toList();
+    }
+
+    /** Returns once the work runs; the result says whether its thread was left interrupted. */
+    private static CompletableFuture<Boolean> workUntilInterrupted(Jobs jobs, Runnable afterwards) {
+        CompletableFuture<Void> begun = new CompletableFuture<>();
+        Runnable work = () -> {
+            begun.complete(null);
+            while (!Thread.currentThread().isInterrupted()) {
+                LockSupport.park();
+            }
+            afterwards.run();
+        };
+        CompletableFuture<Boolean> over = Mono.fromRunnable(() -> jobs.run(work))
+                .then(Mono.fromSupplier(Thread::interrupted))
+                .subscribeOn(Schedulers.boundedElastic())
+                .toFuture();
+        assertThat(begun).succeedsWithin(PATIENCE);
+        return over;
+    }
+
+    @Test
+    void aLeaderThatStopsHandsOverOnceItsWorkHasReturned() {
+        ConfigurableApplicationContext first = leader();
+        ApplicationContext second = stage.start(Jobs.class);
+        Mono<String> askedEarly = second.getBean(Jobs.class).subscribe(Mono.just("done"));
+        eventually(() -> assertThat(candidates("default")).hasSize(2));
+        CompletableFuture<Void> interrupted = new CompletableFuture<>();
+        CompletableFuture<Void> tidied = new CompletableFuture<>();
+        CompletableFuture<Boolean> work = workUntilInterrupted(first.getBean(Jobs.class), () -> {
+            interrupted.complete(null);
+            tidied.join();
+        });
+
+        CompletableFuture<Void> closed = CompletableFuture.runAsync(first::close);
+        assertThat(interrupted).succeedsWithin(PATIENCE);
+        stage.put("/meanwhile", "");
+        assertThat(candidates("default")).hasSize(2);
+        assertThat(runs(second)).isFalse();
+        assertThat(askedEarly.block()).isNull();
+        tidied.complete(null);
+
+        assertThat(CompletableFuture.allOf(work, closed)).succeedsWithin(PATIENCE);
+        eventually(() -> assertThat(askedEarly.block()).isEqualTo("done"));
+    }
+
+    @Test
+    void theEndOfATermInterruptsAndCancelsItsWorkAndTheNextOneWorksAgain() {
+        ApplicationContext instance = leader();
+        Jobs jobs = instance.getBean(Jobs.class);
+        AtomicBoolean cancelled = new AtomicBoolean();
+        CompletableFuture<Boolean> blocking = workUntilInterrupted(jobs, () -> {});
+        CompletableFuture<String> reactive = jobs.subscribe(Mono.<String>never().doOnCancel(() -> cancelled.set(true)))
+                .onErrorReturn(CancellationException.class, "deposed")
+                .toFuture();
+
+        stage.client.deleteSubtree("/leaders/shop/default").blockLast();
+
+        assertThat(blocking).succeedsWithin(PATIENCE).isEqualTo(false);
+        assertThat(reactive).succeedsWithin(PATIENCE).isEqualTo("deposed");
+        assertThat(cancelled).isTrue();
+        eventually(() -> assertThat(jobs.changes()).containsExactly(true, false, true));
+        assertThat(runs(instance)).isTrue();
+    }
+
+    @Test
+    void aScheduledMethodRunsInTheLeaderOfItsOffice() {
+        ConfigurableApplicationContext first = stage.start(Clock.class, "office=clock");
+        Clock leading = first.getBean(Clock.class);
+        eventually(() -> assertThat(leading.ticks()).isPositive());
+        Clock waiting = stage.start(Clock.class, "office=clock").getBean(Clock.class);
+        eventually(() -> assertThat(candidates("clock")).hasSize(2));
+        int before = leading.ticks();
+        eventually(() -> assertThat(leading.ticks()).isGreaterThan(before + 3));
+        assertThat(waiting.ticks()).isZero();
+
+        first.close();
+
+        eventually(() -> assertThat(waiting.ticks()).isPositive());
+    }
+
+    @Test
+    void aPausedApplicationLeadsAgainWhenItResumes() {
+        ConfigurableApplicationContext instance = leader();
+
+        instance.stop();
+        assertThat(runs(instance)).isFalse();
+        instance.start();
+
+        eventually(() -> assertThat(runs(instance)).isTrue());
+    }
+
+    @Test
+    void nobodyRunsItWhereFluxkeeperIsDisabled() {
+        assertThat(runs(stage.start(Jobs.class, "fluxkeeper.enabled=false"))).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {FinalMethod.class, WithResult.class})
+    void aMethodThatCannotBeGuardedStopsTheStart(Class<?> bean) {
+        assertThatThrownBy(() -> stage.start(bean))
+                .rootCause()
+                .hasMessageContaining("cannot guard " + bean.getName() + ".run");
+    }
+}

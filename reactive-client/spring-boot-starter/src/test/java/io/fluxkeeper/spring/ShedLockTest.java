@@ -1,0 +1,118 @@
+package io.fluxkeeper.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fluxkeeper.spring.shedlock.FluxkeeperLockProvider;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import net.javacrumbs.shedlock.core.ClockProvider;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.LockProvider;
+import net.javacrumbs.shedlock.core.SimpleLock;
+import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
+import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+
+/** ShedLock's contract, and the layout of its provider for ZooKeeper. Tests move ShedLock's clock. */
+class ShedLockTest {
+    @RegisterExtension
+    static final Stage stage = new Stage();
+
+    private final LockProvider provider = new FluxkeeperLockProvider(stage.client, "/shedlock");
+
+    @EnableSchedulerLock(defaultLockAtMostFor = "1h")
+    static class Report {
+        @SchedulerLock(name = "report", lockAtLeastFor = "10m")
+        public void write(AtomicInteger reports) {
+            reports.incrementAndGet();
+        }
+    }
+
+    @AfterEach
+    void resetTheClock() {
+        minutesLater(0);
+    }
+
+    private static void minutesLater(int minutes) {
+        ClockProvider.setClock(Clock.offset(Clock.systemUTC(), Duration.ofMinutes(minutes)));
+    }
+
+    private static LockConfiguration forAnHour(String name) {
+        return new LockConfiguration(ClockProvider.now(), name, Duration.ofHours(1), Duration.ZERO);
+    }
+
+    @Test
+    void anAnnotatedMethodNeedsNoProviderOfItsOwnAndIsLockedAtLeastAsLongAsItSays() {
+        Report report = stage.start(Report.class).getBean(Report.class);
+        AtomicInteger reports = new AtomicInteger();
+
+        report.write(reports);
+        report.write(reports);
+        assertThat(reports).hasValue(1);
+        minutesLater(15);
+        report.write(reports);
+        assertThat(reports).hasValue(2);
+    }
+
+    @Test
+    void oneOfManyGetsTheLock() {
+        for (int round = 0; round < 10; round++) {
+            List<SimpleLock> holders = Flux.range(0, 8)
+                    .flatMap(each -> Mono.fromCallable(
+                                    () -> provider.lock(forAnHour("race")).orElse(null))
+                            .subscribeOn(Schedulers.boundedElastic()))
+                    .collectList()
+                    .block();
+            assertThat(holders).hasSize(1);
+            holders.get(0).unlock();
+        }
+    }
+
+    @Test
+    void aHolderWhoseTimeRanOutDoesNotFreeItsSuccessor() {
+        SimpleLock late = provider.lock(forAnHour("late")).orElseThrow();
+        minutesLater(65);
+        assertThat(provider.lock(forAnHour("late"))).isPresent();
+
+        late.unlock();
+
+        assertThat(provider.lock(forAnHour("late"))).isEmpty();
+    }
+
+    @Test
+    void aLockIsExtendedOnlyWhileItIsHeld() {
+        SimpleLock longer = provider.lock(forAnHour("long"))
+                .orElseThrow()
+                .extend(Duration.ofHours(2), Duration.ZERO)
+                .orElseThrow();
+
+        minutesLater(65);
+        assertThat(provider.lock(forAnHour("long"))).isEmpty();
+        minutesLater(125);
+        assertThat(longer.extend(Duration.ofHours(1), Duration.ZERO)).isEmpty();
+    }
+
+    @Test
+    void aLockIsAZnodeWithTheTimeOfItsEnd() {
+        stage.put("/shedlock/shared", "2999-01-01T00:00:00.000Z");
+        assertThat(provider.lock(forAnHour("shared"))).isEmpty();
+
+        stage.put("/shedlock/shared", "2001-01-01T00:00:00.000Z");
+        LockConfiguration wanted = forAnHour("shared");
+        assertThat(provider.lock(wanted)).isPresent();
+        assertThat(Instant.parse(stage.client.get("/shedlock/shared").block().text()))
+                .isEqualTo(wanted.getLockAtMostUntil());
+
+        stage.put("/shedlock/shared", "soon");
+        assertThatThrownBy(() -> provider.lock(wanted)).hasMessageContaining("/shedlock/shared is not a lock");
+    }
+}

@@ -1,0 +1,137 @@
+package io.fluxkeeper.spring;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.NodeExistsException;
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.server.EmbeddedEnsemble;
+import io.fluxkeeper.server.config.ConfigKey;
+import io.fluxkeeper.spring.config.FluxkeeperConfigAutoConfiguration;
+import io.fluxkeeper.spring.discovery.FluxkeeperDiscoveryAutoConfiguration;
+import io.fluxkeeper.spring.leader.FluxkeeperLeaderAutoConfiguration;
+import io.fluxkeeper.spring.shedlock.FluxkeeperShedLockAutoConfiguration;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.retry.RetryOneTime;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
+
+/** One peer for a test class, and applications that each test starts against it. After a test they are closed, and the peer runs. */
+public final class Stage implements BeforeAllCallback, AfterEachCallback, AfterAllCallback {
+    static final Duration PATIENCE = Duration.ofSeconds(40);
+    private static final PeerId PEER = new PeerId(1);
+
+    private final List<ConfigurableApplicationContext> applications = new ArrayList<>();
+    private EmbeddedEnsemble ensemble;
+    FluxkeeperClient client;
+
+    @ImportAutoConfiguration({
+        FluxkeeperAutoConfiguration.class,
+        FluxkeeperConfigAutoConfiguration.class,
+        FluxkeeperLeaderAutoConfiguration.class,
+        FluxkeeperDiscoveryAutoConfiguration.class,
+        FluxkeeperShedLockAutoConfiguration.class
+    })
+    static class Starter {}
+
+    @Override
+    public void beforeAll(ExtensionContext context) {
+        ensemble = EmbeddedEnsemble.start(1, peer -> peer.set(ConfigKey.ZOOKEEPER_PORT, "0"))
+                .block(PATIENCE);
+        client = FluxkeeperClient.builder()
+                .addresses(address())
+                .lasting()
+                .connect()
+                .block(PATIENCE);
+        // A new ensemble serves a moment before it can create parents.
+        eventually(
+                () -> assertThat(client.createWithParents("/stage/ready", null).toFuture())
+                        .succeedsWithin(PATIENCE));
+    }
+
+    @Override
+    public void afterEach(ExtensionContext context) {
+        if (ensemble.peer(PEER).isEmpty()) {
+            restartService();
+        }
+        applications.forEach(ConfigurableApplicationContext::close);
+        applications.clear();
+    }
+
+    @Override
+    public void afterAll(ExtensionContext context) {
+        client.close().then(ensemble.close()).block(PATIENCE);
+    }
+
+    String address() {
+        return ensemble.addresses().get(0).toString();
+    }
+
+    ConfigurableApplicationContext start(String... properties) {
+        return start(Starter.class, properties);
+    }
+
+    /** @param properties as {@code KEY=VALUE} */
+    ConfigurableApplicationContext start(Class<?> beans, String... properties) {
+        ConfigurableApplicationContext application = new SpringApplicationBuilder(beans, Starter.class)
+                .properties("spring.main.web-application-type=none", "fluxkeeper.addresses=" + address())
+                .properties("fluxkeeper.config.timeout=" + PATIENCE, "fluxkeeper.discovery.timeout=" + PATIENCE)
+                .properties("fluxkeeper.shutdown-timeout=" + PATIENCE)
+                .run(Stream.of(properties).map("--"::concat).toArray(String[]::new));
+        applications.add(application);
+        return application;
+    }
+
+    void killService() {
+        ensemble.kill(PEER).block(PATIENCE);
+    }
+
+    void restartService() {
+        ensemble.start(PEER).then(ensemble.ready()).block(PATIENCE);
+    }
+
+    void put(String path, String text) {
+        client.createWithParents(path, text.getBytes(UTF_8))
+                .then()
+                .onErrorResume(
+                        NodeExistsException.class,
+                        there -> client.set(path, text.getBytes(UTF_8)).then())
+                .block(PATIENCE);
+    }
+
+    CuratorFramework curator() {
+        String address = ensemble.peer(PEER)
+                .orElseThrow()
+                .zooKeeperAddress()
+                .orElseThrow()
+                .toString();
+        CuratorFramework curator = CuratorFrameworkFactory.builder()
+                .connectString(address)
+                .ensembleTracker(false)
+                .retryPolicy(new RetryOneTime(10))
+                .build();
+        curator.start();
+        return curator;
+    }
+
+    public static void eventually(ThrowingRunnable assertion) {
+        Awaitility.await()
+                .dontCatchUncaughtExceptions()
+                .atMost(PATIENCE)
+                .pollInterval(Duration.ofMillis(10))
+                .untilAsserted(assertion);
+    }
+}

@@ -1,0 +1,33 @@
+package io.fluxkeeper.spring.shop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.server.EmbeddedEnsemble;
+import io.fluxkeeper.spring.test.FluxkeeperTest;
+import io.micrometer.core.instrument.MeterRegistry;
+import org.junit.jupiter.api.Test;
+import org.springframework.context.ApplicationContext;
+import org.springframework.test.annotation.DirtiesContext;
+
+/** The properties are those of production, which the slice must not use: no client can be built of them. */
+@FluxkeeperTest(
+        peers = 3,
+        znodes = "/config/shop/greeting/text=1+1=2",
+        properties = {
+            "spring.config.import=fluxkeeper:/config/shop",
+            "fluxkeeper.addresses=127.0.0.1:port",
+            "fluxkeeper.tls.ca=missing.pem"
+        })
+@DirtiesContext
+class SliceTest {
+    @Test
+    void hasAnEnsembleAndItsConfigurationButNoOtherComponents(ApplicationContext slice) {
+        assertThat(slice.getBean(Greeting.class).text()).isEqualTo("1+1=2");
+        assertThat(slice.getBean(EmbeddedEnsemble.class).peers()).hasSize(3);
+        assertThat(slice.getBean(FluxkeeperClient.class).exists("/config/shop").block())
+                .isNotNull();
+        assertThat(slice.getBeanNamesForType(Front.class)).isEmpty();
+        assertThat(slice.getBeanNamesForType(MeterRegistry.class)).isEmpty();
+    }
+}

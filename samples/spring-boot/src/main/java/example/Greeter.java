@@ -1,0 +1,26 @@
+package example;
+
+import io.fluxkeeper.spring.leader.LeaderOnly;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.core.env.Environment;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
+
+/** However many instances run, one of them greets, with the words that are in Fluxkeeper now. */
+@SpringBootApplication
+@EnableScheduling
+public class Greeter {
+    @Autowired Environment environment;
+
+    @LeaderOnly
+    @Scheduled(fixedRate = 1000)
+    void greet() {
+        System.out.println(environment.getProperty("greeting", "Hello") + " from the leader");
+    }
+
+    public static void main(String[] args) {
+        SpringApplication.run(Greeter.class, args);
+    }
+}
