@@ -104,9 +104,8 @@ public final class SlowRequests {
     }
 
     private String line(Asker asker, Request request, long start, long took, int more) {
-        long taken = Math.min(start + took, delays.turns().endOf(start));
-        long mailbox = taken - start;
-        long fsync = request.writes ? delays.appends().within(taken, start + took) : 0;
+        long mailbox = delays.turns().within(start, start + took);
+        long fsync = request.writes ? Math.min(took - mailbox, delays.appends().within(start, start + took)) : 0;
         StringBuilder out = new StringBuilder("slow request: operation=").append(request.route);
         if (!request.path.isEmpty()) {
             LogText.quote(LogText.cut(request.path), out.append(" path="));

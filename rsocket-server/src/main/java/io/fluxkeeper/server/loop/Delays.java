@@ -3,7 +3,7 @@ package io.fluxkeeper.server.loop;
 /**
  * What held up requests at this peer.
  *
- * @param turns of the replica, with the time before each: inputs that came in it waited until its end
+ * @param turns of the replica, each from when it was due
  * @param appends to the journal, with their fsync
  */
 public record Delays(LongSpans turns, LongSpans appends) {

@@ -39,14 +39,4 @@ public final class LongSpans {
         }
         return Math.min(sum, until - from);
     }
-
-    /** When that was over which was under way at that time; the time itself if nothing was. */
-    public long endOf(long time) {
-        for (int i = 0; i < times.length(); i += 2) {
-            if (times.get(i) - time <= 0 && times.get(i + 1) - time > 0) {
-                return times.get(i + 1);
-            }
-        }
-        return time;
-    }
 }

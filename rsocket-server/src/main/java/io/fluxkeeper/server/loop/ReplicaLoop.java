@@ -37,6 +37,9 @@ public final class ReplicaLoop {
     private final AtomicLong lastTurnNanos = new AtomicLong(System.nanoTime());
 
     private final LongSpans longTurns = new LongSpans();
+
+    /** Since when the replica has had work, as far as that is not noted yet. Written by whoever hands a turn to the executor. */
+    private long dueNanos;
     /** Milliseconds of the drain under way. Used by the replica's thread alone. */
     private long nowMillis;
 
@@ -65,7 +68,7 @@ public final class ReplicaLoop {
         return lastTurnNanos.get();
     }
 
-    /** Each from the end of the turn before: whatever came in it was waiting until its end. */
+    /** Each from when it was due. */
     public LongSpans longTurns() {
         return longTurns;
     }
@@ -81,6 +84,7 @@ public final class ReplicaLoop {
      */
     public void start(Consumer<List<ReplicaEffect>> effectExecutor) {
         this.effectExecutor = effectExecutor;
+        dueNanos = System.nanoTime();
         executor.execute(this::turn);
     }
 
@@ -91,6 +95,7 @@ public final class ReplicaLoop {
 
     private void wakeUp() {
         if (!scheduled.get() && scheduled.compareAndSet(false, true)) {
+            dueNanos = System.nanoTime();
             executor.execute(this::turn);
         }
     }
@@ -121,16 +126,22 @@ public final class ReplicaLoop {
         nowMillis = clockMillis.getAsLong();
         int inputs = mailbox.drain(this::handle);
         replica.endOfDrain(effects);
+        noteTime(); // before the answers: whoever gets a late one asks what it has waited for
         effectExecutor.accept(effects);
         effects.clear();
         mailbox.releaseFrames();
         if (inputs > 0) {
             drainSizes.accept(inputs);
         }
-        long now = System.nanoTime();
-        longTurns.add(lastTurnNanos.getPlain(), now);
-        lastTurnNanos.lazySet(now);
+        lastTurnNanos.lazySet(noteTime());
         return replica.hasMoreToDo();
+    }
+
+    private long noteTime() {
+        long now = System.nanoTime();
+        longTurns.add(dueNanos, now);
+        dueNanos = now;
+        return now;
     }
 
     private void handle(ReplicaInput input) {

@@ -22,8 +22,6 @@ class LongSpansTest {
         assertThat(spans.within(zero, zero + 400 * MILLI)).isEqualTo(150 * MILLI);
         assertThat(spans.within(zero + 60 * MILLI, zero + 210 * MILLI)).isEqualTo(50 * MILLI);
         assertThat(spans.within(zero + 110 * MILLI, zero + 190 * MILLI)).isZero();
-        assertThat(spans.endOf(zero + 60 * MILLI)).isEqualTo(zero + 100 * MILLI);
-        assertThat(spans.endOf(zero + 100 * MILLI)).isEqualTo(zero + 100 * MILLI);
     }
 
     @Test
