@@ -69,10 +69,11 @@ final class Comparison {
                     contender.warmUp(Math.min(TURN_MILLIS, options.warmupSeconds * 1_000L - warm));
                 }
             }
+            Thread.sleep(Trial.SETTLE_MILLIS);
             List<Contender> turns = new ArrayList<>(contenders);
             for (int i = 0; i < options.seconds; i++) {
                 for (Contender contender : turns) {
-                    Thread.sleep(Trial.SETTLE_MILLIS);
+
                     contender.round(ROUND_MILLIS);
                 }
                 Collections.reverse(turns);

@@ -55,7 +55,7 @@ final class ComparisonTable {
                         median("%.1f", of, Launch::withoutCompilerMicros),
                         median("%.1f", of, Launch::clientCpuMicros),
                         median("%.2f", of, Launch::pausedPercent),
-                        median("%,.0f", of, Launch::writtenBytes),
+                        of.get(0).writtenBytes() < 0 ? "-" : median("%,.0f", of, Launch::writtenBytes),
                         of.get(of.size() - 1).peakMegabytes().stream()
                                 .map(String::valueOf)
                                 .collect(Collectors.joining(" / ")))

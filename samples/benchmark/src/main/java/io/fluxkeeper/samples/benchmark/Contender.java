@@ -113,17 +113,19 @@ final class Contender implements AutoCloseable {
         return Answer.parse(answer);
     }
 
-    void round(long millis) throws IOException {
+    void round(long millis) throws IOException, InterruptedException {
         long server = Usage.cpuMicros(servers);
         long compiler = Usage.compilerMicros(servers);
         long client = Usage.cpuMicros(List.of(load.toHandle()));
-        long written = Usage.writtenBytes(servers);
+        long written = DiskCounter.writtenBytes(group.directory());
         paused();
         Answer answer = run(millis);
+        Thread.sleep(Trial.SETTLE_MILLIS); // what it leaves to be done is its own cost, not the next one's
+
         serverCpuMicros += Usage.cpuMicros(servers) - server;
         compilerMicros += Usage.compilerMicros(servers) - compiler;
         clientCpuMicros += Usage.cpuMicros(List.of(load.toHandle())) - client;
-        writtenBytes += Usage.writtenBytes(servers) - written;
+        writtenBytes += written < 0 ? -1 : DiskCounter.writtenBytes(group.directory()) - written;
         pausedMillis += paused();
         nanos += answer.nanos();
         latencies.add(answer.latencies());

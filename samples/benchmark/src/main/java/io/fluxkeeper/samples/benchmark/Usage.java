@@ -12,7 +12,6 @@ import java.util.stream.Stream;
 /** What processes used, as far as the system says. */
 final class Usage {
     private static final String PEAK = "VmHWM:";
-    private static final String WRITTEN = "write_bytes:";
 
     private Usage() {}
 
@@ -57,28 +56,6 @@ final class Usage {
         } catch (NoSuchFileException ended) {
             return 0;
         }
-    }
-
-    /** Bytes that all of them have had written to disks since each began; negative if not known, as outside Linux. */
-    static long writtenBytes(List<ProcessHandle> processes) {
-        long sum = 0;
-        for (ProcessHandle process : processes) {
-            try {
-                sum += writtenBytes(Files.readString(Path.of("/proc", Long.toString(process.pid()), "io")));
-            } catch (IOException notLinux) {
-                return -1;
-            }
-        }
-        return sum;
-    }
-
-    /** @param io as Linux has it in {@code /proc/PID/io} */
-    static long writtenBytes(String io) {
-        return io.lines()
-                .filter(line -> line.startsWith(WRITTEN))
-                .mapToLong(
-                        line -> Long.parseLong(line.substring(WRITTEN.length()).strip()))
-                .sum();
     }
 
     /** Most memory the process has had resident, in MB of 2^20 bytes; negative if not known, as outside Linux. */

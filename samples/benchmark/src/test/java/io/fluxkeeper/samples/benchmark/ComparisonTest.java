@@ -79,8 +79,9 @@ class ComparisonTest {
 
     @Test
     void writtenBytesAreThoseThatReachTheDisk() {
-        assertThat(Usage.writtenBytes("wchar: 77\nread_bytes: 5\nwrite_bytes: 4096\ncancelled_write_bytes: 9\n"))
+        assertThat(DiskCounter.writtenBytes("   39  87  170  84  37  34  8  11  0  63  17\n"))
                 .isEqualTo(4_096);
+        assertThat(DiskCounter.nameOf(0x11_032cL)).isEqualTo("259:300");
     }
 
     @Test
