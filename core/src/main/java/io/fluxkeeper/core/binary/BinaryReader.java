@@ -2,6 +2,7 @@ package io.fluxkeeper.core.binary;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,8 @@ public final class BinaryReader {
     private final int end;
     private int position;
 
+    private @Nullable ObjIntConsumer<byte[]> arrays;
+
     public BinaryReader(byte[] bytes) {
         this(bytes, 0, bytes.length);
     }
@@ -27,6 +30,19 @@ public final class BinaryReader {
         this.bytes = bytes;
         this.position = offset;
         this.end = offset + length;
+    }
+
+    /** From now on tells each array that it gives, and where its bytes began. */
+    public BinaryReader telling(ObjIntConsumer<byte[]> listener) {
+        arrays = listener;
+        return this;
+    }
+
+    /** Passes over the next number if it is that one. @return whether it was */
+    public boolean skipInt(int expected) {
+        boolean found = readInt() == expected;
+        position -= found ? 0 : Integer.BYTES;
+        return found;
     }
 
     public int readByte() {
@@ -83,6 +99,9 @@ public final class BinaryReader {
     public byte[] readRaw(int length) {
         require(length);
         byte[] value = Arrays.copyOfRange(bytes, position, position + length);
+        if (arrays != null) {
+            arrays.accept(value, position);
+        }
         position += length;
         return value;
     }

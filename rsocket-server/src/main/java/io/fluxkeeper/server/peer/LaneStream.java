@@ -38,6 +38,7 @@ final class LaneStream implements CoreSubscriber<Payload> {
 
     private final PeerLink link;
     private final Outgoing outgoing = new Outgoing();
+    private final LongMessages longMessages = new LongMessages();
     private final @Nullable Publisher<Payload> incoming;
     private @Nullable Lane lane;
     private boolean greeted;
@@ -75,13 +76,36 @@ final class LaneStream implements CoreSubscriber<Payload> {
      * it, while that fits: frames are what flow control counts.
      */
     void offer(byte[] messages, int size) {
+        if (size > PeerLink.PAYLOAD_BYTES_MAX) {
+            offerInParts(messages, size);
+            return;
+        }
         ByteBuf last = outgoing.waiting.peekLast();
-        if (last == null || last.readableBytes() + size > FRAME_BYTES) {
+        if (last == null || LongMessages.isPart(last) || last.readableBytes() + size > FRAME_BYTES) {
             last = ByteBufAllocator.DEFAULT.directBuffer(size);
             outgoing.waiting.addLast(last);
         }
         last.writeBytes(messages, 0, size);
         outgoing.queuedBytes += size;
+    }
+
+    private void offerInParts(byte[] message, int size) {
+        for (ByteBuf part : LongMessages.partsOf(message, size)) {
+            outgoing.waiting.addLast(part);
+            outgoing.queuedBytes += part.readableBytes();
+        }
+    }
+
+    /** Whether more waits than that. A window lets a long message through whatever its length, so those have room beside it. */
+    boolean holdsMoreThan(long bytesMax) {
+        if (outgoing.queuedBytes <= bytesMax) {
+            return false;
+        }
+        long ofParts = outgoing.waiting.stream()
+                .filter(LongMessages::isPart)
+                .mapToLong(ByteBuf::readableBytes)
+                .sum();
+        return outgoing.queuedBytes - Math.min(ofParts, 2L * LongMessages.BYTES_MAX) > bytesMax;
     }
 
     /** The link is closed: what waits is wanted by nobody. */
@@ -123,7 +147,7 @@ final class LaneStream implements CoreSubscriber<Payload> {
         try {
             BinaryReader in = link.frameReader(payload);
             if (greeted) {
-                link.received(this, in);
+                link.received(this, longMessages.messagesOf(in));
             } else {
                 welcome(in, payload);
             }

@@ -239,7 +239,7 @@ final class PeerLink implements LiveConnection.Listener {
         if (!closed && logLane != null && liveLane != null) {
             logLane.flush();
             liveLane.flush();
-            checkQueues(logLane.queuedBytes(), liveLane.queuedBytes());
+            checkQueues(logLane, liveLane);
         }
     }
 
@@ -253,8 +253,8 @@ final class PeerLink implements LiveConnection.Listener {
                 close("a message cannot be encoded: " + unknown.getMessage());
                 return;
             }
-            if (scratch.size() - before > PAYLOAD_BYTES_MAX) {
-                close("a message of " + (scratch.size() - before) + " bytes is larger than a frame");
+            if (scratch.size() - before > LongMessages.BYTES_MAX) {
+                close("a message of " + (scratch.size() - before) + " bytes is longer than any peer takes");
                 return;
             }
             if (scratch.size() > LaneStream.FRAME_BYTES && before > 0) {
@@ -264,6 +264,7 @@ final class PeerLink implements LiveConnection.Listener {
         if (scratch.size() > 0) {
             stream.offer(scratch.array(), scratch.size());
         }
+        scratch.clear(2 * PAYLOAD_BYTES_MAX);
     }
 
     /** Queues the first {@code size} bytes of the scratch and keeps the rest. */
@@ -272,11 +273,13 @@ final class PeerLink implements LiveConnection.Listener {
         scratch.removeFirst(size);
     }
 
-    private void checkQueues(long logBytes, long liveBytes) {
+    private void checkQueues(LaneStream log, LaneStream live) {
+        long logBytes = log.queuedBytes();
+        long liveBytes = live.queuedBytes();
         slot.metrics().queued(logBytes + liveBytes);
-        if (logBytes > shared.bounds.logQueueBytesMax()) {
+        if (log.holdsMoreThan(shared.bounds.logQueueBytesMax())) {
             close(logBytes + " bytes wait in the log lane and the peer does not take them");
-        } else if (liveBytes > shared.bounds.liveQueueBytesMax()) {
+        } else if (live.holdsMoreThan(shared.bounds.liveQueueBytesMax())) {
             close(liveBytes + " bytes wait in the live lane and the peer does not take them");
         }
     }

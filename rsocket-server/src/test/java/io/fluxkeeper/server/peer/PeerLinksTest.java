@@ -165,11 +165,22 @@ class PeerLinksTest {
     }
 
     @Test
-    void aMessageLargerThanAFrameClosesTheLinkInsteadOfBeingCut() {
+    void aMessageLargerThanAFrameAndThanTheQueueArrivesWholeInItsTurn() {
         TestPeer one = start(1);
         TestPeer two = start(2);
         awaitUp(one, two);
-        one.send(2, new TestMessage(Lane.LOG, 1, 3 << 20));
+        TestMessage large = new TestMessage(Lane.LOG, 2, 24 << 20);
+        one.send(2, TestMessage.log(1), large, TestMessage.log(3));
+        await().until(() -> two.mailbox.numbers(Lane.LOG).equals(List.of(1L, 2L, 3L)));
+        assertThat(two.mailbox.of(Input.Received.class).get(1).message()).isEqualTo(large);
+    }
+
+    @Test
+    void aMessageLargerThanAnyPeerTakesClosesTheLinkInsteadOfBeingCut() {
+        TestPeer one = start(1);
+        TestPeer two = start(2);
+        awaitUp(one, two);
+        one.send(2, new TestMessage(Lane.LOG, 1, LongMessages.BYTES_MAX + 1));
         await().until(() -> one.mailbox.links(2).equals("+1 -1 +2"));
         assertThat(two.mailbox.numbers(Lane.LOG)).isEmpty();
     }
