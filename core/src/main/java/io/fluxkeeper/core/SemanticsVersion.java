@@ -48,6 +48,9 @@ public final class SemanticsVersion {
     /** From it on operators can write down who belongs to the ensemble. */
     public static final int MEMBERS = 4;
 
+    /** From it on large values stay in the journal, and the state has their names. */
+    public static final int VALUES_IN_JOURNAL = 5;
+
     /** The setting that says which one is in force; it rises and never falls. */
     public static final String SETTING = "semanticsVersion";
 
@@ -55,6 +58,6 @@ public final class SemanticsVersion {
 
     /** The newest that this program knows; it knows all before. */
     public static int known() {
-        return TIME_FOLLOWS_CLOCK;
+        return VALUES_IN_JOURNAL;
     }
 }

@@ -121,6 +121,7 @@ class ArchitectureTest {
     void eachPackageStandsOnThoseBeforeIt() {
         List<String> order = List.of(
                 "binary",
+                "value",
                 "znode",
                 "protocol",
                 "consensus",
@@ -129,6 +130,7 @@ class ArchitectureTest {
                 "tree",
                 "session",
                 "watch",
+                "valuestore",
                 "state",
                 "backup",
                 "replica");

@@ -134,6 +134,7 @@ final class PeerAssembly implements PeerParts {
                 recovered.journal(),
                 recovered.store(),
                 recovered.stores(),
+                recovered.values(),
                 recovered.log().committed(),
                 recovered.log().applied(),
                 recovered.log().ensembleId(),
@@ -379,7 +380,10 @@ final class PeerAssembly implements PeerParts {
         SaslSettings saslSettings = config.sasl();
         SaslService sasl = saslSettings == null ? null : SaslService.of(saslSettings);
         ZooKeeperListener listener = new ZooKeeperListener(
-                front, new ZooKeeperSettings(config.id(), alone, config.data(), sasl), meters, loops);
+                front,
+                new ZooKeeperSettings(config.id(), alone, config.data(), config.zooKeeperRequestBytesMax(), sasl),
+                meters,
+                loops);
         DisposableServer server = Listening.listen(
                 List.of(new Listening.Port("clients of ZooKeeper", address)),
                 listener.start(Listening.address(config, address, "clients of ZooKeeper")));

@@ -2,6 +2,7 @@ package io.fluxkeeper.server;
 
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.journal.Journal;
+import io.fluxkeeper.core.journal.ValueFiles;
 import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.core.store.StateStores;
 import io.fluxkeeper.server.admin.Exposition;
@@ -61,6 +62,7 @@ interface PeerParts {
             Journal journal,
             StateStore store,
             StateStores stores,
+            ValueFiles values,
             Zxid committed,
             Zxid applied,
             long ensembleId,

@@ -21,6 +21,7 @@ import io.fluxkeeper.server.loop.ReplicaLoop;
 import io.fluxkeeper.server.loop.ReplicaMailbox;
 import io.fluxkeeper.server.loop.StateSize;
 import io.fluxkeeper.server.loop.StoreThread;
+import io.fluxkeeper.server.loop.ValueThread;
 import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -137,6 +138,7 @@ final class RunningPeer implements ReplicaListener {
         closeLater(crash -> run(meters));
         PeerParts.Opened opened = parts.open(config);
         closeLater(crash -> run(opened.lock()));
+        closeLater(crash -> run(opened.values()));
         status = status.with(opened.applied());
         if (!opened.note().isEmpty()) {
             LOG.warn("peer {}: {}", config.id(), opened.note());
@@ -167,6 +169,9 @@ final class RunningPeer implements ReplicaListener {
                 this::failed);
         journal.start();
         closeLater(crash -> crash ? journal.kill() : journal.stop());
+        ValueThread values = new ValueThread(opened.values(), inputs, meters, this::failed);
+        values.start();
+        closeLater(crash -> values.stop());
         replicaThread.start();
         closeLater(crash -> {
             loop.stop();
@@ -192,7 +197,7 @@ final class RunningPeer implements ReplicaListener {
 
         registerMeters(inputs, opened.stateSize());
         mailbox = inputs;
-        loop.start(new EffectExecutor(peers.port(), clients.port(), journal, store, this));
+        loop.start(new EffectExecutor(peers.port(), clients.port(), journal, store, values, this));
         vitals.running(loop::lastTurnNanos);
         replicaThread.startTicks(config.timing().tickTime(), inputs::tick);
         closeLater(crash -> run(replicaThread::stopTicks));

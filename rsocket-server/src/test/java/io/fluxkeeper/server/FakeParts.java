@@ -5,7 +5,10 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.Role;
+import io.fluxkeeper.core.journal.FaultyFiles;
 import io.fluxkeeper.core.journal.JournalBatch;
+import io.fluxkeeper.core.journal.JournalSettings;
+import io.fluxkeeper.core.journal.ValueFiles;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WatchItem;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
@@ -24,6 +27,7 @@ import io.fluxkeeper.server.loop.ReplicaExecutor;
 import io.fluxkeeper.server.loop.ReplicaSteps;
 import io.fluxkeeper.server.loop.ReplicaThread;
 import io.fluxkeeper.server.loop.StateSize;
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import reactor.core.publisher.Mono;
@@ -46,7 +50,7 @@ final class FakeParts implements PeerParts {
     }
 
     @Override
-    public Opened open(ServerConfig config) {
+    public Opened open(ServerConfig config) throws IOException {
         if (openFailure != null) {
             throw openFailure;
         }
@@ -57,6 +61,7 @@ final class FakeParts implements PeerParts {
                 journal,
                 store,
                 store,
+                ValueFiles.open(new FaultyFiles(), JournalSettings.DEFAULT),
                 Zxid.of(1, 2),
                 Zxid.of(1, 2),
                 0,

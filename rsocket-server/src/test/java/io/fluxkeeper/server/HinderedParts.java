@@ -43,6 +43,7 @@ final class HinderedParts implements PeerParts {
                 new Disk(opened.journal()),
                 opened.store(),
                 opened.stores(),
+                opened.values(),
                 opened.committed(),
                 opened.applied(),
                 opened.ensembleId(),

@@ -78,7 +78,8 @@ class JournalDirectoryTest {
         FluxkeeperServer before = start("data", null);
         write(before, "/one");
         before.stop().block(SOON);
-        assertThatThrownBy(() -> start("data", "journal")).hasMessageContaining("move the files journal-*.log there");
+        assertThatThrownBy(() -> start("data", "journal"))
+                .hasMessageContaining("move the files journal-*.log and values-*.log there");
 
         move("data", "journal");
         FluxkeeperServer apart = start("data", "journal");

@@ -89,7 +89,7 @@ public final class Restoration {
                 SemanticsVersion.known(),
                 options.startBits);
         try (PeerRecovery.Recovered peer = PeerRecovery.start(files, stores, alone)) {
-            StateReceiver receiver = stores.receive();
+            StateReceiver receiver = peer.stores().receive();
             StateMachine.Loader loader = StateMachine.loader(EnsembleSettings.DEFAULT);
             StateMeta meta;
             StateMachine state;

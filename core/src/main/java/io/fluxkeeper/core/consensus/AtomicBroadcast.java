@@ -2,6 +2,7 @@ package io.fluxkeeper.core.consensus;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.value.ValueSource;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,6 +61,14 @@ public interface AtomicBroadcast {
      */
     default @Nullable String whyNotHandOver(@Nullable PeerId to) {
         return "this peer does not lead";
+    }
+
+    /** From now on it may forget large payloads that it has delivered, and get them from there when another peer lacks them. */
+    default void leaveLargeEntriesIn(ValueSource journal) {}
+
+    /** It will not ask the journal for any payload up to there. */
+    default Zxid lastForgotten() {
+        return lastCommitted();
     }
 
     /** The last transaction in the log, durable or not. */

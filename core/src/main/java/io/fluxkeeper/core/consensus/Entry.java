@@ -28,7 +28,11 @@ public record Entry(Zxid zxid, Zxid previous, byte[] payload, long chain) {
 
     /** Likewise of an entry that is yet to be made. */
     static int sizeWith(byte[] payload) {
-        return payload.length + 48;
+        return sizeWith(payload.length);
+    }
+
+    static int sizeWith(int payloadBytes) {
+        return payloadBytes + 48;
     }
 
     @Override

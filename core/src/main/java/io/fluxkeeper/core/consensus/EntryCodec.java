@@ -14,15 +14,6 @@ public final class EntryCodec {
 
     private EntryCodec() {}
 
-    /** How many bytes {@link #write} makes of them. */
-    static int sizeOf(List<Entry> entries) {
-        int size = Integer.BYTES + Long.BYTES;
-        for (Entry entry : entries) {
-            size += ENTRY_BYTES_MIN + entry.payload().length;
-        }
-        return size;
-    }
-
     public static void write(List<Entry> entries, BinaryWriter out) {
         Zxid previous = entries.isEmpty() ? Zxid.ZERO : entries.get(0).previous();
         out.writeInt(entries.size()).writeLong(previous.value());

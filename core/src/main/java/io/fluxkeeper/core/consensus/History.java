@@ -3,6 +3,7 @@ package io.fluxkeeper.core.consensus;
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.ArrayHeap;
+import io.fluxkeeper.core.value.ValueSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -23,6 +24,9 @@ public final class History {
     /** A small history has this many blocks all the same, so that what is forgotten at a time is a small part of it. */
     private static final int BLOCKS_MIN = 4;
 
+    /** A payload that is in the journal alone counts as this part of its bytes, which bounds what the disk keeps for a history. */
+    private static final int NAMED_SHARE = 8;
+
     /** The position before the first entry, and what all entries ever up to there took of the heap, about. */
     private Place base;
 
@@ -37,7 +41,11 @@ public final class History {
     /** A position, and what all entries ever up to it took of the heap, about: what is kept is bounded by that. */
     record Place(Zxid zxid, long chain, long endOffset) {
         Place after(Entry entry) {
-            return new Place(entry.zxid(), entry.chain(), endOffset + heapBytes(entry));
+            return after(entry.zxid(), entry.chain(), entry.size());
+        }
+
+        Place after(Zxid next, long nextChain, int size) {
+            return new Place(next, nextChain, endOffset + ArrayHeap.bytes(size));
         }
     }
 
@@ -128,9 +136,24 @@ public final class History {
         return at == null ? base.endOffset : at.endOffset;
     }
 
-    /** All that is kept. */
+    /** What all that is kept counts. */
     long bytes() {
-        return endOffset() - base.endOffset;
+        return bytesKeptAfter(base.zxid);
+    }
+
+    /** What it counts to keep the entries after a position. */
+    long bytesKeptAfter(Zxid position) {
+        long all = position.equals(base.zxid) ? endOffset() - base.endOffset : bytesAfter(position);
+        long named = Math.min(all, packed.namedAfter(position));
+        return all - named + named / NAMED_SHARE;
+    }
+
+    /**
+     * Large entries that come from now on are packed by name. Their payloads may be filled later ({@link
+     * ValueSource}): they are for messages to other peers.
+     */
+    void leaveLargeOnesIn(ValueSource journal) {
+        packed.leaveLargeOnesIn(journal, last());
     }
 
     public long bytesAfter(Zxid position) {

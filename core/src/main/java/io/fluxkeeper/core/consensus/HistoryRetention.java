@@ -36,11 +36,15 @@ public final class HistoryRetention {
         this.pace = new TransferPace(bytesPinnedMax);
     }
 
+    History history() {
+        return history;
+    }
+
     /** Lets go of followers that lack too much by now, and says anew how much may be written until the next tick. */
     public void tick(long now) {
         long bytes = bytesPinned();
         pace.tick(now, bytes);
-        if (catchingUp.values().removeIf(sent -> pace.isOutrun(history.bytesAfter(sent)))) {
+        if (catchingUp.values().removeIf(sent -> pace.isOutrun(history.bytesKeptAfter(sent)))) {
             ended(bytes);
         }
     }
@@ -106,7 +110,7 @@ public final class HistoryRetention {
     /** What a follower was sent last. It has caught up once it lacks no more than is kept for a while without this. */
     public void sent(PeerId to, Zxid position) {
         if (catchingUp.replace(to, position) != null
-                && history.bytesAfter(position) <= bytesKept / 2
+                && history.bytesKeptAfter(position) <= bytesKept / 2
                 && history.countAfter(position) <= entriesKept / 2) {
             forget(to);
         }

@@ -1,23 +1,28 @@
 package io.fluxkeeper.core.consensus;
 
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.binary.SpareArrays;
+import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.ValueSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Entries that this peer is through with, and others seldom want: as bytes, many to an array. As objects they would
- * be the many that are neither new nor forever, of which a garbage collector knows no cheap way to be rid.
+ * be the many that are neither new nor forever, of which a garbage collector knows no cheap way to be rid. Of large
+ * ones only the names are here, once the journal keeps them.
  */
 final class PackedEntries {
-    /** @param bytes longer than {@code length}, mostly */
-    private record Block(History.Place end, int count, byte[] bytes, int length) {
-        /** They have bytes of their own. */
-        List<Entry> entries() {
-            return EntryCodec.read(new BinaryReader(bytes, 0, length));
+    /**
+     * @param bytes longer than {@code length}, mostly
+     * @param namedBefore as {@link #named} was before it
+     */
+    private record Block(Zxid before, History.Place end, int count, byte[] bytes, int length, long namedBefore) {
+        List<PackedEntry> entries() {
+            return PackedEntry.readAll(before, bytes, length);
         }
     }
 
@@ -25,6 +30,25 @@ final class PackedEntries {
 
     private final ArrayList<Block> blocks = new ArrayList<>();
     private int count;
+
+    private ValueSource journal = ValueSource.NONE;
+
+    /** The journal keeps the large entries after this one; null while it keeps none. */
+    private @Nullable Zxid keptAfter;
+
+    /** Bytes of all payloads that were ever left in the journal. */
+    private long named;
+
+    void leaveLargeOnesIn(ValueSource source, Zxid after) {
+        journal = source;
+        keptAfter = after;
+    }
+
+    /** Bytes of the payloads after a position that are in the journal alone; up to a block's too many. */
+    long namedAfter(Zxid position) {
+        int index = blockAfter(position);
+        return index == blocks.size() ? 0 : named - blocks.get(index).namedBefore;
+    }
 
     boolean isEmpty() {
         return blocks.isEmpty();
@@ -44,11 +68,11 @@ final class PackedEntries {
         int index = blockAfter(position);
         History.Place at = index == 0 ? base : blocks.get(index - 1).end;
         if (index < blocks.size()) {
-            for (Entry entry : blocks.get(index).entries()) {
+            for (PackedEntry entry : blocks.get(index).entries()) {
                 if (entry.zxid().isAfter(position)) {
                     break;
                 }
-                at = at.after(entry);
+                at = at.after(entry.zxid(), entry.chain(), Entry.sizeWith(entry.length()));
             }
         }
         return at;
@@ -79,18 +103,31 @@ final class PackedEntries {
     }
 
     private void add(List<Entry> entries, History.Place end, boolean full) {
-        int size = EntryCodec.sizeOf(entries);
+        long namedBefore = named;
+        int size = 0;
+        for (Entry entry : entries) {
+            size += PackedEntry.bytesOf(entry, isNamed(entry));
+            named += isNamed(entry) ? entry.payload().length : 0;
+        }
         BinaryWriter out = new BinaryWriter(full ? spare.take(size) : new byte[size]);
-        EntryCodec.write(entries, out);
-        blocks.add(new Block(end, entries.size(), out.array(), out.size()));
+        for (Entry entry : entries) {
+            PackedEntry.write(entry, isNamed(entry), out);
+        }
+        blocks.add(new Block(entries.get(0).previous(), end, entries.size(), out.array(), out.size(), namedBefore));
         count += entries.size();
+    }
+
+    private boolean isNamed(Entry entry) {
+        return entry.payload().length >= ValueName.LENGTH_MIN
+                && keptAfter != null
+                && entry.zxid().isAfter(keptAfter);
     }
 
     /** Shows the entries after a position, in order, until one is not taken. @return whether all were */
     boolean forEachAfter(Zxid position, Predicate<Entry> taken) {
         for (int i = blockAfter(position); i < blocks.size(); i++) {
-            for (Entry entry : blocks.get(i).entries()) {
-                if (entry.zxid().isAfter(position) && !taken.test(entry)) {
+            for (PackedEntry entry : blocks.get(i).entries()) {
+                if (entry.zxid().isAfter(position) && !taken.test(entry.unpacked(journal))) {
                     return false;
                 }
             }
@@ -105,7 +142,7 @@ final class PackedEntries {
             found += blocks.get(i).count;
         }
         if (found > 0) {
-            for (Entry entry : blocks.get(from).entries()) {
+            for (PackedEntry entry : blocks.get(from).entries()) {
                 found -= entry.zxid().isAfter(position) ? 0 : 1;
             }
         }
@@ -117,8 +154,9 @@ final class PackedEntries {
         int from = blockAfter(position);
         List<Entry> kept = new ArrayList<>();
         if (from < blocks.size()) {
-            kept.addAll(blocks.get(from).entries());
-            kept.removeIf(entry -> entry.zxid().isAfter(position));
+            blocks.get(from).entries().stream()
+                    .filter(entry -> !entry.zxid().isAfter(position))
+                    .forEach(entry -> kept.add(entry.unpacked(ValueSource.NONE))); // what was delivered is never cut
         }
         while (blocks.size() > from) {
             count -= blocks.remove(blocks.size() - 1).count;

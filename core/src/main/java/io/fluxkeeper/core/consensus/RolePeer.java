@@ -2,6 +2,7 @@ package io.fluxkeeper.core.consensus;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.value.ValueSource;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -228,6 +229,16 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     @Override
     public final Zxid lastCommitted() {
         return log.committed();
+    }
+
+    @Override
+    public final void leaveLargeEntriesIn(ValueSource journal) {
+        log.retention().history().leaveLargeOnesIn(journal);
+    }
+
+    @Override
+    public final Zxid lastForgotten() {
+        return log.retention().history().base();
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.binary.MalformedBytesException;
 import io.fluxkeeper.core.consensus.DurableRecord;
 import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.value.ValueName;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +61,43 @@ record BatchBody(@Nullable SegmentStart start, List<DurableRecord> records) {
             }
         }
         return new BatchBody(start, records);
+    }
+
+    /**
+     * Passes over a record, or one with a payload up to the length of that.
+     *
+     * @return the zxid of the payload; null for a record without one
+     */
+    static @Nullable Zxid skipToPayload(BinaryReader in) {
+        int tag = in.readByte();
+        if (tag == APPEND) {
+            Zxid zxid = readZxid(in);
+            in.skip(2 * Long.BYTES);
+            return zxid;
+        } else if (tag == ACCEPTED) {
+            in.skip(Long.BYTES);
+            return readZxid(in);
+        } else if (tag == SEGMENT_START) {
+            readStart(in);
+        } else {
+            readRecord(tag, in);
+        }
+        return null;
+    }
+
+    /** Notes where the payload of a record is, if it can have a large value. @param end of the record in its file */
+    static void addTo(Extents extents, DurableRecord record, long end) {
+        if (record instanceof DurableRecord.Append append) {
+            addTo(extents, append.entry().zxid(), append.entry().payload().length, end);
+        } else if (record instanceof DurableRecord.Accepted accepted) {
+            addTo(extents, accepted.slot(), accepted.payload().length, end);
+        }
+    }
+
+    static void addTo(Extents extents, Zxid zxid, int length, long end) {
+        if (length >= ValueName.LENGTH_MIN) {
+            extents.add(zxid.value(), 0, length, end - length);
+        }
     }
 
     static void writeRecord(BinaryWriter out, DurableRecord record) {

@@ -19,6 +19,10 @@ final class BatchOutput {
 
     private final int pieceBytes;
     private final SegmentWriter segment;
+    private final ValueFile values;
+
+    /** Large payloads that are not durable yet. */
+    private final Extents unforced = new Extents();
     /** What goes behind the segment's end next; longer than a piece only for a record that is. */
     private final BinaryWriter piece = new BinaryWriter(64 << 10);
 
@@ -26,8 +30,12 @@ final class BatchOutput {
     /** Where in the piece the CRC of the body goes on. */
     private int unsummed;
 
-    /** @param pieceBytes written out before they would be more */
-    BatchOutput(int pieceBytes, SegmentWriter segment) {
+    /**
+     * @param pieceBytes written out before they would be more
+     * @param values the same segment, for those who read large values from it
+     */
+    BatchOutput(int pieceBytes, SegmentWriter segment, ValueFile values) {
+        this.values = values;
         this.pieceBytes = pieceBytes;
         this.segment = segment;
     }
@@ -58,6 +66,7 @@ final class BatchOutput {
                 writeOut();
             }
             BatchBody.writeRecord(piece, record);
+            BatchBody.addTo(unforced, record, end());
         }
         sum();
         int bodyLength = Math.toIntExact(end() - at - BatchHeader.BYTES);
@@ -71,6 +80,7 @@ final class BatchOutput {
     void force() throws IOException {
         writeOut();
         segment.force();
+        values.grew(end(), unforced);
     }
 
     private long end() {

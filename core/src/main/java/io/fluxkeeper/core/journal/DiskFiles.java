@@ -24,6 +24,9 @@ public final class DiskFiles implements FileSystemPort {
     private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rw-------");
     private static final Set<PosixFilePermission> OWNER_DIRECTORY = PosixFilePermissions.fromString("rwx------");
 
+    /** Bytes read at once: Java copies them through a buffer outside the heap, and each thread keeps its largest one. */
+    private static final int READ_BYTES_MAX = 256 << 10;
+
     private final Path directory;
     /** Found once: to find it, Java reads the list of all mounts. */
     private final FileStore fileStore;
@@ -134,13 +137,25 @@ public final class DiskFiles implements FileSystemPort {
         @Override
         public byte[] read(long position, int length) throws IOException {
             int available = (int) Math.max(0, Math.min(length, channel.size() - position));
-            ByteBuffer bytes = ByteBuffer.allocate(available);
-            while (bytes.hasRemaining()) {
-                if (channel.read(bytes, position + bytes.position()) < 0) {
-                    throw new EOFException("the file became shorter while it was read");
-                }
+            byte[] bytes = new byte[available];
+            if (!readInto(position, bytes)) {
+                throw new EOFException("the file became shorter while it was read");
             }
-            return bytes.array();
+            return bytes;
+        }
+
+        @Override
+        public boolean readInto(long position, byte[] into) throws IOException {
+            int done = 0;
+            while (done < into.length) {
+                int count = channel.read(
+                        ByteBuffer.wrap(into, done, Math.min(READ_BYTES_MAX, into.length - done)), position + done);
+                if (count < 0) {
+                    return false;
+                }
+                done += count;
+            }
+            return true;
         }
 
         @Override

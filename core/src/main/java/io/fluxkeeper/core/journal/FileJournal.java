@@ -2,6 +2,7 @@ package io.fluxkeeper.core.journal;
 
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.DurableRecord;
 import io.fluxkeeper.core.consensus.EnsembleMemory;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class FileJournal implements Journal {
     private final FileSystemPort files;
     private final JournalSettings settings;
+    private final ValueFiles values;
     private final PeerId self;
     private final Sidecar sidecar;
     private final List<Segment> segments;
@@ -34,9 +36,11 @@ public final class FileJournal implements Journal {
     private boolean hardStateChanged;
     private boolean failed;
 
-    private FileJournal(FileSystemPort files, JournalSettings settings, JournalRecovery found) throws IOException {
+    private FileJournal(FileSystemPort files, JournalSettings settings, JournalRecovery found, ValueFiles values)
+            throws IOException {
         JournalContents contents = found.contents();
         this.files = files;
+        this.values = values;
         this.settings = settings;
         this.zeros = new ZerosAhead(settings.aheadBytes());
         this.self = found.self();
@@ -49,13 +53,13 @@ public final class FileJournal implements Journal {
         makeDurable(contents);
         SegmentStart start = new SegmentStart(contents.lastNumber(), found.reset(), state);
         this.writer = newSegment();
-        this.output = new BatchOutput(settings.pieceBytes(), writer);
+        this.output = new BatchOutput(settings.pieceBytes(), writer, values.begun(Segment.nameOf(lastNumber + 1)));
         add(start, List.of());
         forceBatches();
         this.sidecar = Sidecar.open(files, found.self(), found.newestSlot());
         sidecar.write(durable, state);
         sidecar.force();
-        clean(contents);
+        clean(contents, found.reset());
     }
 
     /**
@@ -63,9 +67,10 @@ public final class FileJournal implements Journal {
      * decided; its number is {@link #lastNumber}. Only after it is durable is anything void removed, so that a crash
      * at any point leaves what the next start reads the same way.
      */
-    public static FileJournal start(FileSystemPort files, JournalSettings settings, JournalRecovery found)
+    public static FileJournal start(
+            FileSystemPort files, JournalSettings settings, JournalRecovery found, ValueFiles values)
             throws IOException {
-        return new FileJournal(files, settings, found);
+        return new FileJournal(files, settings, found, values);
     }
 
     /** The number of the last batch; the next one appended has the number after it. */
@@ -120,7 +125,7 @@ public final class FileJournal implements Journal {
         begin();
         int keepFrom = firstToKeep(zxid);
         for (Segment segment : segments.subList(0, keepFrom)) {
-            files.delete(segment.name());
+            retire(segment.name());
         }
         segments.subList(0, keepFrom).clear();
         if (keepFrom > 0) {
@@ -169,7 +174,7 @@ public final class FileJournal implements Journal {
             forceBatches();
             writer.close();
             writer = newSegment();
-            output = new BatchOutput(settings.pieceBytes(), writer);
+            output = new BatchOutput(settings.pieceBytes(), writer, values.begun(Segment.nameOf(lastNumber + 1)));
             add(new SegmentStart(lastNumber, false, state), batch.records());
         }
     }
@@ -248,8 +253,16 @@ public final class FileJournal implements Journal {
         }
     }
 
-    private void clean(JournalContents contents) throws IOException {
-        if (!contents.segments().isEmpty()) {
+    private void retire(String segment) throws IOException {
+        if (format >= SemanticsVersion.VALUES_IN_JOURNAL) {
+            values.beginUse();
+        }
+        values.retire(segment);
+    }
+
+    /** @param reset then a state may have values behind the last readable batch */
+    private void clean(JournalContents contents, boolean reset) throws IOException {
+        if (!contents.segments().isEmpty() && !reset) {
             Segment last = contents.segments().get(contents.segments().size() - 1);
             try (FileSystemPort.OpenFile file = files.open(last.name())) {
                 if (file.size() > contents.lastSegmentBytes()) {
@@ -259,7 +272,7 @@ public final class FileJournal implements Journal {
             }
         }
         for (String name : contents.voidFiles()) {
-            files.delete(name);
+            retire(name);
         }
         files.syncDirectory();
     }

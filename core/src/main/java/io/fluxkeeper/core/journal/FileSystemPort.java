@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * What the journal needs of a disk: one flat directory. Names are file names without a path. Small, so that a test can
  * put a disk behind it that loses, tears and flips what it was given.
  *
- * <p>One thread at a time, which nobody interrupts: an interrupted {@code FileChannel} closes.
+ * <p>Each file is used by one thread at a time, which nobody interrupts: an interrupted {@code FileChannel} closes.
  */
 public interface FileSystemPort {
     /** Where the directory is, for messages. */
@@ -47,6 +47,13 @@ public interface FileSystemPort {
 
         /** The bytes from {@code position} on: {@code length} of them, or fewer at the end of the file. */
         byte[] read(long position, int length) throws IOException;
+
+        /** Fills the array with the bytes from {@code position} on. @return false if the file ends before */
+        default boolean readInto(long position, byte[] into) throws IOException {
+            byte[] found = read(position, into.length);
+            System.arraycopy(found, 0, into, 0, found.length);
+            return found.length == into.length;
+        }
 
         /** Makes everything written durable. Never tried again after it failed. */
         void force() throws IOException;

@@ -18,7 +18,10 @@ public interface Journal extends AutoCloseable {
      */
     void idle(Zxid committed) throws IOException;
 
-    /** Whole segments that hold nothing after {@code zxid}, and no hard state that is still in force, may go. */
+    /**
+     * Whole segments that hold nothing after {@code zxid}, and no hard state that is still in force, leave the journal.
+     * Those with large values are left to {@link ValueFiles}.
+     */
     void trim(Zxid zxid) throws IOException;
 
     /**

@@ -33,16 +33,21 @@ public final class JournalApart implements FileSystemPort {
                         .equals(Path.of(data.location()).toAbsolutePath().normalize())) {
             return data;
         }
-        if (data.list().stream().anyMatch(Segment::isName)) {
+        if (data.list().stream().anyMatch(JournalApart::isOfJournal)) {
             throw new DataDirectoryException("The data directory " + data.location()
                     + " has a journal, but journal.directory is " + journal + ": move the files "
-                    + Segment.PREFIX + "*" + Segment.SUFFIX + " there, unless it has newer ones.");
+                    + Segment.PREFIX + "*" + Segment.SUFFIX + " and " + ValueFiles.PREFIX + "*" + Segment.SUFFIX
+                    + " there, unless it has newer ones.");
         }
         return new JournalApart(data, new DiskFiles(journal));
     }
 
+    private static boolean isOfJournal(String name) {
+        return Segment.isName(name) || ValueFiles.isName(name);
+    }
+
     private DiskFiles placeOf(String name) {
-        return Segment.isName(name) ? journal : data;
+        return isOfJournal(name) ? journal : data;
     }
 
     @Override
@@ -52,7 +57,7 @@ public final class JournalApart implements FileSystemPort {
 
     @Override
     public List<String> list() throws IOException {
-        return Stream.concat(data.list().stream(), journal.list().stream().filter(Segment::isName))
+        return Stream.concat(data.list().stream(), journal.list().stream().filter(JournalApart::isOfJournal))
                 .sorted()
                 .toList();
     }
@@ -69,7 +74,7 @@ public final class JournalApart implements FileSystemPort {
 
     @Override
     public void rename(String from, String to) throws IOException {
-        if (Segment.isName(from) != Segment.isName(to)) {
+        if (isOfJournal(from) != isOfJournal(to)) {
             throw new IOException(from + " cannot become " + to + " on another disk");
         }
         placeOf(from).rename(from, to);

@@ -6,7 +6,7 @@ package io.fluxkeeper.core.journal;
  */
 final class ZerosAhead {
     /** From so many bytes a record on, zeros cost more than they save. */
-    static final int LARGE_BYTES = 4 << 10;
+    static final int LARGE_BYTES = 512;
 
     /** The usual size follows that of the last batch by this part of the difference. */
     private static final int SHARE = 8;

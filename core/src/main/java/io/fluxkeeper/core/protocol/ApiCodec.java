@@ -37,7 +37,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ApiCodec implements MessageCodec {
     /** Largest message that can be read, in bytes; what a server takes from its clients is less. */
-    public static final int MESSAGE_BYTES_MAX = 4 << 20;
+    public static final int MESSAGE_BYTES_MAX = 15 << 20;
+
+    /** The longest data that fit one message, also as base64. Longer ones are read in parts, and no stream carries them. */
+    public static final int DATA_BYTES_MAX = 11 << 20;
 
     /** Largest frame of RSocket: no message that arrived is larger. */
     private static final int FRAME_BYTES_MAX = 1 << 24;

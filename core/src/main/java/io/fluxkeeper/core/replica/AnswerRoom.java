@@ -38,6 +38,7 @@ final class AnswerRoom implements Desk {
     }
 
     private final ReplicaContext context;
+    private final ValueDesk values;
     private final long max;
     private final TakesMore takesMore = new TakesMore();
     private final Map<Long, Untaken> connections = new HashMap<>();
@@ -48,7 +49,8 @@ final class AnswerRoom implements Desk {
     private long bytes;
     private int waiting;
 
-    AnswerRoom(ReplicaContext context) {
+    AnswerRoom(ReplicaContext context, ValueDesk values) {
+        this.values = values;
         this.context = context;
         this.max = context.config.bounds().answerBytesMax();
     }
@@ -73,7 +75,7 @@ final class AnswerRoom implements Desk {
         @Override
         public Boolean onGetData(ClientRequest.GetData request, int bytes) {
             Znode znode = context.state.tree().get(request.path().value());
-            return znode != null && znode.stat().dataLength() > bytes;
+            return znode != null && znode.dataLength() > bytes;
         }
 
         @Override
@@ -115,6 +117,9 @@ final class AnswerRoom implements Desk {
 
     /** Whether a larger answer may be made now. */
     boolean isFor(long connection) {
+        if (!values.hasRoom()) {
+            return false;
+        }
         if (bytes == 0) {
             return true; // nearly always
         }
@@ -159,8 +164,9 @@ final class AnswerRoom implements Desk {
         letIn(untaken);
     }
 
-    private void letIn() {
-        while (bytes < max && !crowdedOut.isEmpty()) {
+    /** There may be room again. */
+    void letIn() {
+        while (bytes < max && values.hasRoom() && !crowdedOut.isEmpty()) {
             Untaken first = crowdedOut.iterator().next();
             crowdedOut.remove(first);
             letIn(first);

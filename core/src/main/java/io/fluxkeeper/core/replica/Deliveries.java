@@ -35,6 +35,7 @@ final class Deliveries {
     private final Watches watches;
     private final LineDesk lines;
     private final DigestDesk digests;
+    private final ValueDesk values;
 
     /** Of this drain. */
     private List<Entry> delivered = new ArrayList<>();
@@ -53,6 +54,9 @@ final class Deliveries {
 
     private long foldDueTick;
 
+    /** Of the entries since then. */
+    private long loggedBytes;
+
     Deliveries(
             ReplicaContext context,
             LeaderDesk leaderDesk,
@@ -61,7 +65,8 @@ final class Deliveries {
             SessionDesk sessions,
             Watches watches,
             LineDesk lines,
-            DigestDesk digests) {
+            DigestDesk digests,
+            ValueDesk values) {
         this.context = context;
         this.leaderDesk = leaderDesk;
         this.writes = writes;
@@ -70,6 +75,7 @@ final class Deliveries {
         this.watches = watches;
         this.lines = lines;
         this.digests = digests;
+        this.values = values;
         this.told = context.state.applied();
         this.folded = told;
     }
@@ -113,7 +119,9 @@ final class Deliveries {
             folded = applied;
             foldDueTick = context.tick + Math.max(1, FOLD_MILLIS / context.config.tickMillis());
             StateMachine state = context.state;
-            effects.add(new ReplicaEffect.Fold(new StateDelta(applied, chain, state.digest(), state.takeChanges())));
+            effects.add(new ReplicaEffect.Fold(
+                    new StateDelta(applied, chain, state.digest(), state.takeChanges(), loggedBytes)));
+            loggedBytes = 0;
         }
         List<Entry> executed = due;
         due = delivered;
@@ -121,12 +129,13 @@ final class Deliveries {
     }
 
     /**
-     * The store commits about once a second, and is told a few times in between: what comes and goes meanwhile costs it
+     * The store commits every few seconds, and is told a few times in between: what comes and goes meanwhile costs it
      * nothing. A peer that is about to stop keeps nothing back.
      */
     private boolean isFoldDue() {
         return context.tick >= foldDueTick
                 || context.shuttingDown
+                || loggedBytes >= FOLD_BYTES_MAX
                 || context.state.untoldChanges() >= FOLD_CHANGES_MAX
                 || context.state.untoldBytes() >= FOLD_BYTES_MAX;
     }
@@ -146,6 +155,8 @@ final class Deliveries {
                 context.state.applied());
         Applied applied = context.state.apply(entry.zxid(), entry.payload());
         chain = entry.chain();
+        loggedBytes += entry.payload().length;
+        values.applied(applied.changes());
         digests.executed(entry.zxid());
         if (applied.defect() != null) {
             effects.add(new ReplicaEffect.Defect(entry.zxid(), applied.defect()));

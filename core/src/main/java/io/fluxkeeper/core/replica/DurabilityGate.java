@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * A lane is first in, first out: a message that may leave at once does not overtake one that waits.
  */
 final class DurabilityGate {
-    private record Waiting(PeerMessage message, long batch) {}
+    private record Waiting(PeerMessage message, long batch, long read) {}
 
     private static final class LaneQueue {
         final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
@@ -44,6 +44,7 @@ final class DurabilityGate {
     private List<DurableRecord> open = new ArrayList<>();
     private long lastClosed;
     private long persisted;
+    private long filled;
 
     /** @param lastBatch the number of the last batch in the journal */
     DurabilityGate(long lastBatch) {
@@ -65,6 +66,16 @@ final class DurabilityGate {
             return;
         }
         persisted = batch;
+        releaseAll();
+    }
+
+    /** That read of a value has ended, and all before it: likewise. */
+    void filled(long read) {
+        filled = read;
+        releaseAll();
+    }
+
+    private void releaseAll() {
         for (LinkQueues link : links.values()) {
             link.lanes.values().forEach(this::release);
         }
@@ -91,6 +102,11 @@ final class DurabilityGate {
     }
 
     void send(PeerId to, long link, PeerMessage message, Effect.When when) {
+        send(to, link, message, when, 0);
+    }
+
+    /** @param read the one that fills the payloads in the message; 0 for none */
+    void send(PeerId to, long link, PeerMessage message, Effect.When when, long read) {
         LinkQueues queues = queuesOf(to, link);
         if (queues == null) {
             return; // the link went down while the message was made
@@ -99,7 +115,7 @@ final class DurabilityGate {
         if (lane == null) {
             throw new IllegalStateException("no lane " + message.lane());
         }
-        lane.waiting.add(new Waiting(message, when == Effect.When.NOW ? 0 : lastEmitted()));
+        lane.waiting.add(new Waiting(message, when == Effect.When.NOW ? 0 : lastEmitted(), read));
         release(lane);
     }
 
@@ -127,7 +143,9 @@ final class DurabilityGate {
     }
 
     private void release(LaneQueue lane) {
-        while (!lane.waiting.isEmpty() && lane.waiting.peek().batch() <= persisted) {
+        while (!lane.waiting.isEmpty()
+                && lane.waiting.peek().batch() <= persisted
+                && lane.waiting.peek().read() <= filled) {
             lane.frame.add(lane.waiting.poll().message());
         }
     }

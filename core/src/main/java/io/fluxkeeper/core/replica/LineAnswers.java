@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * there is no room for another watch: one that is not kept must not look as if it were.
  */
 final class LineAnswers implements LineRequest.Answerer<Line> {
-    /** Bytes of a reply, of several reads together; ZooKeeper has no bound, and its clients take 1 to 4 MiB. */
+    /** Bytes of a listing, or of several reads together; ZooKeeper has no bound, and its clients take 1 to 4 MiB. */
     private static final int REPLY_BYTES_MAX = 16 << 20;
 
     private final ReplicaContext context;
@@ -38,7 +38,8 @@ final class LineAnswers implements LineRequest.Answerer<Line> {
     @Override
     public @Nullable ServerReply read(Line line, LineRequest.Read request) {
         context.accessTrial.read(request.request(), line.who);
-        ServerReply reply = context.state.read(request.request(), REPLY_BYTES_MAX, line.who);
+        int bytesMax = request.request() instanceof ClientRequest.GetData ? LineRequest.BYTES_MAX : REPLY_BYTES_MAX;
+        ServerReply reply = context.state.read(request.request(), bytesMax, line.who);
         boolean absent = reply instanceof ServerReply.Existence existence && existence.stat() == null;
         Registrations.Subject watched = request.watched();
         if (watched == null || reply instanceof Refused || absent && !request.watchAbsent()) {

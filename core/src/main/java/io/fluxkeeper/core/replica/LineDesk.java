@@ -78,7 +78,7 @@ final class LineDesk implements Desk, LineRequest.Handler<Place>, LineRequest.Su
 
     @Override
     public void onStatus(Place place, LineRequest.Status request) {
-        context.output.replyInLine(place.input.handle(), status.get(), context.state.applied());
+        context.output.replyInLine(place.line.connection, place.input.handle(), status.get(), context.state.applied());
     }
 
     @Override
@@ -168,7 +168,7 @@ final class LineDesk implements Desk, LineRequest.Handler<Place>, LineRequest.Su
         } else if (refused != null && isOfThisPeer(refused)) {
             end(line, "this peer cannot serve it: " + refused);
         } else if (place.input.request() instanceof LineRequest.Heartbeat) {
-            context.output.replyInLine(place.input.handle(), reply, context.state.applied());
+            context.output.replyInLine(place.line.connection, place.input.handle(), reply, context.state.applied());
         } else {
             place.answer = reply;
             advance(line);
@@ -256,7 +256,7 @@ final class LineDesk implements Desk, LineRequest.Handler<Place>, LineRequest.Su
             bySession.put(line.session(), line);
         }
         room.answered(line.connection, answer);
-        context.output.replyInLine(head.input.handle(), answer, context.state.applied());
+        context.output.replyInLine(line.connection, head.input.handle(), answer, context.state.applied());
     }
 
     /** Its client has seen what comes later than its own attachment: it cannot have seen it here. */

@@ -274,7 +274,7 @@ final class ReadDesk implements Desk {
     private void answerNow(Caller from, ReadRequest request) {
         ServerReply reply = reply(from, request);
         room.answered(from.connection(), reply);
-        context.output.reply(from.handle(), reply);
+        context.output.answer(from, reply);
     }
 
     private ServerReply reply(Caller from, ReadRequest request) {

@@ -13,6 +13,7 @@ import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
 import io.fluxkeeper.core.protocol.WatchItem;
+import io.fluxkeeper.core.replica.contract.Caller;
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
@@ -39,6 +40,7 @@ public final class Replica {
     private final Attachments attachments = new Attachments();
     private final LeaderDesk leaderDesk;
     private final WriteDesk writes;
+    private final ValueDesk values;
     private final AnswerRoom room;
     private final ReadDesk reads;
     private final SessionDesk sessions;
@@ -82,7 +84,8 @@ public final class Replica {
         leaderDesk = new LeaderDesk(broadcast, new TreeRoom(config.bounds().treeBytesMax()), versions);
         ForwardDesk forwards = new ForwardDesk(context, leaderDesk);
         writes = new WriteDesk(context, attachments, leaderDesk, versions);
-        room = new AnswerRoom(context);
+        values = new ValueDesk(context, effect -> effects.add(effect));
+        room = new AnswerRoom(context, values);
         reads = new ReadDesk(context, room);
         sessions = new SessionDesk(context, attachments, leaderDesk, reads);
         members = new MembersDesk(context, effect -> effects.add(effect));
@@ -93,7 +96,7 @@ public final class Replica {
                 front,
                 room,
                 this::overview,
-                (connection, event) -> effects.add(new ReplicaEffect.TellEvent(connection, event)));
+                (connection, event) -> values.toConnection(connection, new ReplicaEffect.TellEvent(connection, event)));
         ReplicaConfig.Bounds bounds = config.bounds();
         watches = new Watches(
                 new Watches.Bounds(bounds.subscriptionsMax(), bounds.bookmarkTicks(), bounds.subscriberStallTicks()),
@@ -104,9 +107,10 @@ public final class Replica {
         watches.enforcesAcls(state.enforcesAcls());
         peer.count(watches, lines::watchesOf);
         digests = new DigestDesk(context, effect -> effects.add(effect));
-        deliveries = new Deliveries(context, leaderDesk, writes, reads, sessions, watches, lines, digests);
+        deliveries = new Deliveries(context, leaderDesk, writes, reads, sessions, watches, lines, digests, values);
         mail = new PeerMail(context, forwards, writes, reads, sessions, digests);
         desks = List.of(
+                values,
                 sessions,
                 forwards,
                 writes,
@@ -436,6 +440,13 @@ public final class Replica {
         }
 
         @Override
+        public void onValuesRead(ReplicaInput.ValuesRead input) {
+            values.filled(input.number()).forEach(watches::valuesSent);
+            gate.filled(input.number());
+            room.letIn();
+        }
+
+        @Override
         public void onStateFetched(ReplicaInput.StateFetched input) {
             stateFetched(input.input(), input.state());
         }
@@ -471,7 +482,7 @@ public final class Replica {
 
         @Override
         public void onSend(Effect.Send send) {
-            gate.send(send.to(), send.link(), send.message(), send.when());
+            gate.send(send.to(), send.link(), send.message(), send.when(), values.awaitedBy(send.message()));
         }
 
         @Override
@@ -560,13 +571,22 @@ public final class Replica {
             if (handle instanceof InnerHandle inner) {
                 inner.deliver(reply, context.state.applied());
             } else {
-                effects.add(new ReplicaEffect.Reply(handle, reply));
+                values.toAnybody(new ReplicaEffect.Reply(handle, reply));
             }
         }
 
         @Override
-        public void replyInLine(ReplyHandle handle, ServerReply reply, Zxid applied) {
-            effects.add(new ReplicaEffect.ReplyInLine(handle, reply, applied));
+        public void answer(Caller to, ServerReply reply) {
+            if (to.handle() instanceof InnerHandle) {
+                reply(to.handle(), reply);
+            } else {
+                values.toConnection(to.connection(), new ReplicaEffect.Reply(to.handle(), reply));
+            }
+        }
+
+        @Override
+        public void replyInLine(long connection, ReplyHandle handle, ServerReply reply, Zxid applied) {
+            values.toConnection(connection, new ReplicaEffect.ReplyInLine(handle, reply, applied));
         }
 
         @Override
@@ -591,17 +611,32 @@ public final class Replica {
 
         @Override
         public void closeConnection(long connection, String reason) {
-            effects.add(new ReplicaEffect.CloseConnection(connection, reason));
+            values.toConnection(connection, new ReplicaEffect.CloseConnection(connection, reason));
         }
 
         @Override
         public void emit(long subscription, List<WatchItem> items) {
-            effects.add(new ReplicaEffect.Emit(subscription, items));
+            values.toSubscription(subscription, new ReplicaEffect.Emit(subscription, items));
+        }
+
+        @Override
+        public boolean holdsBack(long subscription) {
+            return values.holdsBack(subscription);
+        }
+
+        @Override
+        public boolean hasRoomForValues() {
+            return values.hasRoom();
+        }
+
+        @Override
+        public void holdAllForValues() {
+            values.holdAll();
         }
 
         @Override
         public void end(long subscription, Refused why) {
-            effects.add(new ReplicaEffect.EndSubscription(subscription, why));
+            values.toSubscription(subscription, new ReplicaEffect.EndSubscription(subscription, why));
         }
 
         @Override

@@ -4,6 +4,7 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.replica.contract.Caller;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage;
 import io.fluxkeeper.core.replica.contract.ReplyHandle;
 
@@ -11,8 +12,11 @@ import io.fluxkeeper.core.replica.contract.ReplyHandle;
 interface ReplicaOutput {
     void reply(ReplyHandle handle, ServerReply reply);
 
+    /** To a read: behind earlier ones of that connection, and once the values in it are there. */
+    void answer(Caller to, ServerReply reply);
+
     /** @param applied what the client may know of by now */
-    void replyInLine(ReplyHandle handle, ServerReply reply, Zxid applied);
+    void replyInLine(long connection, ReplyHandle handle, ServerReply reply, Zxid applied);
 
     /** To a peer by that link, at once; it promises nothing of this disk. */
     void tell(PeerId to, long link, ReplicaMessage message);

@@ -5,6 +5,7 @@ import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.state.Draft;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.tree.Znode;
+import io.fluxkeeper.core.value.ValueName;
 import io.fluxkeeper.core.znode.MemberList;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +24,7 @@ final class TreeRoom {
         @Override
         public Boolean onSetData(StateMachine state, Operation.SetData set) {
             Znode znode = state.tree().get(set.path().value());
-            return znode != null && length(set.data()) > length(znode.data()) && !isOfMembers(set);
+            return znode != null && heldBytes(set.data(), state) > znode.heldBytes() && !isOfMembers(set);
         }
 
         @Override
@@ -81,7 +82,8 @@ final class TreeRoom {
         return operation.target().equals(MemberList.PATH);
     }
 
-    private static int length(byte @Nullable [] data) {
-        return data == null ? 0 : data.length;
+    private static int heldBytes(byte @Nullable [] data, StateMachine state) {
+        int length = data == null ? 0 : data.length;
+        return length >= ValueName.LENGTH_MIN && state.leavesValuesInJournal() ? ValueName.BYTES : length;
     }
 }

@@ -24,6 +24,9 @@ final class WriteChecks {
     /** Why a write is refused. */
     record Refusal(ErrorCode code, String path, String message) {}
 
+    /** What fits one frame between peers, which is all that programs of earlier semantics versions take. */
+    private static final int ONE_FRAME_BYTES_MAX = 1_920 << 10;
+
     private final StateMachine state;
     private final List<Identity> who;
 
@@ -41,7 +44,25 @@ final class WriteChecks {
                 return refusal;
             }
         }
-        return null;
+        return state.leavesValuesInJournal() ? null : whyTooLong(operations);
+    }
+
+    private @Nullable Refusal whyTooLong(List<Operation> operations) {
+        long bytes = 0;
+        for (Operation operation : operations) {
+            byte[] data = operation instanceof Operation.SetData set
+                    ? set.data()
+                    : operation instanceof Operation.Create create ? create.data() : null;
+            bytes += operation.target().length() + (data == null ? 0 : data.length);
+        }
+        return bytes <= ONE_FRAME_BYTES_MAX
+                ? null
+                : new Refusal(
+                        ErrorCode.TOO_LARGE,
+                        operations.get(0).target(),
+                        "writes of more than " + ONE_FRAME_BYTES_MAX + " bytes need semantics version "
+                                + SemanticsVersion.VALUES_IN_JOURNAL + ", and this ensemble has "
+                                + state.semanticsVersion());
     }
 
     /** Of both lists: what is wrong with one is said even if the other is done. */

@@ -96,6 +96,11 @@ final class CombinedReads {
             return new ListedChild(name, null, null);
         }
         Stat stat = znode.stat();
-        return new ListedChild(name, withData && stat.dataLength() <= bytesMax ? znode.data() : null, stat);
+        return new ListedChild(
+                name,
+                withData && stat.dataLength() <= bytesMax
+                        ? state.tree().values().of(znode)
+                        : null,
+                stat);
     }
 }

@@ -25,6 +25,7 @@ import io.fluxkeeper.core.state.Transaction.When;
 import io.fluxkeeper.core.state.Transaction.Write;
 import io.fluxkeeper.core.tree.Change;
 import io.fluxkeeper.core.tree.Conditions;
+import io.fluxkeeper.core.tree.EntryValues;
 import io.fluxkeeper.core.tree.PlanAccess;
 import io.fluxkeeper.core.tree.ReservedPaths;
 import io.fluxkeeper.core.tree.Standing;
@@ -51,6 +52,9 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
     private final Zxid zxid;
     private final byte[] entry;
     private final long timeMillis;
+
+    /** Null if no data of the entry stay in the journal. */
+    private @Nullable EntryValues values;
 
     /**
      * What a transaction comes to.
@@ -94,7 +98,8 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
         this.timeMillis = timeMillis;
     }
 
-    Applied run(Transaction transaction) {
+    Applied run(Transaction transaction, @Nullable EntryValues ofEntry) {
+        values = ofEntry;
         Outcome outcome;
         try {
             outcome = transaction.body().handledBy(this);
@@ -201,7 +206,8 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
 
     private TreePlan planOf(@Nullable WriteStamp stamp) {
         SessionId session = stamp == null ? SessionId.NONE : stamp.session();
-        TreePlan plan = tree.plan(zxid, timeMillis, session, sessions.settings().ephemeralsMax());
+        TreePlan plan = tree.plan(zxid, timeMillis, session, sessions.settings().ephemeralsMax())
+                .naming(values);
         return sessions.settings().semanticsVersion() >= SemanticsVersion.QUOTAS ? plan.withinQuotas() : plan;
     }
 

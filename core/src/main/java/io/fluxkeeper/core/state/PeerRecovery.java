@@ -20,6 +20,7 @@ import io.fluxkeeper.core.journal.FileSystemPort;
 import io.fluxkeeper.core.journal.Journal;
 import io.fluxkeeper.core.journal.JournalRecovery;
 import io.fluxkeeper.core.journal.JournalSettings;
+import io.fluxkeeper.core.journal.ValueFiles;
 import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.store.DamagedStateException;
 import io.fluxkeeper.core.store.OtherVersionException;
@@ -28,6 +29,9 @@ import io.fluxkeeper.core.store.StateDirectory;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.core.store.StateStores;
+import io.fluxkeeper.core.valuestore.NamedValues;
+import io.fluxkeeper.core.valuestore.ValueCheck;
+import io.fluxkeeper.core.valuestore.ValuedStores;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.Set;
@@ -49,11 +53,15 @@ public final class PeerRecovery {
     private final FileSystemPort files;
     private final StateDirectory stores;
     private final JournalRecovery journal;
+    private final ValueFiles values;
     private @Nullable StateStore store;
     private final EnsembleSettings founding;
     private final boolean acceptLoss;
     private final int knows;
     private StateMachine state;
+
+    /** Of the rows that were read last. */
+    private NamedValues named = new NamedValues();
 
     /**
      * What a peer is told once about its data directory.
@@ -116,12 +124,14 @@ public final class PeerRecovery {
             Journal journal,
             StateStore store,
             StateStores stores,
+            ValueFiles values,
             StateMachine state,
             Closeable lock)
             implements AutoCloseable {
         @Override
         public void close() throws IOException {
             try (lock;
+                    values;
                     journal;
                     store) {
                 // Closed in the opposite order: the lock goes last.
@@ -131,8 +141,10 @@ public final class PeerRecovery {
 
     /** @param acceptLoss the operator's word, if it counts for this start */
     private PeerRecovery(
-            FileSystemPort files, StateDirectory stores, JournalRecovery journal, boolean acceptLoss, Options options) {
+            FileSystemPort files, StateDirectory stores, JournalRecovery journal, boolean acceptLoss, Options options)
+            throws IOException {
         this.files = files;
+        this.values = ValueFiles.open(files, options.journal());
         this.stores = stores;
         this.journal = journal;
         this.founding = options.founding();
@@ -162,6 +174,7 @@ public final class PeerRecovery {
             return recovery.finish(options, lock);
         } catch (IOException | RuntimeException failure) {
             try (lock;
+                    ValueFiles read = recovery == null ? null : recovery.values;
                     StateStore opened = recovery == null ? null : recovery.store) {
                 throw failure;
             }
@@ -225,11 +238,12 @@ public final class PeerRecovery {
     private Recovered finish(Options options, Closeable lock) throws IOException {
         EnsembleMemory memory = begin(options);
         String before = journal.stateFile();
-        StateStore opened = chooseState();
+        ValuedStores valued = new ValuedStores(stores, values);
+        StateStore opened = valued.with(chooseState());
         boolean replaced = !opened.fileName().equals(before);
         store = opened;
         journal.raiseFormat(state.semanticsVersion());
-        FileJournal written = FileJournal.start(files, options.journal(), journal);
+        FileJournal written = FileJournal.start(files, options.journal(), journal, values);
         try {
             if (acceptLoss) {
                 stores.keepAllBut(opened.fileName());
@@ -257,7 +271,8 @@ public final class PeerRecovery {
                     memory,
                     acceptLoss,
                     journal.note());
-            return new Recovered(log, written.lastNumber(), journal.format(), written, opened, stores, state, lock);
+            return new Recovered(
+                    log, written.lastNumber(), journal.format(), written, opened, valued, values, state, lock);
         } catch (UnknownFormatException newer) {
             try (written) {
                 throw new DataDirectoryException(String.valueOf(newer.getMessage()));
@@ -306,6 +321,10 @@ public final class PeerRecovery {
     private StateStore load(StateStore opened) throws IOException {
         StateMeta meta = opened.meta();
         state = read(opened);
+        ValueCheck check = checkValues();
+        if (!check.isPassed() && !acceptLoss) {
+            return beginAgain(check.inWords());
+        }
         if (meta.applied().isAfter(journal.last()) && !journal.decide(meta.applied(), meta.chain())) {
             journal.loseVote("The journal ends at " + journal.last() + ", before the state at " + meta.applied());
             journal.restartAt(opened.fileName(), meta.applied(), meta.chain());
@@ -327,17 +346,31 @@ public final class PeerRecovery {
      * @throws DataDirectoryException if it is sound, and of a version that this program cannot read
      */
     private StateMachine read(StateStore opened) throws IOException {
+        named = new NamedValues();
         if (opened.meta().applied().equals(Zxid.ZERO)) {
             return emptyStateMachine();
         }
         StateMachine.Loader loader = StateMachine.loader(founding, knows);
-        opened.load(loader);
+        opened.load((table, key, row) -> {
+            loader.accept(table, key, row);
+            named.accept(table, key, row);
+        });
         try {
             return loader.finish(opened.meta());
         } catch (OtherVersionException newer) {
             throw new DataDirectoryException("The state file " + opened.fileName() + " in " + files.location() + " "
                     + newer.getMessage() + ": start a newer version.");
         }
+    }
+
+    /** Of the state that was just read. Where loss is accepted, it goes on without the values that cannot be read. */
+    private ValueCheck checkValues() throws IOException {
+        ValueCheck check = ValueCheck.of(values, named, state.tree());
+        if (!check.isPassed() && acceptLoss) {
+            journal.loseVote(check.inWords());
+            check.giveUp();
+        }
+        return check;
     }
 
     /** Null when the journal has no such place. */
@@ -375,6 +408,7 @@ public final class PeerRecovery {
             StateStore opened = stores.open(left);
             store = opened;
             state = read(opened);
+            checkValues();
             StateMeta meta = opened.meta();
             journal.restartAt(left, meta.applied(), meta.chain());
             journal.note("History goes on from the state in " + left + ", at " + meta.applied() + ".");
@@ -425,17 +459,26 @@ public final class PeerRecovery {
     /** Executes what is known committed, and folds it; gives the last transaction executed. */
     private Zxid execute(StateStore into, Zxid committed) throws IOException {
         Zxid applied = into.meta().applied();
+        Entry last = null;
         for (Entry entry : journal.entries()) {
             if (entry.zxid().isAfter(applied) && !entry.zxid().isAfter(committed)) {
                 state.apply(entry.zxid(), entry.payload());
-                into.fold(new StateDelta(entry.zxid(), entry.chain(), state.digest(), state.takeChanges()));
-                applied = entry.zxid();
-                if (into.uncommittedBytes() > UNCOMMITTED_BYTES_MAX) {
+                last = entry;
+                if (state.untoldBytes() > UNCOMMITTED_BYTES_MAX) {
+                    fold(into, entry);
                     into.commit();
-                    state.committed(applied, CHANGE_LOG_BYTES_KEPT);
+                    state.committed(entry.zxid(), CHANGE_LOG_BYTES_KEPT);
                 }
             }
         }
-        return applied;
+        if (last == null) {
+            return applied;
+        }
+        fold(into, last);
+        return last.zxid();
+    }
+
+    private void fold(StateStore into, Entry last) throws IOException {
+        into.fold(new StateDelta(last.zxid(), last.chain(), state.digest(), state.takeChanges()));
     }
 }

@@ -9,6 +9,9 @@ public final class StateDigest {
 
     /** @throws io.fluxkeeper.core.binary.MalformedBytesException if a row of the change log is none */
     public void accept(StateChunk chunk) {
+        if (chunk.table() == StateTable.VALUES) {
+            return; // they count by their names, in the other rows
+        }
         for (int row = 0; row < chunk.keys().size(); row++) {
             String key = chunk.keys().get(row);
             byte[] bytes = chunk.values().get(row);

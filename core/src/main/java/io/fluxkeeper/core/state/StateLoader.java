@@ -15,6 +15,7 @@ import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateTable;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
+import io.fluxkeeper.core.value.ValueName;
 import io.fluxkeeper.core.watch.ChangeLog;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayList;
@@ -71,8 +72,9 @@ final class StateLoader implements StateMachine.Loader {
         if (table == StateTable.CHANGES && changes == null) {
             beginChanges();
         }
-        long hash = table == StateTable.CHANGES
-                ? 0 // it counts by its transactions, which are hashed as they are restored
+        // A block counts by its transactions, which are hashed as they are restored; a value by its name in other rows.
+        long hash = table == StateTable.CHANGES || table == StateTable.VALUES
+                ? 0
                 : RowHash.ofRow(RowHash.ofKey(table, key), value, value.length);
         digest += hash;
         boolean readable = wrong == null && unknown == null;
@@ -148,6 +150,11 @@ final class StateLoader implements StateMachine.Loader {
                 in.requireEnd();
             }
             case CHANGES -> digest += Objects.requireNonNull(changes).restore(key, value, StateRows::hashOfChanges);
+            case VALUES -> {
+                if (value.length == 0) {
+                    tree.values().lose(ValueName.ofKey(key));
+                }
+            }
         }
         return null;
     }

@@ -4,6 +4,7 @@ import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.MalformedBytesException;
 import io.fluxkeeper.core.binary.UnknownFormatException;
 import io.fluxkeeper.core.consensus.Lineage;
@@ -21,10 +22,12 @@ import io.fluxkeeper.core.store.OtherVersionException;
 import io.fluxkeeper.core.store.StateChange;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateVisitor;
+import io.fluxkeeper.core.tree.EntryValues;
 import io.fluxkeeper.core.tree.Quotas;
 import io.fluxkeeper.core.tree.Standing;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
+import io.fluxkeeper.core.value.ValueName;
 import io.fluxkeeper.core.watch.ChangeLog;
 import io.fluxkeeper.core.znode.AccessRules;
 import io.fluxkeeper.core.znode.Acl;
@@ -33,7 +36,6 @@ import io.fluxkeeper.core.znode.QuotaPaths;
 import io.fluxkeeper.core.znode.Users;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -128,9 +130,12 @@ public final class StateMachine {
         if (payload.length == 0) {
             return execution(zxid, payload).nothing();
         }
+        boolean large = payload.length > ValueName.LENGTH_MIN && leavesValuesInJournal();
+        EntryValues values = large ? new EntryValues(zxid) : null;
         Transaction transaction;
         try {
-            transaction = TransactionCodec.decode(payload);
+            BinaryReader in = new BinaryReader(payload);
+            transaction = TransactionCodec.decode(values == null ? in : in.telling(values));
             requireKnown(transaction);
         } catch (UnknownFormatException newer) {
             throw new UnknownFormatException("The log has at " + zxid + " what this version cannot read ("
@@ -139,7 +144,12 @@ public final class StateMachine {
             return execution(zxid, payload).refused(null, e);
         }
         passTime(transaction.timeMillis());
-        return execution(zxid, payload).run(transaction);
+        return execution(zxid, payload).run(transaction, values);
+    }
+
+    /** Whether the large values that are written now stay in the journal. */
+    public boolean leavesValuesInJournal() {
+        return semanticsVersion() >= SemanticsVersion.VALUES_IN_JOURNAL;
     }
 
     private void requireKnown(Transaction transaction) {
@@ -498,12 +508,19 @@ public final class StateMachine {
         if (znode == null) {
             return missing(request.path());
         }
-        byte[] data = znode.data();
-        int size = data == null ? 0 : data.length;
+        if (tree.values().areLost(znode)) {
+            return Refused.at(
+                    applied,
+                    ErrorCode.SYSTEM_ERROR,
+                    path,
+                    "the data of " + path
+                            + " were damaged on the disk and given up with --accept-loss: set or delete it");
+        }
+        int size = znode.dataLength();
         Integer offset = request.offset();
         if (offset == null) {
             return size <= replyBytesMax
-                    ? new ServerReply.Data(applied, data, znode.stat())
+                    ? new ServerReply.Data(applied, tree.values().of(znode), znode.stat())
                     : Refused.at(
                             applied,
                             ErrorCode.REPLY_TOO_LARGE,
@@ -523,8 +540,7 @@ public final class StateMachine {
         }
         int wanted = request.length() == null ? replyBytesMax : Math.min(request.length(), replyBytesMax);
         int end = offset + Math.min(wanted, size - offset);
-        byte[] part = data == null || end - offset == size ? data : Arrays.copyOfRange(data, offset, end);
-        return new ServerReply.Data(applied, part, znode.stat());
+        return new ServerReply.Data(applied, tree.values().of(znode, offset, end), znode.stat());
     }
 
     private ServerReply children(ClientRequest.Children request, int replyBytesMax) {

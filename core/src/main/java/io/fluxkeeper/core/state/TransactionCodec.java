@@ -104,7 +104,10 @@ public final class TransactionCodec {
 
     /** @throws MalformedBytesException if these are not the bytes of a transaction, all of them */
     public static Transaction decode(byte[] encoded) {
-        BinaryReader in = new BinaryReader(encoded);
+        return decode(new BinaryReader(encoded));
+    }
+
+    static Transaction decode(BinaryReader in) {
         try {
             long timeMillis = in.readLong();
             int format = in.readByte();

@@ -43,7 +43,7 @@ final class ChunkIterator implements Iterator<StateChunk> {
         if (from == null) {
             throw new NoSuchElementException();
         }
-        return chunk(StateTable.values()[tableIndex], from, chunkBytes);
+        return chunk(StateTable.STORED.get(tableIndex), from, chunkBytes);
     }
 
     /** The next rows, up to the one that reaches that many bytes. */
@@ -63,9 +63,9 @@ final class ChunkIterator implements Iterator<StateChunk> {
 
     /** The rows that are next; null at the end. */
     private @Nullable Rows current() {
-        while (tableIndex < StateTable.values().length) {
+        while (tableIndex < StateTable.STORED.size()) {
             if (rows == null) {
-                rows = tables.apply(StateTable.values()[tableIndex]);
+                rows = tables.apply(StateTable.STORED.get(tableIndex));
             }
             if (rows.hasNext()) {
                 return rows;

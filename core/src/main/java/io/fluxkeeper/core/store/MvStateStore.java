@@ -60,7 +60,7 @@ final class MvStateStore implements StateStore {
         this.lock = lock;
         this.fileName = fileName;
         this.peer = peer;
-        for (StateTable table : StateTable.values()) {
+        for (StateTable table : StateTable.STORED) {
             tables.put(table, openMap(table.name()));
         }
         this.metaMap = openMap(META_MAP);
@@ -142,7 +142,7 @@ final class MvStateStore implements StateStore {
     }
 
     private void show(StateVisitor visitor) throws DamagedStateException {
-        for (StateTable table : StateTable.values()) {
+        for (StateTable table : StateTable.STORED) {
             MvRows rows = new MvRows(table, table(table), null);
             while (rows.hasNext()) {
                 String key = rows.nextKey();
@@ -349,7 +349,7 @@ final class MvStateStore implements StateStore {
         VersionPin() {
             pins++;
             long version = store.getCurrentVersion();
-            for (StateTable table : StateTable.values()) {
+            for (StateTable table : StateTable.STORED) {
                 versions.put(table, table(table).openVersion(version));
             }
         }

@@ -97,6 +97,16 @@ public final class MvStateStores implements StateDirectory {
     }
 
     @Override
+    public List<String> kept() throws IOException {
+        return files.list().stream().filter(StateFileNames::isKept).toList();
+    }
+
+    @Override
+    public boolean hasDamaged() throws IOException {
+        return files.list().stream().anyMatch(StateFileNames::isDamaged);
+    }
+
+    @Override
     public void keepAllBut(String fileName) throws IOException {
         for (String name : names()) {
             if (!name.equals(fileName)) {

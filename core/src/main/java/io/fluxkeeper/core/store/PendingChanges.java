@@ -33,7 +33,7 @@ final class PendingChanges {
     private long bytes;
 
     PendingChanges() {
-        for (StateTable table : StateTable.values()) {
+        for (StateTable table : StateTable.STORED) {
             changes.put(table, new HashMap<>());
         }
     }

@@ -21,6 +21,13 @@ public record StateChunk(StateTable table, List<String> keys, List<byte[]> value
         return keys.size() == values.size() && crc == crcOf(table, keys, values);
     }
 
+    /** Row by row. */
+    public void showTo(StateVisitor visitor) {
+        for (int row = 0; row < keys.size(); row++) {
+            visitor.accept(table, keys.get(row), values.get(row));
+        }
+    }
+
     private static int crcOf(StateTable table, List<String> keys, List<byte[]> values) {
         int crc = keys.size();
         for (int i = 0; i < keys.size(); i++) {

@@ -11,6 +11,12 @@ public interface StateDirectory extends StateStores {
     /** The state files, sorted, without those of transfers that have not finished. */
     List<String> names() throws IOException;
 
+    /** Those that are kept for the operator, sorted. */
+    List<String> kept() throws IOException;
+
+    /** Whether a damaged one is kept until the peer has healed. */
+    boolean hasDamaged() throws IOException;
+
     /** Gives every state file but this one a name under which nothing looks for it, or deletes it. No other may be open. */
     void keepAllBut(String fileName) throws IOException;
 

@@ -41,6 +41,16 @@ public interface StateStore extends AutoCloseable {
         return false;
     }
 
+    /**
+     * Takes one short step towards giving back the room of large values that nothing needs any more. It may commit.
+     *
+     * @param anyway whether to look for some even though little was written since the last time
+     * @return whether there is a further step
+     */
+    default boolean clean(boolean anyway) throws IOException {
+        return false;
+    }
+
     /** Holds the last durable version against being overwritten, until it is closed. */
     Pin pin() throws IOException;
 

@@ -64,7 +64,7 @@ final class Tidying {
     /** @return the place behind what was rewritten; null when the whole state was */
     private @Nullable Place rewriteFrom(Place from, int bytesMax) {
         long bytes = 0;
-        for (StateTable table : StateTable.values()) {
+        for (StateTable table : StateTable.STORED) {
             if (table.compareTo(from.table()) < 0) {
                 continue;
             }

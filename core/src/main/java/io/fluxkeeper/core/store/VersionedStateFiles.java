@@ -195,6 +195,16 @@ public final class VersionedStateFiles implements StateDirectory {
         return files.keySet().stream().filter(StateFileNames::isState).toList();
     }
 
+    @Override
+    public List<String> kept() {
+        return files.keySet().stream().filter(StateFileNames::isKept).toList();
+    }
+
+    @Override
+    public boolean hasDamaged() {
+        return files.keySet().stream().anyMatch(StateFileNames::isDamaged);
+    }
+
     private static final class Store implements StateStore {
         private final String fileName;
         private final StateFile file;
@@ -212,7 +222,7 @@ public final class VersionedStateFiles implements StateDirectory {
 
         @Override
         public void load(StateVisitor visitor) throws IOException {
-            for (StateTable table : StateTable.values()) {
+            for (StateTable table : StateTable.STORED) {
                 for (Map.Entry<String, byte[]> row : file.last().table(table).entrySet()) {
                     visitor.accept(table, row.getKey(), StoredRow.decode(table, row.getKey(), row.getValue()));
                 }
@@ -246,7 +256,7 @@ public final class VersionedStateFiles implements StateDirectory {
                 return;
             }
             Map<StateTable, TreeMap<String, byte[]>> rows = new EnumMap<>(StateTable.class);
-            for (StateTable table : StateTable.values()) {
+            for (StateTable table : StateTable.STORED) {
                 rows.put(table, new TreeMap<>(file.last().table(table)));
             }
             pending.drainTo((table, key, stored) -> put(Objects.requireNonNull(rows.get(table)), key, stored));

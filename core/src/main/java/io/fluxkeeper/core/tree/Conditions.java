@@ -37,7 +37,7 @@ public final class Conditions {
         @Override
         public Boolean onData(ZnodeTree tree, Condition.Data condition) {
             Znode znode = of(tree, condition);
-            return znode != null && Arrays.equals(znode.data(), condition.data());
+            return znode != null && znode.valueName() == null && Arrays.equals(znode.data(), condition.data());
         }
 
         private @Nullable Znode of(ZnodeTree tree, Condition condition) {

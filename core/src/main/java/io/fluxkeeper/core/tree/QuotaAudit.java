@@ -42,9 +42,8 @@ final class QuotaAudit {
         long bytes = 0;
         for (Map.Entry<String, ZnodeTree.Entry> each : entries.entrySet()) {
             if (each.getKey().equals(limited) || each.getKey().startsWith(limited + "/")) {
-                byte[] data = each.getValue().znode().data();
                 count++;
-                bytes += data == null ? 0 : data.length;
+                bytes += each.getValue().znode().dataLength();
             }
         }
         return new QuotaUse(count, bytes);

@@ -6,6 +6,7 @@ import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.OperationResult;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
+import io.fluxkeeper.core.value.ValueName;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.CreateOption;
@@ -99,6 +100,9 @@ public final class TreePlan {
 
     /** Null until there is a quota to ask. */
     private @Nullable QuotaPlan quotas;
+
+    /** Null if all data that it writes stay in the heap. */
+    private @Nullable EntryValues values;
 
     /** A place in the tree, and the znode planned for it; null where there is none. */
     private static final class Planned {
@@ -218,20 +222,19 @@ public final class TreePlan {
         int last = changes.size() - 1;
         if (last >= 0 && !changes.get(last).last()) {
             Change c = changes.get(last);
-            changes.set(
-                    last,
-                    new Change(
-                            c.zxid(),
-                            c.ordinal(),
-                            true,
-                            c.type(),
-                            c.path(),
-                            c.stat(),
-                            c.data(),
-                            c.acl(),
-                            c.otherAcl()));
+            changes.set(last, c.with(true, c.data()));
         }
         return changes;
+    }
+
+    /** @param ofEntry names the data that stay in the journal; null if none do */
+    public TreePlan naming(@Nullable EntryValues ofEntry) {
+        values = ofEntry;
+        return this;
+    }
+
+    private Znode named(String path, Znode written) {
+        return values == null ? written : values.named(path, written);
     }
 
     void forEachChanged(Visitor visitor) {
@@ -275,15 +278,16 @@ public final class TreePlan {
         if (refused != null) {
             return refused;
         }
-        Znode znode =
-                Znode.created(create.data(), create.acl(), zxid, timeMillis, create.mode(), create.ttl(), session);
+        Znode znode = named(
+                path,
+                Znode.created(create.data(), create.acl(), zxid, timeMillis, create.mode(), create.ttl(), session));
         put(parentPath, parent.withChildCreated(zxid));
         put(path, znode);
         ephemeralsAdded += ephemeral ? 1 : 0;
         ZnodePath created = new ZnodePath(path);
         Stat stat = znode.stat();
         results.add(new OperationResult.Created(created, stat));
-        changed(ChangeType.CREATED, created, stat, znode, parent.acl());
+        changed(ChangeType.CREATED, created, stat, znode, create.data(), parent.acl());
         return null;
     }
 
@@ -322,7 +326,7 @@ public final class TreePlan {
                     Znode.created(null, create.acl(), zxid, timeMillis, CreateMode.PERSISTENT, null, SessionId.NONE);
             put(above, parent.withChildCreated(zxid));
             put(path, znode);
-            changed(ChangeType.CREATED, new ZnodePath(path), znode.stat(), znode, parent.acl());
+            changed(ChangeType.CREATED, new ZnodePath(path), znode.stat(), znode, null, parent.acl());
             above = path;
         }
         return null;
@@ -377,11 +381,11 @@ public final class TreePlan {
         if (refused != null || znode == null) {
             return refused;
         }
-        Znode replaced = znode.withData(set.data(), zxid, timeMillis);
+        Znode replaced = named(path, znode.withData(set.data(), zxid, timeMillis));
         put(place, replaced);
         Stat stat = replaced.stat();
         results.add(new OperationResult.DataSet(stat, PreviousValue.of(set, znode)));
-        changed(ChangeType.DATA_CHANGED, set.path(), stat, replaced, parentAcl(path, place));
+        changed(ChangeType.DATA_CHANGED, set.path(), stat, replaced, set.data(), parentAcl(path, place));
         return null;
     }
 
@@ -458,7 +462,7 @@ public final class TreePlan {
         put(parentPath, parent.withChildDeleted(zxid));
         ephemeralsAdded -= znode.isEphemeral() && znode.ephemeralOwner().equals(session) ? 1 : 0;
         changes.add(new Change(
-                zxid, changes.size(), false, ChangeType.DELETED, path, null, null, znode.acl(), parent.acl()));
+                zxid, changes.size(), false, ChangeType.DELETED, path, null, null, znode.acl(), parent.acl(), null));
     }
 
     private @Nullable Refused setAcl(Operation.SetAcl set) {
@@ -478,7 +482,7 @@ public final class TreePlan {
         put(place, replaced);
         Stat stat = replaced.stat();
         results.add(new OperationResult.AclSet(stat));
-        changed(ChangeType.ACL_CHANGED, set.path(), stat, replaced, znode.acl());
+        changed(ChangeType.ACL_CHANGED, set.path(), stat, replaced, null, znode.acl());
         return null;
     }
 
@@ -587,8 +591,17 @@ public final class TreePlan {
         return parent == null ? null : parent.acl();
     }
 
-    private void changed(ChangeType type, ZnodePath path, Stat stat, Znode znode, @Nullable List<Acl> parentAcl) {
-        changes.add(new Change(zxid, changes.size(), false, type, path, stat, znode.data(), znode.acl(), parentAcl));
+    /** @param written the data that this change gives the znode; null for none */
+    private void changed(
+            ChangeType type,
+            ZnodePath path,
+            Stat stat,
+            Znode znode,
+            byte @Nullable [] written,
+            @Nullable List<Acl> parentAcl) {
+        ValueName name = znode.valueName();
+        byte[] data = name == null ? znode.data() : written;
+        changes.add(new Change(zxid, changes.size(), false, type, path, stat, data, znode.acl(), parentAcl, name));
     }
 
     /** As planned, or as the tree has it. */

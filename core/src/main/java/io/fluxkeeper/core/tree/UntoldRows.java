@@ -17,19 +17,19 @@ final class UntoldRows {
      */
     void put(ZnodeTree.Entry entry, boolean added, Znode znode) {
         if (entry.untold) {
-            bytes -= entry.znode().dataLength();
+            bytes -= entry.znode().heldBytes();
         } else {
             entry.untold = true;
             entry.rowless = added;
             places.add(entry);
         }
-        bytes += znode.dataLength();
+        bytes += znode.heldBytes();
     }
 
     void removed(ZnodeTree.Entry entry, ZnodeTree.Sink sink) {
         if (entry.untold) {
             entry.untold = false;
-            bytes -= entry.znode().dataLength();
+            bytes -= entry.znode().heldBytes();
         }
         if (!entry.rowless) {
             sink.znodeRowRemoved(entry.path());

@@ -1,11 +1,13 @@
 package io.fluxkeeper.core.tree;
 
+import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.binary.MalformedBytesException;
 import io.fluxkeeper.core.binary.UnknownFormatException;
+import io.fluxkeeper.core.value.ValueName;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.AclCodec;
 import io.fluxkeeper.core.znode.CreateMode;
@@ -29,7 +31,8 @@ public final class Znode {
     /** Stands for the owner of a container, as in ZooKeeper; no session is called so. */
     private static final long CONTAINER = Long.MIN_VALUE;
 
-    private final byte @Nullable [] data;
+    /** Its bytes, or the {@link ValueName} of those that are in the journal; one field, since there are many znodes. */
+    private final @Nullable Object data;
 
     /** Here as well, so that what replaces the znode need not look at its data. */
     private final int dataLength;
@@ -59,7 +62,7 @@ public final class Znode {
     private final int numChildren;
 
     private Znode(
-            byte @Nullable [] data,
+            @Nullable Object data,
             @Nullable List<Acl> acl,
             long czxid,
             long mzxid,
@@ -72,7 +75,8 @@ public final class Znode {
             int numChildren,
             long ephemeralOwner) {
         this.data = data;
-        this.dataLength = data == null ? 0 : data.length;
+        this.dataLength =
+                data instanceof byte[] bytes ? bytes.length : data instanceof ValueName name ? name.length() : 0;
         this.acl = acl;
         this.czxid = czxid;
         this.mzxid = mzxid;
@@ -156,8 +160,17 @@ public final class Znode {
 
     /** The same, except that a client sees other data. */
     public Znode showing(byte[] shown) {
+        return holding(shown);
+    }
+
+    /** The same, with the name of its data in their place. */
+    Znode naming(ValueName name) {
+        return holding(name);
+    }
+
+    private Znode holding(Object held) {
         return new Znode(
-                shown, acl, czxid, mzxid, pzxid, ctime, mtime, version, creates, aversion, numChildren, ephemeralOwner);
+                held, acl, czxid, mzxid, pzxid, ctime, mtime, version, creates, aversion, numChildren, ephemeralOwner);
     }
 
     /** With another ACL; all else stays, {@code mzxid} too. */
@@ -193,12 +206,26 @@ public final class Znode {
                 ephemeralOwner);
     }
 
+    /** Only of one without a {@link #valueName}; {@link TreeValues} has the data of all. */
     public byte @Nullable [] data() {
-        return data;
+        if (data instanceof ValueName name) {
+            throw new Invariant.Broken(name + " are not at hand");
+        }
+        return (byte[]) data;
+    }
+
+    /** Null if its data are in the heap. */
+    public @Nullable ValueName valueName() {
+        return data instanceof ValueName name ? name : null;
+    }
+
+    /** What its data, or their name, take in the heap and in its row. */
+    public int heldBytes() {
+        return dataLength >= ValueName.LENGTH_MIN && valueName() != null ? ValueName.BYTES : dataLength;
     }
 
     /** 0 also for null. */
-    int dataLength() {
+    public int dataLength() {
         return dataLength;
     }
 
@@ -284,7 +311,11 @@ public final class Znode {
             out.writeLong(Math.abs(ephemeralOwner));
         }
         AclCodec.writeAcl(out, acl);
-        out.writeBytes(data);
+        if (data instanceof ValueName name) {
+            name.writeTo(out.writeInt(ValueName.MARK));
+        } else {
+            out.writeBytes((byte[]) data);
+        }
     }
 
     /** @throws MalformedBytesException if these are not the bytes of one znode */
@@ -307,7 +338,8 @@ public final class Znode {
             long said = format == CONTAINER_FORMAT ? CONTAINER : in.readNotNegative("an owner");
             long owner = format == TTL_FORMAT ? -said : said;
             List<Acl> acl = AclCodec.readAcl(in);
-            byte[] data = in.readNullableBytes();
+            ValueName name = ValueName.readIfMarked(in);
+            Object data = name == null ? in.readNullableBytes() : name;
             in.requireEnd();
             return new Znode(
                     data, acl, czxid, mzxid, pzxid, ctime, mtime, version, creates, aversion, numChildren, owner);

@@ -51,6 +51,7 @@ public final class ZnodeTree {
     private final UntoldRows untold = new UntoldRows();
 
     private final Quotas quotas = new Quotas(entries);
+    private final TreeValues values = new TreeValues();
 
     /**
      * Is told what an installation changes, and gives each znode a hash that the tree keeps for it. Of znodes that are put
@@ -165,6 +166,10 @@ public final class ZnodeTree {
     /** Limits of parts of the tree, and what counts for them; a view. */
     public Quotas quotas() {
         return quotas;
+    }
+
+    public TreeValues values() {
+        return values;
     }
 
     private static int restricted(Znode znode) {

@@ -7,10 +7,13 @@ import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.protocol.EventType;
 import io.fluxkeeper.core.protocol.WatchItem;
 import io.fluxkeeper.core.tree.ChangeType;
+import io.fluxkeeper.core.tree.TreeValues;
+import io.fluxkeeper.core.value.ValueName;
 import io.fluxkeeper.core.znode.AclCodec;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.StatCodec;
 import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -151,14 +154,28 @@ final class BlockReader {
         if (!sight.isLimited()) {
             return type.event();
         }
-        BinaryReader in = new BinaryReader(bytes, changeAt + 1, length - changeAt - 1);
-        in.skip(in.readInt());
-        if (type != ChangeType.DELETED) {
-            in.skip(StatCodec.BYTES);
+        BinaryReader in = atData();
+        if (ValueName.readIfMarked(in) == null) {
+            in.skip(Math.max(0, in.readInt())); // -1 for null
         }
-        int data = in.readInt();
-        in.skip(Math.max(0, data)); // -1 for null
         return sight.of(type, AclCodec.readAcl(in), type == ChangeType.ACL_CHANGED ? AclCodec.readAcl(in) : null);
+    }
+
+    private BinaryReader atData() {
+        int at = pathAt() + pathLength() + (type() == ChangeType.DELETED ? 0 : StatCodec.BYTES);
+        return new BinaryReader(bytes, at, length - at);
+    }
+
+    /** Tells the names of values in all transactions that are left. */
+    void forEachName(Consumer<ValueName> names) {
+        while (nextTransaction()) {
+            while (nextChange()) {
+                ValueName name = ValueName.readIfMarked(atData());
+                if (name != null) {
+                    names.accept(name);
+                }
+            }
+        }
     }
 
     /**
@@ -166,9 +183,16 @@ final class BlockReader {
      *
      * @param at as {@link #changeAt} said
      * @param seenAs as {@link #seenBy} said
+     * @param values null for an item without data
      */
     WatchItem.Changed item(
-            int at, EventType seenAs, int itsOrdinal, boolean last, boolean withStat, boolean withData, int history) {
+            int at,
+            EventType seenAs,
+            int itsOrdinal,
+            boolean last,
+            boolean withStat,
+            @Nullable TreeValues values,
+            int history) {
         BinaryReader in = new BinaryReader(bytes, at, length - at);
         ChangeType type = TYPES[in.readByte()];
         ZnodePath path = new ZnodePath(in.readString());
@@ -181,8 +205,13 @@ final class BlockReader {
                 seenAs,
                 path,
                 withStat && isThere ? stat : null,
-                withData && isThere ? in.readNullableBytes() : null,
+                values != null && isThere ? data(in, values) : null,
                 History.told(history));
+    }
+
+    private static byte @Nullable [] data(BinaryReader in, TreeValues values) {
+        ValueName name = ValueName.readIfMarked(in);
+        return name == null ? in.readNullableBytes() : values.of(name);
     }
 
     /** As {@link History#after} has it, of the present transaction; the reader stays where it is. */

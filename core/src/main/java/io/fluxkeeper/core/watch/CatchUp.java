@@ -1,6 +1,7 @@
 package io.fluxkeeper.core.watch;
 
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.protocol.ApiCodec;
 import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.protocol.EventType;
 import io.fluxkeeper.core.protocol.WatchItem;
@@ -49,6 +50,9 @@ final class CatchUp {
     private int visits;
     private int bytes;
 
+    /** The first znode with data that no item can carry; nothing behind it is among the items. */
+    private @Nullable ZnodePath tooLong;
+
     /** @param visitsMax changes and znodes to look at */
     CatchUp(ChangeLog log, ZnodeTree tree, ChangePages pages, Subscription subscription, Zxid applied, int visitsMax) {
         this.log = log;
@@ -62,6 +66,11 @@ final class CatchUp {
     /** What to send: no more than it has asked for. */
     List<WatchItem> items() {
         return items;
+    }
+
+    /** Null unless the stream has to end behind these items. */
+    @Nullable ZnodePath tooLong() {
+        return tooLong;
     }
 
     int visits() {
@@ -224,10 +233,15 @@ final class CatchUp {
     }
 
     private void add(BlockReader block, int at, EventType seenAs, int ordinal, boolean last, int history) {
-        WatchItem.Changed item =
-                block.item(at, seenAs, ordinal, last, subscription.withStat, subscription.withData, history);
-        count(item.data());
-        items.add(item);
+        WatchItem.Changed item = block.item(
+                at,
+                seenAs,
+                ordinal,
+                last,
+                subscription.withStat,
+                subscription.withData ? tree.values() : null,
+                history);
+        add(item, item.path(), item.data());
     }
 
     /** One znode, or the end of the state. */
@@ -251,13 +265,20 @@ final class CatchUp {
         if (!subscription.sight.shows(znode.acl())) {
             return;
         }
-        byte[] data = subscription.withData ? znode.data() : null;
-        count(data);
-        items.add(new WatchItem.Present(
-                applied, new ZnodePath(next), subscription.withStat ? znode.stat() : null, data, log.history()));
+        byte[] data = subscription.withData ? tree.values().of(znode) : null;
+        ZnodePath path = new ZnodePath(next);
+        add(
+                new WatchItem.Present(applied, path, subscription.withStat ? znode.stat() : null, data, log.history()),
+                path,
+                data);
     }
 
-    private void count(byte @Nullable [] data) {
-        bytes += ITEM_BYTES + (data == null ? 0 : data.length);
+    private void add(WatchItem item, ZnodePath path, byte @Nullable [] data) {
+        int length = data == null ? 0 : data.length;
+        bytes += ITEM_BYTES + length;
+        tooLong = tooLong == null && length > ApiCodec.DATA_BYTES_MAX ? path : tooLong;
+        if (tooLong == null) {
+            items.add(item);
+        }
     }
 }

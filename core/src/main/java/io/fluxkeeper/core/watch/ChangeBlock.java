@@ -3,10 +3,12 @@ package io.fluxkeeper.core.watch;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.tree.Change;
+import io.fluxkeeper.core.value.ValueName;
 import io.fluxkeeper.core.znode.AclCodec;
 import io.fluxkeeper.core.znode.StatCodec;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +37,10 @@ public final class ChangeBlock {
     private int count;
     private int length;
     private long hash;
+
+    /** Of the data that it has only the names of. */
+    private long namedBytes;
+
     private boolean sealed;
     /** Null once sealed. */
     private @Nullable BinaryWriter writer;
@@ -75,6 +81,20 @@ public final class ChangeBlock {
         return length;
     }
 
+    /** What it counts in the log: the data that it names stay on the disk as long as it does. */
+    long weight() {
+        return length + namedBytes;
+    }
+
+    void addNamed(long more) {
+        namedBytes += more;
+    }
+
+    /** Tells the names of values in a stored block. */
+    public static void forEachName(byte[] stored, Consumer<ValueName> names) {
+        new BlockReader(stored, stored.length).forEachName(names);
+    }
+
     /** The sum of the hashes of its transactions, as {@link ChangeLog.Hash} makes them. */
     public long hash() {
         return hash;
@@ -110,7 +130,7 @@ public final class ChangeBlock {
     static int bytesAbout(List<Change> changes) {
         int bytes = 0;
         for (Change change : changes) {
-            byte[] data = change.data();
+            byte[] data = change.valueName() == null ? change.data() : null;
             bytes += CHANGE_BYTES + change.path().value().length() + (data == null ? 0 : data.length);
         }
         return bytes;
@@ -144,12 +164,18 @@ public final class ChangeBlock {
         return from;
     }
 
-    private static void write(BinaryWriter out, Change change) {
+    private void write(BinaryWriter out, Change change) {
         out.writeByte(change.type().ordinal()).writeString(change.path().value());
         if (change.stat() != null) {
             StatCodec.write(out, change.stat());
         }
-        out.writeBytes(change.data());
+        ValueName name = change.valueName();
+        if (name == null) {
+            out.writeBytes(change.data());
+        } else {
+            name.writeTo(out.writeInt(ValueName.MARK));
+            addNamed(name.length());
+        }
         AclCodec.writeAcl(out, change.acl());
         AclCodec.writeAcl(out, change.otherAcl());
     }

@@ -116,7 +116,7 @@ public final class ChangeLog {
             put(zxid, block);
             bytes += block.length();
         }
-        int before = block.length();
+        long before = block.weight();
         int from = block.append(zxid, said, changes);
         byte[] written = block.bytes();
         if (written == null) {
@@ -127,12 +127,12 @@ public final class ChangeLog {
         boolean says = said != History.UNKNOWN;
         history = says ? said : History.after(history, zxid, changes);
         historyOfBlock = says ? said : History.after(historyOfBlock, zxid, changes);
-        added(block, changes.size(), block.length() - before);
+        added(block, changes.size(), block.weight() - before);
         sink.blockGrew(block, from, ofTransaction);
         while ((count > countMax || bytes > bytesMax) && blocks.size() > 1) {
             ChangeBlock left = blocks.pollFirstEntry().getValue();
             count -= left.count();
-            bytes -= left.length();
+            bytes -= left.weight();
             if (inMemory.peekFirst() == left) {
                 forget(inMemory.removeFirst()); // the store may not have written its bytes yet, and reads them
             }
@@ -181,9 +181,7 @@ public final class ChangeLog {
                 block = begin(key, zxid, previous, value);
             }
             block.addHash(hash.of(key, value, from, end - from));
-            int before = from == 0 ? ChangeBlock.HEAD_BYTES : from;
-            block.added(zxid, changes, end);
-            added(block, changes, end - before);
+            restored(block, value, zxid, changes, end);
         }
         if (block == null) {
             throw new MalformedBytesException("it is empty");
@@ -198,6 +196,14 @@ public final class ChangeLog {
         }
         committed(last, LOADED_BYTES_KEPT);
         return block.hash();
+    }
+
+    /** The block's next transaction, which ends there, is in it. */
+    private void restored(ChangeBlock block, byte[] value, Zxid zxid, int changes, int end) {
+        long before = block.weight();
+        new BlockReader(value, block.length(), end).forEachName(name -> block.addNamed(name.length()));
+        block.added(zxid, changes, end);
+        added(block, changes, block.weight() - before);
     }
 
     private ChangeBlock begin(String key, Zxid first, Zxid previous, byte[] value) {
@@ -242,11 +248,13 @@ public final class ChangeLog {
     }
 
     /** Blocks, and when they are full, depend on what every peer knows, so that all have the same ones. */
-    private void added(ChangeBlock block, int changes, int moreBytes) {
+    private void added(ChangeBlock block, int changes, long moreBytes) {
         last = block.last();
         count += changes;
         bytes += moreBytes;
-        if (block.length() >= blockBytesMax() || block.count() >= Math.max(1, countMax / BLOCKS_MIN)) {
+        if (block.length() >= blockBytesMax()
+                || block.weight() >= bytesMax / BLOCKS_MIN
+                || block.count() >= Math.max(1, countMax / BLOCKS_MIN)) {
             block.seal();
             inMemory.addLast(block);
             bytesInMemory += block.length();

@@ -68,6 +68,9 @@ final class Subscription {
     /** Whether nothing more can be done for it before it asks for more; so it is at first. */
     boolean awaitsDemand = true;
 
+    /** Whether its last items wait for values from the disk; it reads on when they have left. */
+    boolean awaitsValues;
+
     /** How often in a row it was found to take nothing while there was something for it. */
     int timesFoundStalled;
 

@@ -15,4 +15,17 @@ public interface WatchOutput {
 
     /** Asks for rows of the change log that the store has, from that key on; {@link Watches#changesRead} takes them. */
     void readChanges(String fromKey, int bytesMax);
+
+    /** Whether items emitted for it wait for values from the disk; then {@link Watches#valuesSent} is told. */
+    default boolean holdsBack(long subscription) {
+        return false;
+    }
+
+    /** Whether further values may be asked from the disk now. */
+    default boolean hasRoomForValues() {
+        return true;
+    }
+
+    /** A live subscription is about to get the values that were just asked for: no reply may show the change before. */
+    default void holdAllForValues() {}
 }

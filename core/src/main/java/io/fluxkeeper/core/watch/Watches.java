@@ -2,6 +2,7 @@ package io.fluxkeeper.core.watch;
 
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.protocol.ApiCodec;
 import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
@@ -10,7 +11,10 @@ import io.fluxkeeper.core.protocol.ServerReply.Refused;
 import io.fluxkeeper.core.protocol.WatchItem;
 import io.fluxkeeper.core.tree.Change;
 import io.fluxkeeper.core.tree.ZnodeTree;
+import io.fluxkeeper.core.value.ValueName;
 import io.fluxkeeper.core.znode.Identity;
+import io.fluxkeeper.core.znode.Stat;
+import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -241,13 +245,13 @@ public final class Watches {
 
     /** Whether cursors have more to read. */
     public boolean hasMoreToDo() {
-        return !catchingUp.isEmpty();
+        return !catchingUp.isEmpty() && output.hasRoomForValues();
     }
 
     /** Lets cursors read on, up to {@code visitsMax} changes and znodes in all; those with more to read go to the end. */
     public void catchUp(int visitsMax) {
         int budget = visitsMax;
-        while (budget > 0 && !catchingUp.isEmpty()) {
+        while (budget > 0 && hasMoreToDo()) {
             Subscription subscription = catchingUp.iterator().next();
             catchingUp.remove(subscription);
             budget -= readOn(subscription, Math.min(budget, visitsMax / 4 + 1));
@@ -257,6 +261,15 @@ public final class Watches {
     /** Rows of the log that were asked for came from the store, by key. */
     public void changesRead(Map<String, byte[]> rows) {
         pages.arrived(rows, log).forEach(this::wakeReader);
+    }
+
+    /** What was held back of that subscription has left. */
+    public void valuesSent(long id) {
+        Subscription subscription = byId.get(id);
+        if (subscription != null) {
+            subscription.awaitsValues = false;
+            wake(subscription);
+        }
     }
 
     /** One tick: subscriptions whose turn it is get a bookmark if they are quiet, and end if they take nothing. */
@@ -400,15 +413,18 @@ public final class Watches {
                 if (!subscription.live || subscription.wanted(change) == null) {
                     return;
                 }
-                if (subscription.demand <= pendingFor(concerned, subscription) || subscription.connection.congested) {
+                boolean takes =
+                        subscription.demand > pendingFor(concerned, subscription) && !subscription.connection.congested;
+                Change told = !takes ? null : subscription.withData ? withData(change) : change;
+                if (told == null) {
                     becomeCursor(subscription, new ChangePosition(change.zxid(), change.ordinal()));
-                    subscription.awaitsDemand = !subscription.connection.congested;
-                    restIfCongested(subscription);
+                    subscription.awaitsDemand = !takes && !subscription.connection.congested;
+                    wakeReader(subscription);
                     fallenBehind.add(subscription);
                 } else {
                     concerned
                             .computeIfAbsent(subscription, s -> new ArrayList<>(2))
-                            .add(change);
+                            .add(told);
                 }
             });
         }
@@ -417,6 +433,25 @@ public final class Watches {
             SharedItems shared = new SharedItems(changes.size(), log.history());
             concerned.forEach((subscription, wanted) -> sendLive(subscription, wanted, shared));
         }
+    }
+
+    /**
+     * A new access control list can show a znode whose data are on the disk alone. Null if only a cursor can go on: the data
+     * are too long for an item, or there is no room to read them now.
+     */
+    private @Nullable Change withData(Change change) {
+        ValueName name = change.valueName();
+        boolean onDisk = name != null && change.data() == null;
+        Stat stat = change.stat();
+        if (stat != null && stat.dataLength() > ApiCodec.DATA_BYTES_MAX || onDisk && !output.hasRoomForValues()) {
+            return null;
+        }
+        if (name == null || !onDisk) {
+            return change;
+        }
+        Change whole = change.with(change.last(), tree.values().of(name));
+        output.holdAllForValues();
+        return whole;
     }
 
     private static int pendingFor(Map<Subscription, List<Change>> concerned, Subscription subscription) {
@@ -453,13 +488,36 @@ public final class Watches {
         CatchUp.End end = turn.run();
         if (!turn.items().isEmpty()) {
             send(subscription, turn.items());
+            subscription.awaitsValues = output.holdsBack(subscription.id);
         }
+        ZnodePath tooLong = turn.tooLong();
+        if (tooLong == null) {
+            goOn(subscription, end);
+        } else {
+            endAt(tooLong, subscription);
+        }
+        return Math.max(turn.visits(), 1);
+    }
+
+    private void endAt(ZnodePath tooLong, Subscription subscription) {
+        remove(subscription);
+        output.end(
+                subscription.id,
+                Refused.at(
+                        applied,
+                        ErrorCode.REPLY_TOO_LARGE,
+                        tooLong.value(),
+                        tooLong + " has more data than a stream carries, " + ApiCodec.DATA_BYTES_MAX
+                                + " bytes: watch without data, and get them"));
+    }
+
+    private void goOn(Subscription subscription, CatchUp.End end) {
         if (end == CatchUp.End.PAUSED) {
-            catchingUp.add(subscription);
+            wakeReader(subscription);
         } else if (end != CatchUp.End.AT_OLD_BLOCK) {
             pages.leave(subscription);
         }
-        if (end == CatchUp.End.CAUGHT_UP) {
+        if (end == CatchUp.End.CAUGHT_UP && !subscription.awaitsValues) {
             subscription.live = true;
             interest.add(subscription);
         } else if (end == CatchUp.End.AHEAD_OF_STATE) {
@@ -471,7 +529,6 @@ public final class Watches {
         } else if (end == CatchUp.End.AWAITS_DEMAND) {
             subscription.awaitsDemand = true;
         }
-        return Math.max(1, turn.visits());
     }
 
     private void wake(Subscription subscription) {
@@ -481,6 +538,9 @@ public final class Watches {
     }
 
     private void wakeReader(Subscription subscription) {
+        if (subscription.awaitsValues) {
+            return;
+        }
         if (subscription.mayRead()) {
             catchingUp.add(subscription);
         } else {

@@ -351,7 +351,7 @@ class JournalFaultTest {
         }
         assertThatThrownBy(() -> TestJournal.read(newer))
                 .isInstanceOf(DataDirectoryException.class)
-                .hasMessage("The journal in memory has format 5; this version reads up to 4: start a newer version.");
+                .hasMessage("The journal in memory has format 6; this version reads up to 5: start a newer version.");
     }
 
     @Test

@@ -516,7 +516,7 @@ class ApiCodecTest {
     }
 
     private static final String LIMITS = "the data exceeds a limit: nesting 16, field names of 100 characters, numbers"
-            + " of 20 digits, 4194304 bytes in all";
+            + " of 20 digits, 15728640 bytes in all";
 
     private static void assertRefusal(
             Class<? extends ClientRequest> type, String json, ErrorCode code, String sentence) {

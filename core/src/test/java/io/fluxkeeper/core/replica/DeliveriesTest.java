@@ -112,8 +112,9 @@ class DeliveriesTest {
         Arrays.setAll(many, i -> asks("many-" + i));
         assertThat(foldsOf(many)).isEqualTo(1);
         assertThat(foldsOf(asks("few"))).isZero();
-        assertThat(foldsOf(asksWith("large", new byte[(int) Deliveries.FOLD_BYTES_MAX])))
-                .isEqualTo(1);
+        ReplicaInput[] large = new ReplicaInput[(int) (Deliveries.FOLD_BYTES_MAX >> 20) - 1];
+        Arrays.setAll(large, i -> asksWith("large-" + i, new byte[1 << 20]));
+        assertThat(foldsOf(large)).as("in their rows and in the change log").isEqualTo(1);
     }
 
     @Test

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** What is settled before a write is logged. */
 class WriteChecksTest {
-    /** Each has no rule before the newest semantics version. */
+    /** Each has no rule before semantics version 4. */
     static List<Operation> later() {
         return List.of(
                 new Operation.SetAcl(ZnodePath.of("/a"), null, -1),
@@ -41,7 +41,7 @@ class WriteChecksTest {
     @MethodSource("later")
     void whatTheVersionInForceHasNoRuleForIsNotLogged(Operation operation) {
         StateHarness harness = new StateHarness();
-        raise(harness, SemanticsVersion.known() - 1L);
+        raise(harness, SemanticsVersion.ACCESS_CONTROL - 1L);
         WriteChecks checks = new WriteChecks(harness.state, List.of(Identity.ANYONE));
 
         WriteChecks.Refusal refusal = checks.whyNot(List.of(operation));
@@ -54,9 +54,22 @@ class WriteChecksTest {
     }
 
     @Test
+    void whatAnOlderPeerCouldNotTakeInOneFrameWaitsForItsVersion() {
+        StateHarness harness = new StateHarness();
+        raise(harness, SemanticsVersion.VALUES_IN_JOURNAL - 1L);
+        WriteChecks checks = new WriteChecks(harness.state, List.of(Identity.ANYONE));
+        Operation half = new Operation.SetData(ZnodePath.of("/a"), new byte[1 << 20], -1);
+
+        assertThat(checks.whyNot(List.of(half))).isNull();
+        assertThat(checks.whyNot(List.of(half, half)).code()).isEqualTo(ErrorCode.TOO_LARGE);
+        raise(harness, SemanticsVersion.VALUES_IN_JOURNAL);
+        assertThat(checks.whyNot(List.of(half, half))).isNull();
+    }
+
+    @Test
     void conditionsComeWithTheirVersionAndBothListsAreChecked() {
         StateHarness harness = new StateHarness();
-        raise(harness, SemanticsVersion.known() - 1L);
+        raise(harness, SemanticsVersion.ACCESS_CONTROL - 1L);
         WriteChecks checks = new WriteChecks(harness.state, List.of(Identity.ANYONE));
         List<Condition> when = List.of(Condition.exists("/a"));
         Operation config = new Operation.SetData(ZnodePath.of("/zookeeper/config"), null, -1);

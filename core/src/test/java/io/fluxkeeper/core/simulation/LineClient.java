@@ -107,7 +107,8 @@ final class LineClient {
         this.pipeline = 1 + random.nextInt(20);
         this.watching = random.nextInt(3) > 0;
         this.patienceTicks = 100 + random.nextInt(300);
-        this.mix = new OperationMix(number, simulation.operator().isAtWork(), false, random.split());
+        this.mix = new OperationMix(
+                number, simulation.operator().isAtWork(), false, simulation.hasLargeValues(), random.split());
         this.watches = new OneShotWatches(simulation.model());
     }
 

@@ -8,6 +8,7 @@ import io.fluxkeeper.core.consensus.Effects;
 import io.fluxkeeper.core.consensus.Entry;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.Members;
+import io.fluxkeeper.core.value.ValueSource;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -81,6 +82,16 @@ final class ObservedBroadcast implements AtomicBroadcast {
     @Override
     public Zxid lastCommitted() {
         return observed.lastCommitted();
+    }
+
+    @Override
+    public void leaveLargeEntriesIn(ValueSource journal) {
+        observed.leaveLargeEntriesIn(journal);
+    }
+
+    @Override
+    public Zxid lastForgotten() {
+        return observed.lastForgotten();
     }
 
     @Override

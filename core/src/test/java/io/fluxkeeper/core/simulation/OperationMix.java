@@ -50,6 +50,7 @@ final class OperationMix {
     private final SplittableRandom random;
     private final boolean containers;
     private final boolean rich;
+    private final boolean large;
     private final int client;
     private final String own;
     private final Map<String, Integer> versionsSeen = new HashMap<>();
@@ -57,7 +58,8 @@ final class OperationMix {
     private long values;
 
     /** @param containers whether there are some among its znodes @param rich whether it does more than one thing at once */
-    OperationMix(int client, boolean containers, boolean rich, SplittableRandom random) {
+    OperationMix(int client, boolean containers, boolean rich, boolean large, SplittableRandom random) {
+        this.large = large;
         this.rich = rich;
         this.client = client;
         this.containers = containers;
@@ -250,7 +252,9 @@ final class OperationMix {
         return value((long) client << 32 | ++values);
     }
 
-    private static byte[] value(long value) {
-        return ByteBuffer.allocate(Long.BYTES).putLong(value).array();
+    private byte[] value(long value) {
+        return large
+                ? LargeValues.of(value)
+                : ByteBuffer.allocate(Long.BYTES).putLong(value).array();
     }
 }

@@ -94,7 +94,7 @@ final class Permissions {
 
     private List<Operation> change() {
         ZnodePath path = ZnodePath.of("/s" + random.nextInt(ZNODES));
-        byte[] value = {(byte) ++values};
+        byte[] value = simulation.hasLargeValues() ? LargeValues.of(++values) : new byte[] {(byte) ++values};
         return switch (random.nextInt(8)) {
             case 0 -> List.of(new Operation.Create(path.value(), value, CreateMode.PERSISTENT, acl()));
             case 1 -> List.of(new Operation.Delete(path, -1));

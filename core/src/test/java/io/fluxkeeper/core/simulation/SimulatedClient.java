@@ -96,7 +96,12 @@ final class SimulatedClient {
         this.random = random;
         this.patienceTicks = 100 + random.nextInt(300);
         this.renumbers = random.nextInt(3) == 0;
-        this.mix = new OperationMix(number, simulation.operator().isAtWork(), simulation.isRich(), random.split());
+        this.mix = new OperationMix(
+                number,
+                simulation.operator().isAtWork(),
+                simulation.isRich(),
+                simulation.hasLargeValues(),
+                random.split());
         WatchScope scope = WatchScope.values()[random.nextInt(3)];
         String path = scope == WatchScope.ZNODE ? OperationMix.REGISTER + "0" : random.nextBoolean() ? "/e" : "/c1";
         this.watches = List.of(
@@ -410,6 +415,7 @@ final class SimulatedClient {
                     NO_CHILDREN_FOR_EPHEMERALS,
                     TOO_MANY_EPHEMERALS,
                     QUOTA_EXCEEDED,
+                    REPLY_TOO_LARGE, // of a previous value; the model says when
                     UNIMPLEMENTED,
                     BAD_ARGUMENTS -> false;
             default -> true;

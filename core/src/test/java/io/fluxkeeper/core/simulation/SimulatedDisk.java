@@ -294,8 +294,8 @@ final class SimulatedDisk implements Disk {
         private static final Damage SPARED = new Damage(null, "is spared");
     }
 
-    /** Of a disk that nobody uses now. */
-    Damage damage(SplittableRandom random) throws IOException {
+    /** Of a disk that nobody uses now. @param losesFiles whether a segment, or a file of values, may be gone as a whole */
+    Damage damage(boolean losesFiles, SplittableRandom random) throws IOException {
         int kind = 1 + random.nextInt(5);
         List<String> names = files.list();
         if (random.nextInt(3) == 0 || names.isEmpty()) {
@@ -310,6 +310,11 @@ final class SimulatedDisk implements Disk {
             return states.damage(file, way, random) ? new Damage(kindOf(way), file + ": " + way) : Damage.SPARED;
         }
         String name = names.get(random.nextInt(names.size()));
+        if (losesFiles && kind == 5 && name.endsWith(".log")) {
+            files.delete(name);
+            files.syncDirectory();
+            return new Damage(Kind.CUT, name + " is lost");
+        }
         int size = usedBytes(name);
         if (size == 0) {
             return Damage.SPARED;

@@ -21,6 +21,7 @@ import io.fluxkeeper.core.simulation.check.Violation;
 import io.fluxkeeper.core.state.PeerRecovery.Recovered;
 import io.fluxkeeper.core.state.Transaction;
 import io.fluxkeeper.core.state.TransactionCodec;
+import io.fluxkeeper.core.valuestore.UnreadableValueException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
@@ -56,6 +57,7 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
     private final ReplicaConfig.Bounds bounds;
     private @Nullable Replica replica;
     private @Nullable StateTransfers transfers;
+    private @Nullable ValueReads values;
     /** The peers that its process was started with. */
     private SortedSet<PeerId> line = new TreeSet<>();
 
@@ -100,7 +102,8 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
                 vote -> simulation.checkers().accepted(id, vote));
         int pending = options.bounds().pending();
         this.bounds = new ReplicaConfig.Bounds(
-                pending, pending, 100, 20, CHANGE_LOG_MEMORY, 20, 20, 0, 1 << 20, options.treeBytesMax());
+                        pending, pending, 100, 20, CHANGE_LOG_MEMORY, 20, 20, 0, 1 << 20, options.treeBytesMax())
+                .withValueCache(LargeValues.cacheBytes(id));
     }
 
     @Override
@@ -154,9 +157,9 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         return damaged;
     }
 
-    /** Whether a cursor here may be waiting for changes that the store has. */
+    /** Whether a cursor here may be waiting for changes that the store has, or for values. */
     boolean waitsForChanges() {
-        return changeReads > 0;
+        return changeReads > 0 || values.areUnderWay();
     }
 
     boolean isPaused() {
@@ -192,7 +195,8 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
             simulation.faults().damageDetected(struck);
         }
         struck = null;
-        transfers = new StateTransfers(simulation, this, random.split(), recovered.store());
+        transfers = new StateTransfers(simulation, this, random.split(), recovered);
+        values = new ValueReads(this, recovered.values(), random);
         event(
                 recovered.log().last().value(),
                 () -> "starts at " + recovered.log().last() + " committed "
@@ -261,7 +265,7 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
 
     /** Of a peer that is down. @return null if nothing was there to be damaged so */
     DamageTally.@Nullable Kind damageDisk() throws IOException {
-        SimulatedDisk.Damage damage = disk.damage(random);
+        SimulatedDisk.Damage damage = disk.damage(simulation.hasLargeValues(), random);
         damaged = true;
         struck = damage.kind();
         event(damage.what().hashCode(), () -> "'s disk: " + damage.what());
@@ -385,6 +389,8 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
     private void trying(Action action) {
         try {
             action.run();
+        } catch (UnreadableValueException e) { // disks are damaged only between two processes
+            throw new Violation("values are kept", "%s: %s", id, e.getMessage());
         } catch (IOException e) {
             event(8, () -> "fails: " + e.getMessage());
             simulation.faults().crash(id, random.nextBoolean());
@@ -411,6 +417,10 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
                 changeReads--;
                 take(changes);
             });
+        } else if (effect instanceof ReplicaEffect.ReadValue read) {
+            values.read(read);
+        } else if (effect instanceof ReplicaEffect.EntriesForgotten forgotten) {
+            values.entriesForgotten(forgotten.upTo());
         } else if (effect instanceof ReplicaEffect.TrimJournal trim) {
             if (!syncing) {
                 disk.trim(trim.zxid());

@@ -70,6 +70,7 @@ final class Simulation {
     private static final int FIRST_IN_LINE = 11;
 
     private final long seed;
+    private final boolean large;
     private final Algorithm algorithm;
     private final SimulationOptions options;
     private final EventQueue events = new EventQueue();
@@ -133,8 +134,9 @@ final class Simulation {
     }
 
     /** @param text whether there is to be a trace to read; each line goes to {@code reader} as well */
-    Simulation(String consensus, long seed, boolean text, Consumer<String> reader) {
-        this.seed = seed;
+    Simulation(String consensus, long given, boolean text, Consumer<String> reader) {
+        large = given >= LargeValues.FIRST_SEED;
+        seed = large ? given - LargeValues.FIRST_SEED : given;
         algorithm = Broadcasts.algorithm(consensus);
         SplittableRandom random = new SplittableRandom(seed);
         // of a root of their own, so that the streams of a seed that has none of them are what they were
@@ -252,7 +254,7 @@ final class Simulation {
 
     private Result result() {
         return new Result(
-                seed,
+                givenSeed(),
                 tick,
                 steps,
                 faults.crashes(),
@@ -271,7 +273,7 @@ final class Simulation {
     /** Another service; or this one up to some moment, and from then on another. */
     private Simulation otherHistory() {
         boolean copied = seed / OTHER_HISTORIES % 2 == 0;
-        Simulation other = new Simulation(algorithm.toString(), copied ? seed : ~seed);
+        Simulation other = new Simulation(algorithm.toString(), copied ? givenSeed() : ~seed);
         int ticks = options.faultTicks();
         other.peers.values().forEach(SimulatedPeer::start);
         while (other.tick < ticks) {
@@ -530,6 +532,14 @@ final class Simulation {
     /** Whether clients do more than one thing at once. */
     boolean isRich() {
         return seed >= OperationMix.RICH_SEED;
+    }
+
+    boolean hasLargeValues() {
+        return large;
+    }
+
+    private long givenSeed() {
+        return large ? seed + LargeValues.FIRST_SEED : seed;
     }
 
     Operator operator() {

@@ -85,6 +85,16 @@ class SimulationTest {
         assertThat(totals.memberSets()).isGreaterThan(2 * totals.seeds());
     }
 
+    /** Values stay in the journal, are read from there and moved: in runs of every other kind. */
+    @ParameterizedTest
+    @ValueSource(strings = {"zab", "multi-paxos"})
+    void noSeedLosesALargeValue(String consensus) throws InterruptedException {
+        for (long kind = 0; kind <= WrittenMembers.FIRST_SEED; kind += Operator.FIRST_SEED) {
+            long first = LargeValues.FIRST_SEED + kind + 1;
+            new SimulationRun(consensus, false, each -> {}).run(first, first + 3);
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
     void twoRunsOfASeedAreTheSame(String consensus) throws InterruptedException {

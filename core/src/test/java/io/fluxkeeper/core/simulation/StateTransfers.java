@@ -5,6 +5,7 @@ import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.core.state.PeerRecovery;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.store.StateMeta;
@@ -26,19 +27,23 @@ final class StateTransfers {
     private final SimulatedPeer peer;
     private final SplittableRandom random;
     private final Map<Long, StateStore.Pin> pins = new HashMap<>();
+    private final StateStores stores;
     private StateStore store;
     private boolean committing;
+    private boolean cleaning;
 
-    StateTransfers(Simulation simulation, SimulatedPeer peer, SplittableRandom random, StateStore store) {
+    StateTransfers(
+            Simulation simulation, SimulatedPeer peer, SplittableRandom random, PeerRecovery.Recovered recovered) {
         this.simulation = simulation;
         this.peer = peer;
         this.random = random;
-        this.store = store;
+        this.store = recovered.store();
+        this.stores = recovered.stores();
     }
 
     void fold(ReplicaFold fold) throws IOException {
         fold.into(store);
-        if (!committing && random.nextInt(8) == 0) {
+        if (!committing && random.nextInt(simulation.hasLargeValues() ? 2 : 8) == 0) {
             committing = true;
             peer.later(random.nextInt(30), this::commit);
         }
@@ -72,7 +77,20 @@ final class StateTransfers {
             committing = false;
             peer.disk().states().synced();
             peer.input(new Input.StateCommitted(meta.applied()));
+            if (simulation.hasLargeValues() && !cleaning) {
+                clean();
+            }
         });
+    }
+
+    /** The cleaner has the thread of the commits: none is half done between its steps. */
+    private void clean() throws IOException {
+        peer.disk().states().synced();
+        cleaning = store.clean(true);
+        peer.disk().states().synced();
+        if (cleaning) {
+            peer.later(random.nextInt(8), this::clean);
+        }
     }
 
     void perform(ReplicaEffect.StateTransfer transfer) throws IOException {
@@ -80,7 +98,10 @@ final class StateTransfers {
         if (effect instanceof Effect.OfferState offer) {
             peer.later(random.nextInt(20), () -> offer(offer));
         } else if (effect instanceof Effect.ReleaseState release) {
-            pins.remove(release.transfer());
+            StateStore.Pin pin = pins.remove(release.transfer());
+            if (pin != null) {
+                pin.close();
+            }
             peer.input(new Input.StateReleased(release.transfer()));
         } else if (effect instanceof Effect.FetchState fetch) {
             peer.later(1 + random.nextInt(100), () -> fetch(fetch, transfer.lastChange()));
@@ -92,7 +113,8 @@ final class StateTransfers {
                 store.commit();
                 peer.disk().states().synced();
             }
-            store = peer.disk().states().open(install.file());
+            store.close();
+            store = stores.open(install.file());
             if (install.keepOld()) {
                 peer.disk().states().keep(old);
             } else {
@@ -119,7 +141,7 @@ final class StateTransfers {
             peer.input(new Input.StateFetchFailed(fetch.transfer(), "the leader is gone"));
             return;
         }
-        StateStores.StateReceiver receiver = peer.disk().states().receive();
+        StateStores.StateReceiver receiver = stores.receive();
         for (Iterator<StateChunk> chunks = pin.chunks(CHUNK_BYTES); chunks.hasNext(); ) {
             receiver.accept(chunks.next());
         }

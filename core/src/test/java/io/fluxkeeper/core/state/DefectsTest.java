@@ -91,6 +91,7 @@ class DefectsTest {
     }
 
     private Applied run(Zxid zxid, Transaction.Body body) {
-        return new Execution(tree, sessions, log, rows, zxid, new byte[0], 0).run(StateHarness.transaction(0, body));
+        return new Execution(tree, sessions, log, rows, zxid, new byte[0], 0)
+                .run(StateHarness.transaction(0, body), null);
     }
 }

@@ -46,7 +46,7 @@ public final class StateHarness {
     public StateHarness(StateMachine state) {
         this.state = state;
         this.zxid = state.applied().epoch() == 0 ? Zxid.of(1, 0) : state.applied();
-        for (StateTable table : StateTable.values()) {
+        for (StateTable table : StateTable.STORED) {
             rows.put(table, new TreeMap<>());
         }
     }

@@ -94,7 +94,7 @@ class StateLoaderTest {
             assertThat(there.reply()).isEqualTo(here.reply());
             assertThat(other.state.digest()).isEqualTo(harness.state.digest());
         }
-        for (StateTable table : StateTable.values()) {
+        for (StateTable table : StateTable.STORED) {
             assertThat(other.table(table).keySet())
                     .isEqualTo(harness.table(table).keySet());
             other.table(table)
@@ -127,7 +127,7 @@ class StateLoaderTest {
         SessionId gone = harness.open();
         harness.write(gone, 1, 0, create("/b"));
         harness.apply(new Transaction.ExpireSession(gone, gone.value()));
-        for (StateTable table : StateTable.values()) {
+        for (StateTable table : StateTable.STORED) {
             for (String key : List.copyOf(harness.table(table).keySet())) {
                 byte[] value = Objects.requireNonNull(harness.table(table).get(key));
                 for (int at = 0; at < value.length; at++) {
@@ -289,7 +289,7 @@ class StateLoaderTest {
         for (var block : harness.table(StateTable.CHANGES).entrySet()) {
             digest += log.restore(block.getKey(), block.getValue(), StateRows::hashOfChanges);
         }
-        for (StateTable table : StateTable.values()) {
+        for (StateTable table : StateTable.STORED) {
             if (table == StateTable.CHANGES) {
                 continue;
             }

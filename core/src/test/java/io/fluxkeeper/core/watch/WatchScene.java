@@ -206,6 +206,7 @@ final class WatchScene implements WatchOutput, ChangeLog.Sink {
                     stat,
                     null,
                     null,
+                    null,
                     null));
         }
         happened(zxid, changes);

@@ -140,11 +140,11 @@ class DataChoiceTest {
 
     @Test
     void whatNoRequestCanHoldIsNotReadToItsEnd(@TempDir Path directory) throws Exception {
-        Path file = Files.write(directory.resolve("large"), new byte[(4 << 20) + 1]);
+        Path file = Files.write(directory.resolve("large"), new byte[(15 << 20) + 1]);
 
         Run run = run("", "set", "/a", "--file", file.toString());
 
         assertThat(run.code()).isEqualTo(Cli.USAGE);
-        assertThat(run.err()).contains("large is longer than 4 MiB");
+        assertThat(run.err()).contains("large is longer than 15 MiB");
     }
 }

@@ -2,6 +2,8 @@ package io.fluxkeeper.server.config;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.consensus.Algorithm;
+import io.fluxkeeper.core.protocol.ApiCodec;
+import io.fluxkeeper.core.replica.contract.LineRequest;
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.server.loop.StoreThread;
@@ -55,6 +57,11 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
             text -> text.equalsIgnoreCase("off") ? -1 : port(text));
     public static final ConfigKey<Advertised> ZOOKEEPER_ADVERTISED =
             key("zookeeper.advertised", "auto", "auto, off or HOST:PORT, the port from 1 to 65535", Advertised::parse);
+    /** ZooKeeper's {@code jute.maxbuffer}, with its default. */
+    public static final ConfigKey<Integer> ZOOKEEPER_REQUEST_BYTES_MAX =
+            key("zookeeper.requestBytesMax", "1048575", "a size from 1KiB to 64MiB", text ->
+                    (int) size(text, 1 << 10, LineRequest.BYTES_MAX));
+
     public static final ConfigKey<Optional<HostPort>> ADMIN = key(
             "admin",
             "off",
@@ -143,6 +150,8 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
     public static final ConfigKey<Integer> SUBSCRIPTIONS_MAX = count("replica.subscriptionsMax", "200000");
     public static final ConfigKey<Long> CHANGE_LOG_MEMORY =
             key("replica.changeLogMemory", "8MiB", SIZE, ConfigValues::bytes);
+    public static final ConfigKey<Long> VALUE_CACHE =
+            key("replica.valueCache", "auto", "auto or " + SIZE, ConfigKey::valueCache);
     public static final ConfigKey<Integer> SLICE_MAX = count("replica.sliceMax", "1000");
     public static final ConfigKey<Duration> BOOKMARK_INTERVAL =
             key("replica.bookmarkInterval", "1s", TIME, ConfigValues::duration);
@@ -155,7 +164,7 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
             key("replica.treeBytesMax", "auto", "auto or " + SIZE, ConfigKey::treeBytes);
 
     public static final ConfigKey<Integer> REQUEST_BYTES_MAX =
-            key("limits.requestBytesMax", "1536KiB", "a size from 1KiB to 1920KiB", ConfigKey::requestBytes);
+            key("limits.requestBytesMax", "1536KiB", "a size from 1KiB to 11MiB", ConfigKey::requestBytes);
 
     public static final ConfigKey<Integer> CONNECTIONS_MAX =
             key("limits.connectionsMax", "10000", COUNT_OR_NONE, text -> ConfigValues.count(text, 0));
@@ -180,7 +189,7 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
     public static final ConfigKey<Long> COMMIT_BYTES =
             key("store.commitBytes", "auto", "auto or " + SIZE, ConfigKey::commitBytes);
     public static final ConfigKey<Duration> COMMIT_INTERVAL =
-            key("store.commitInterval", "1s", TIME, ConfigValues::duration);
+            key("store.commitInterval", "10s", TIME, ConfigValues::duration);
     /** The replica hands over some thousands at once. */
     public static final ConfigKey<Integer> CHANGES_MAX = key(
             "store.changesMax", "200000", "a whole number, 10000 or more", text -> ConfigValues.count(text, 10_000));
@@ -224,12 +233,12 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
         return new HostPort("any", ConfigValues.count(text, 0)).port();
     }
 
-    /** A request becomes an entry, and what peers send each other in one piece is 2 MiB at most. */
+    /** What is written in one request fits one item of a stream. */
     private static int requestBytes(String text) {
-        return (int) size(text, 1 << 10, 1_920 << 10);
+        return (int) size(text, 1 << 10, ApiCodec.DATA_BYTES_MAX);
     }
 
-    /** The upper end leaves room for base64 and quotes below the longest message, 4 MiB. */
+    /** The upper end leaves room for base64 and quotes below 4 MiB, the longest message that released clients take. */
     private static long replyBytes(String text) {
         return size(text, 64 << 10, 2 << 20);
     }
@@ -240,6 +249,12 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
 
     private static long treeBytes(String text) {
         return text.equalsIgnoreCase("auto") ? ReplicaConfig.Bounds.DEFAULT.treeBytesMax() : ConfigValues.bytes(text);
+    }
+
+    private static long valueCache(String text) {
+        return text.equalsIgnoreCase("auto")
+                ? ReplicaConfig.Bounds.DEFAULT.valueCacheBytes()
+                : ConfigValues.bytes(text);
     }
 
     private static long commitBytes(String text) {

@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param webSocket where it listens for clients that come by WebSocket; null for nowhere
  * @param zooKeeper where it listens for clients of ZooKeeper; null for nowhere
  * @param zooKeeperAdvertised where those are told to find it
+ * @param zooKeeperRequestBytesMax bytes of one of their requests
  * @param data its data directory, of no other process
  * @param journalDirectory where its journal is; null for among its data
  * @param consensus the algorithm of the ensemble, the same at all peers and for good
@@ -58,6 +59,7 @@ public record ServerConfig(
         @Nullable HostPort webSocket,
         @Nullable HostPort zooKeeper,
         Advertised zooKeeperAdvertised,
+        int zooKeeperRequestBytesMax,
         Path data,
         @Nullable Path journalDirectory,
         Algorithm consensus,
@@ -83,6 +85,9 @@ public record ServerConfig(
         AuditSettings audit) {
     /** Where a peer without an ensemble serves clients. */
     public static final HostPort DEFAULT_CLIENTS = new HostPort("127.0.0.1", 7400);
+
+    /** A request is in the heap several times on its way, each time in one piece. */
+    private static final int HEAP_A_REQUEST = 16;
 
     public ServerConfig {
         ensemble = Collections.unmodifiableSortedMap(new TreeMap<>(ensemble));
@@ -123,6 +128,7 @@ public record ServerConfig(
                 webSocket,
                 null,
                 Advertised.AUTO,
+                ConfigKey.ZOOKEEPER_REQUEST_BYTES_MAX.parse(ConfigKey.ZOOKEEPER_REQUEST_BYTES_MAX.defaultText()),
                 data,
                 null,
                 consensus,
@@ -184,6 +190,7 @@ public record ServerConfig(
                 webSocketPort < 0 ? null : new HostPort(clients.host(), webSocketPort),
                 zooKeeperPort < 0 ? null : new HostPort(clients.host(), zooKeeperPort),
                 text.get(ConfigKey.ZOOKEEPER_ADVERTISED),
+                requestBytes(text, ConfigKey.ZOOKEEPER_REQUEST_BYTES_MAX),
                 text.dataDirectory(),
                 text.find(ConfigKey.JOURNAL_DIRECTORY).orElse(null),
                 text.get(ConfigKey.CONSENSUS),
@@ -194,7 +201,7 @@ public record ServerConfig(
                 mailbox(text),
                 text.get(ConfigKey.REPLICA_THREAD),
                 replica(text, timing),
-                text.get(ConfigKey.REQUEST_BYTES_MAX),
+                requestBytes(text, ConfigKey.REQUEST_BYTES_MAX),
                 text.get(ConfigKey.CONNECTIONS_MAX),
                 text.get(ConfigKey.CONNECTIONS_PER_ADDRESS_MAX),
                 text.get(ConfigKey.WATCH_BYTES_MAX),
@@ -213,6 +220,16 @@ public record ServerConfig(
                         text.get(ConfigKey.AUDIT).on(),
                         text.get(ConfigKey.LOG_FORMAT).equals("json"),
                         text.get(ConfigKey.SLOW_AFTER)));
+    }
+
+    private static int requestBytes(ConfigText text, ConfigKey<Integer> key) {
+        int bytes = text.get(key);
+        long needed = (long) bytes * HEAP_A_REQUEST;
+        if (needed > Runtime.getRuntime().maxMemory()) {
+            throw new ConfigException(key.name() + ": requests of " + bytes + " bytes need a heap of more than "
+                    + (needed >> 20) + " MiB; use a smaller size, or give every peer a larger heap (-Xmx)");
+        }
+        return bytes;
     }
 
     private static @Nullable SaslSettings sasl(ConfigText text) {
@@ -262,7 +279,8 @@ public record ServerConfig(
                 stallTicks(text.get(ConfigKey.SUBSCRIBER_STALL_TIME), timing),
                 Math.toIntExact(text.get(ConfigKey.REPLY_BYTES_MAX)),
                 text.get(ConfigKey.TREE_BYTES_MAX),
-                answerBytesMax());
+                answerBytesMax(),
+                text.get(ConfigKey.VALUE_CACHE));
     }
 
     /** They are objects first, and then buffers outside of the heap. */

@@ -10,15 +10,22 @@ public final class EffectExecutor implements Consumer<List<ReplicaEffect>> {
     private final ClientPort clients;
     private final JournalThread journal;
     private final StoreThread store;
+    private final ValueThread values;
     private final ReplicaListener listener;
     private final Performed performed = new Performed();
 
     public EffectExecutor(
-            PeerPort peers, ClientPort clients, JournalThread journal, StoreThread store, ReplicaListener listener) {
+            PeerPort peers,
+            ClientPort clients,
+            JournalThread journal,
+            StoreThread store,
+            ValueThread values,
+            ReplicaListener listener) {
         this.peers = peers;
         this.clients = clients;
         this.journal = journal;
         this.store = store;
+        this.values = values;
         this.listener = listener;
     }
 
@@ -74,6 +81,16 @@ public final class EffectExecutor implements Consumer<List<ReplicaEffect>> {
         @Override
         public void onReadChanges(ReplicaEffect.ReadChanges effect) {
             store.readChanges(effect);
+        }
+
+        @Override
+        public void onReadValue(ReplicaEffect.ReadValue effect) {
+            values.read(effect);
+        }
+
+        @Override
+        public void onEntriesForgotten(ReplicaEffect.EntriesForgotten effect) {
+            values.entriesForgotten(effect.upTo());
         }
 
         @Override

@@ -36,6 +36,9 @@ public final class StoreThread implements StoreTasks, PlainThread.Work {
     /** Yet at most this many times the interval set. */
     private static final int INTERVAL_STRETCH_MAX = 10;
 
+    /** The cleaner looks for large values that nobody needs at least so often, however little is written. */
+    private static final Duration CLEAN_INTERVAL = Duration.ofMinutes(1);
+
     /** Deltas and tasks, in the order they came. */
     private final ConcurrentLinkedQueue<Work> queue = new ConcurrentLinkedQueue<>();
     /** Changes waiting to be folded; counted up by the replica's thread and down by this one. */
@@ -54,6 +57,11 @@ public final class StoreThread implements StoreTasks, PlainThread.Work {
 
     private long commitAtNanos;
     private long lastCommitNanos;
+
+    /** What the transactions since the last commit take in the journal. */
+    private long loggedBytes;
+
+    private long cleanAtNanos = System.nanoTime();
 
     public StoreThread(
             StateStore store,
@@ -152,6 +160,7 @@ public final class StoreThread implements StoreTasks, PlainThread.Work {
                 }
                 perform(work);
                 commitIfDue();
+                clean(); // also while there is always more to fold
             }
             goOnIfDrained();
             return killed ? PlainThread.UNTIL_WOKEN : restNanos();
@@ -174,6 +183,7 @@ public final class StoreThread implements StoreTasks, PlainThread.Work {
             commit(); // what is committed at once goes through one buffer, and that has a bound
         }
         store.fold(fold.delta());
+        loggedBytes += fold.delta().loggedBytes();
         if (!uncommitted) {
             uncommitted = true;
             commitAtNanos = System.nanoTime() + intervalNanos();
@@ -206,7 +216,8 @@ public final class StoreThread implements StoreTasks, PlainThread.Work {
     }
 
     private void commitIfDue() throws IOException {
-        boolean due = store.uncommittedBytes() >= settings.commitBytes() || System.nanoTime() - commitAtNanos >= 0;
+        boolean due = Math.max(store.uncommittedBytes(), loggedBytes) >= settings.commitBytes()
+                || System.nanoTime() - commitAtNanos >= 0;
         if (uncommitted && due) {
             commit();
         }
@@ -215,6 +226,7 @@ public final class StoreThread implements StoreTasks, PlainThread.Work {
     private void commit() throws IOException {
         long start = System.nanoTime();
         store.commit();
+        loggedBytes = 0;
         lastCommitNanos = System.nanoTime() - start;
         commits.record(Duration.ofNanos(lastCommitNanos));
         uncommitted = store.hasRoomToGain();
@@ -225,7 +237,20 @@ public final class StoreThread implements StoreTasks, PlainThread.Work {
 
     private long restNanos() throws IOException {
         commitIfDue();
-        return uncommitted ? Math.max(1, commitAtNanos - System.nanoTime()) : PlainThread.UNTIL_WOKEN;
+        if (clean()) {
+            return 0;
+        }
+        long now = System.nanoTime();
+        return Math.max(1, Math.min(cleanAtNanos - now, uncommitted ? commitAtNanos - now : Long.MAX_VALUE));
+    }
+
+    /** One step of the cleaner. @return whether there is another */
+    private boolean clean() throws IOException {
+        boolean anyway = System.nanoTime() - cleanAtNanos >= 0;
+        if (anyway) {
+            cleanAtNanos = System.nanoTime() + CLEAN_INTERVAL.toNanos();
+        }
+        return store.clean(anyway);
     }
 
     @Override
@@ -270,7 +295,7 @@ public final class StoreThread implements StoreTasks, PlainThread.Work {
 
         private static Settings ofHeap(long heapBytes) {
             long share = Math.max(SHARE_MIN, heapBytes / HEAP_SHARE);
-            return new Settings(Math.min(COMMIT_BYTES_MAX, share), Duration.ofSeconds(1), 200_000, share);
+            return new Settings(Math.min(COMMIT_BYTES_MAX, share), Duration.ofSeconds(10), 200_000, share);
         }
     }
 }

@@ -169,9 +169,7 @@ final class StateFetch implements CoreSubscriber<Payload> {
             throws IOException {
         // The receiver checks the CRC: nothing unchecked reaches the state machine.
         into.accept(chunk);
-        for (int row = 0; row < chunk.keys().size(); row++) {
-            also.accept(chunk.table(), chunk.keys().get(row), chunk.values().get(row));
-        }
+        chunk.showTo(also);
         chunks++;
     }
 

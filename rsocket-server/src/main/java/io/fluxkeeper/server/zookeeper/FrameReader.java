@@ -17,8 +17,6 @@ import org.jspecify.annotations.Nullable;
  * room wait here, and count as unfinished.
  */
 final class FrameReader extends ByteToMessageDecoder {
-    /** ZooKeeper's {@code jute.maxbuffer}. */
-    static final int FRAME_BYTES_MAX = 0xfffff;
 
     private static final int LENGTH_BYTES = 4;
 
@@ -31,6 +29,7 @@ final class FrameReader extends ByteToMessageDecoder {
         void inputOver();
     }
 
+    private final int bytesMax;
     private final Gate gate;
     private final UnfinishedBytes.OfConnection unfinished;
     private @Nullable ChannelHandlerContext context;
@@ -49,7 +48,8 @@ final class FrameReader extends ByteToMessageDecoder {
     /** What {@link #unfinished} was told last. */
     private int held;
 
-    FrameReader(Gate gate, UnfinishedBytes.OfConnection unfinished) {
+    FrameReader(int bytesMax, Gate gate, UnfinishedBytes.OfConnection unfinished) {
+        this.bytesMax = bytesMax;
         this.gate = gate;
         this.unfinished = unfinished;
     }
@@ -120,10 +120,10 @@ final class FrameReader extends ByteToMessageDecoder {
             in.skipBytes(in.readableBytes());
             return;
         }
-        if (length < 0 || length > FRAME_BYTES_MAX) {
+        if (length < 0 || length > bytesMax) {
             in.skipBytes(in.readableBytes());
-            throw new MalformedFrameException(
-                    "a frame has 0 to " + FRAME_BYTES_MAX + " bytes (jute.maxbuffer), not " + length);
+            throw new MalformedFrameException("a frame has 0 to " + bytesMax
+                    + " bytes (zookeeper.requestBytesMax, which is jute.maxbuffer here), not " + length);
         }
         if (in.readableBytes() - LENGTH_BYTES >= length) {
             waits = !gate.admits(length);

@@ -96,7 +96,10 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         this.out = new Outflow(number, channel, services, outbox, this::readOn);
         this.lane = new ReplicaLane(channel.eventLoop(), services.front().mailbox(), this::readOn);
         this.unansweredBytes = services.front().unanswered().new OfConnection();
-        this.frames = new FrameReader(this, services.front().unfinished().new OfConnection(channel, this::abort));
+        this.frames = new FrameReader(
+                services.settings().requestBytesMax(),
+                this,
+                services.front().unfinished().new OfConnection(channel, this::abort));
         AuditTrail trail = services.front()
                 .oversight()
                 .audit()

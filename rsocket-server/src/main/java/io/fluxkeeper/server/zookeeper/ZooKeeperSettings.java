@@ -15,4 +15,5 @@ public record ZooKeeperSettings(
         PeerId peer,
         boolean alone,
         Path dataDirectory,
+        int requestBytesMax,
         @Nullable SaslService sasl) {}

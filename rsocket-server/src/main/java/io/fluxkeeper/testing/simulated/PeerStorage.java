@@ -5,6 +5,7 @@ import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.journal.Journal;
 import io.fluxkeeper.core.journal.JournalBatch;
+import io.fluxkeeper.core.journal.ValueFiles;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.session.EnsembleSettings;
@@ -16,8 +17,8 @@ import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.core.store.StateStores;
 import io.fluxkeeper.core.store.StateTable;
 import io.fluxkeeper.core.store.VersionedStateFiles;
+import io.fluxkeeper.core.valuestore.UnreadableValueException;
 import io.fluxkeeper.server.loop.Mailbox;
-import io.fluxkeeper.server.loop.StoreThread;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -32,8 +33,10 @@ import org.jspecify.annotations.Nullable;
 /** What a server's threads for journal and store do, in the virtual time of one process. */
 final class PeerStorage {
     private static final long SYNC_NANOS_MAX = Duration.ofMillis(4).toNanos();
-    private static final long COMMIT_NANOS =
-            StoreThread.Settings.DEFAULT.commitInterval().toNanos();
+
+    /** Sooner than a server's, so that short scenarios meet trimmed journals too. */
+    private static final long COMMIT_NANOS = Duration.ofSeconds(1).toNanos();
+
     private static final int CHUNK_BYTES = 256 << 10;
 
     private final VirtualLoop process;
@@ -41,6 +44,8 @@ final class PeerStorage {
     private final RandomGenerator random;
     private final Journal journal;
     private final VersionedStateFiles states;
+    private final StateStores stores;
+    private final ValueFiles values;
     private final List<JournalBatch> unsynced = new ArrayList<>();
 
     /** States that other peers may fetch, by transfer. */
@@ -66,6 +71,8 @@ final class PeerStorage {
         this.journal = recovered.journal();
         this.store = recovered.store();
         this.states = states;
+        this.stores = recovered.stores();
+        this.values = recovered.values();
         if (store.uncommittedBytes() > 0) {
             now(this::commit);
         }
@@ -99,6 +106,10 @@ final class PeerStorage {
     private void commit() throws IOException {
         commitDue = false;
         store.commit();
+        boolean cleaning = true;
+        while (cleaning) {
+            cleaning = store.clean(false);
+        }
         states.synced();
         tell(new Input.StateCommitted(store.meta().applied()));
     }
@@ -106,6 +117,19 @@ final class PeerStorage {
     void readChanges(ReplicaEffect.ReadChanges asked) {
         now(() -> mailbox.internal(
                 ReplicaInput.ChangesRead.of(store.read(StateTable.CHANGES, asked.fromKey(), asked.bytesMax()))));
+    }
+
+    void readValue(ReplicaEffect.ReadValue asked) {
+        now(() -> {
+            if (values.read(asked.name(), asked.into()) != ValueFiles.Found.WHOLE) {
+                throw new UnreadableValueException(asked.name());
+            }
+        });
+        mailbox.internal(new ReplicaInput.ValuesRead(asked.number()));
+    }
+
+    void entriesForgotten(Zxid upTo) {
+        values.holds().entriesForgotten(upTo);
     }
 
     /** @param partners the storage at the other end of a link; null if that does not answer */
@@ -121,7 +145,8 @@ final class PeerStorage {
             states.delete(discard.file());
         } else if (step instanceof Effect.InstallState install) {
             states.delete(store.fileName());
-            now(() -> store = states.open(install.file()));
+            now(store::close);
+            now(() -> store = stores.open(install.file()));
         }
     }
 
@@ -146,7 +171,7 @@ final class PeerStorage {
             tell(new Input.StateFetchFailed(transfer, "the link is gone"));
             return;
         }
-        StateStores.StateReceiver receiver = states.receive();
+        StateStores.StateReceiver receiver = stores.receive();
         pin.chunks(CHUNK_BYTES).forEachRemaining(chunk -> now(() -> receiver.accept(chunk)));
         StateMeta meta = pin.meta();
         String file = receiver.finish(meta);

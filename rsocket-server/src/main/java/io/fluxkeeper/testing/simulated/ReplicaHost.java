@@ -131,6 +131,16 @@ final class ReplicaHost implements ReplicaEffect.Handler {
     }
 
     @Override
+    public void onReadValue(ReplicaEffect.ReadValue effect) {
+        storage.readValue(effect);
+    }
+
+    @Override
+    public void onEntriesForgotten(ReplicaEffect.EntriesForgotten effect) {
+        storage.entriesForgotten(effect.upTo());
+    }
+
+    @Override
     public void onStateTransfer(ReplicaEffect.StateTransfer effect) {
         if (effect.step() instanceof Effect.InstallState) {
             timeline.note(process.machine() + " has copied the state");

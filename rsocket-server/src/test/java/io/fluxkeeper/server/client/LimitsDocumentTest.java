@@ -46,7 +46,7 @@ class LimitsDocumentTest {
     @Test
     void anImpossibleLimitIsRefusedByName() {
         assertThatThrownBy(() -> limits(100, Duration.ofSeconds(5), 1, 1))
-                .hasMessage("requestBytesMax is 1024..4194304, not 100");
+                .hasMessage("requestBytesMax is 1024..15728640, not 100");
         assertThatThrownBy(() -> limits(2_000, Duration.ZERO, 1, 1)).hasMessage("setupTimeout is above 0, not PT0S");
         assertThatThrownBy(() -> limits(2_000, Duration.ofSeconds(5), 2, 1))
                 .hasMessage("unsentBytesMax is 2..2147483647, not 1");

@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.RefusedException;
+import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.server.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,15 +30,19 @@ class HeapExhaustedIT {
     /** The least for a peer of an ensemble. */
     private static final int LARGE_HEAP_MIB = 256;
 
-    private static final int VALUE_BYTES = 100_000;
+    /** The longest that stay in the heap. */
+    private static final int VALUE_BYTES = ValueName.LENGTH_MIN - 1;
+
+    private static final int ZNODES_A_WRITE = 200;
     /** G1 gives each array of it a region of its own, and two if it is a little longer. */
     private static final int LARGE_VALUE_BYTES = 1_000_000;
 
-    private static final int WRITES_MAX = 2 * (HEAP_MIB << 20) / VALUE_BYTES;
+    private static final int WRITES_MAX = 2 * (HEAP_MIB << 20) / VALUE_BYTES / ZNODES_A_WRITE;
     /** More than what was taken while the tree filled and was not counted yet. */
     private static final int DELETED = 16;
 
     private static final int LARGE_WRITES = 200;
+    private static final int LARGE_ZNODES = 30;
     /** Just less than what makes a leader send the state instead. */
     private static final int LARGE_WRITES_OF_DIFF = 28;
 
@@ -47,7 +54,7 @@ class HeapExhaustedIT {
     @Test
     void aTreeTakesNoMoreOfTheHeapThanItMayAndGoesOnWhenItIsSmaller() throws Exception {
         outlives(HEAP_MIB, client -> {
-            StepVerifier.create(fill(client, VALUE_BYTES).then())
+            StepVerifier.create(fill(client).then())
                     .expectErrorSatisfies(full -> assertThat(full)
                             .isInstanceOf(RefusedException.class)
                             .hasMessageStartingWith("TREE_FULL: the tree takes ")
@@ -56,18 +63,20 @@ class HeapExhaustedIT {
                     .verify(PATIENCE);
 
             client.set("/fill-0", new byte[VALUE_BYTES]).block(PATIENCE);
-            Flux.range(0, DELETED).concatMap(i -> client.delete("/fill-" + i)).blockLast(PATIENCE);
+            Flux.range(0, DELETED * ZNODES_A_WRITE)
+                    .flatMap(i -> client.delete("/fill-" + i))
+                    .blockLast(PATIENCE);
             client.create("/again", new byte[VALUE_BYTES]).block(PATIENCE);
         });
     }
 
     /** Each write is in the heap several times, on its way and in what is kept of it: all that has its bound. */
     @Test
-    void aFullTreeOfLargeValuesIsWrittenAgainAndAgain() throws Exception {
+    void largeValuesAreWrittenIntoAFullTreeAgainAndAgain() throws Exception {
         outlives(LARGE_HEAP_MIB, client -> {
-            long znodes = fillWithLargeValues(client);
+            fillUp(client);
 
-            setLargeValues(LARGE_WRITES, client, znodes);
+            setLargeValues(LARGE_WRITES, client);
         });
     }
 
@@ -80,23 +89,22 @@ class HeapExhaustedIT {
                     .addresses(ensemble.addresses())
                     .connect()
                     .block(PATIENCE);
-            long znodes = fillWithLargeValues(client);
+            fillUp(client);
             ServerProcess leader = ensemble.awaitLeader();
             ServerProcess away = ensemble.peer(leader.id == 1 ? 2 : 1);
 
-            assertThat(awayFor(LARGE_WRITES_OF_DIFF, away, ensemble, client, znodes))
+            assertThat(awayFor(LARGE_WRITES_OF_DIFF, away, ensemble, client))
                     .containsPattern("by DIFF from \\d+:\\d+, 2\\d entries");
-            assertThat(awayFor(2 * LARGE_WRITES_OF_DIFF, away, ensemble, client, znodes))
+            assertThat(awayFor(2 * LARGE_WRITES_OF_DIFF, away, ensemble, client))
                     .contains(" by SNAP of ");
             client.close().block(PATIENCE);
         }
     }
 
     /** @return what the peer says when it is back */
-    private static String awayFor(
-            int writes, ServerProcess away, ProcessEnsemble ensemble, FluxkeeperClient client, long znodes) {
+    private static String awayFor(int writes, ServerProcess away, ProcessEnsemble ensemble, FluxkeeperClient client) {
         away.kill();
-        setLargeValues(writes, client, znodes);
+        setLargeValues(writes, client);
         away.start();
         ensemble.awaitServing(away);
         return away.outputSinceStart();
@@ -117,21 +125,22 @@ class HeapExhaustedIT {
         }
     }
 
-    private static Flux<ServerReply.Created> fill(FluxkeeperClient client, int valueBytes) {
-        return Flux.range(0, WRITES_MAX).flatMap(i -> client.create("/fill-" + i, new byte[valueBytes]), 4);
+    private static Flux<ServerReply.MultiDone> fill(FluxkeeperClient client) {
+        return Flux.range(0, WRITES_MAX * ZNODES_A_WRITE)
+                .<Operation>map(
+                        i -> new Operation.Create("/fill-" + i, new byte[VALUE_BYTES], CreateMode.PERSISTENT, null))
+                .buffer(ZNODES_A_WRITE)
+                .flatMap(client::multi, 4);
     }
 
-    /** @return how many znodes fill the tree */
-    private static long fillWithLargeValues(FluxkeeperClient client) {
-        return fill(client, LARGE_VALUE_BYTES)
-                .onErrorComplete(RefusedException.class)
-                .count()
-                .block(PATIENCE);
+    /** Large values can still take the place of small ones in a full tree. */
+    private static void fillUp(FluxkeeperClient client) {
+        fill(client).onErrorComplete(RefusedException.class).blockLast(PATIENCE);
     }
 
-    private static void setLargeValues(int writes, FluxkeeperClient client, long znodes) {
+    private static void setLargeValues(int writes, FluxkeeperClient client) {
         Flux.range(0, writes)
-                .flatMap(i -> client.set("/fill-" + i % znodes, new byte[LARGE_VALUE_BYTES]), 4)
+                .flatMap(i -> client.set("/fill-" + i % LARGE_ZNODES, new byte[LARGE_VALUE_BYTES]), 4)
                 .blockLast(PATIENCE);
     }
 
@@ -148,7 +157,7 @@ class HeapExhaustedIT {
                     .withoutSession()
                     .connect()
                     .block(PATIENCE);
-            fill(client, VALUE_BYTES).onErrorComplete().subscribe();
+            fill(client).onErrorComplete().subscribe();
 
             assertThat(peer.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
             client.close().onErrorComplete().block(PATIENCE);

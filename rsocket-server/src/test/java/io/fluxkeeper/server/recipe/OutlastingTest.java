@@ -2,6 +2,7 @@ package io.fluxkeeper.server.recipe;
 
 import static io.fluxkeeper.server.recipe.RecipeScene.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.client.ChildrenSpec;
@@ -9,6 +10,8 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.value.ValueName;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.server.EmbeddedEnsemble;
 import io.fluxkeeper.server.config.ConfigKey;
@@ -18,6 +21,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -207,21 +211,20 @@ class OutlastingTest {
     void aFullTree() {
         String filling = root + "-filling";
         user.create(filling, null).block(SOON);
-        int bytes = TREE_BYTES / 2;
-        while (bytes > 0) {
-            int size = bytes;
-            boolean taken = user.create(filling + "/" + size + "-", new byte[size], CreateMode.PERSISTENT_SEQUENTIAL)
-                    .thenReturn(true)
-                    .onErrorReturn(false)
-                    .block(SOON);
-            bytes = taken ? bytes : bytes / 2;
-        }
+        byte[] inTheHeap = new byte[ValueName.LENGTH_MIN - 1];
+        user.multi(Collections.<Operation>nCopies(
+                        TREE_BYTES / 1_000,
+                        new Operation.Create(
+                                filling + "/" + "n".repeat(100), inTheHeap, CreateMode.PERSISTENT_SEQUENTIAL, null)))
+                .block(SOON);
+        assertThatThrownBy(() -> user.create(filling + "/more", null).block(SOON))
+                .hasMessageStartingWith("TREE_FULL");
         Flux.fromIterable(znodes())
                 .concatMap(path -> user.delete(path).onErrorComplete())
                 .blockLast(SOON);
         Mono.delay(OUTAGE).block(SOON);
         user.childNames(ChildrenSpec.of(filling))
-                .concatMap(name -> user.delete(filling + "/" + name))
+                .flatMap(name -> user.delete(filling + "/" + name))
                 .blockLast(SOON);
         expectAllToWork();
     }

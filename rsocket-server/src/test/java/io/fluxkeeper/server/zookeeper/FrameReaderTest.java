@@ -23,6 +23,7 @@ class FrameReaderTest {
     private int room;
 
     private final FrameReader reader = new FrameReader(
+            0xfffff,
             new FrameReader.Gate() {
                 @Override
                 public boolean admits(int bytes) {
@@ -53,7 +54,7 @@ class FrameReaderTest {
                 // nothing is left to do
             }
         };
-        return new FrameReader(gate, new UnfinishedBytes(Long.MAX_VALUE).new OfConnection(channel, why -> {}));
+        return new FrameReader(0xfffff, gate, new UnfinishedBytes(Long.MAX_VALUE).new OfConnection(channel, why -> {}));
     }
 
     @AfterEach

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A request of a client that counts on the order of its requests and numbers none of them: ZooKeeper's. */
 public sealed interface LineRequest {
+    /** The longest one that a peer can be told to take, and so the longest value. */
+    int BYTES_MAX = 64 << 20;
+
     /** Tells the handler which one this is. @param place goes along, so that one handler serves all who ask */
     <P> void handledBy(Handler<P> handler, P place);
 

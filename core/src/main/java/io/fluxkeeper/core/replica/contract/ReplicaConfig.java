@@ -38,6 +38,7 @@ public record ReplicaConfig(
      *     beyond, {@code TREE_FULL}. 0 for no bound
      * @param answerBytesMax bytes of larger answers that clients have not taken; beyond, the next ones are made when some
      *     have been
+     * @param valueCacheBytes of large values that stay in the heap since they were used last; others are read from the disk
      */
     public record Bounds(
             int pendingWritesMax,
@@ -50,11 +51,14 @@ public record ReplicaConfig(
             int subscriberStallTicks,
             int replyBytesMax,
             long treeBytesMax,
-            long answerBytesMax) {
+            long answerBytesMax,
+            long valueCacheBytes) {
+        private static final long VALUE_CACHE_BYTES_MAX = 64 << 20;
+
         public static final Bounds DEFAULT =
                 new Bounds(20_000, 10_000, 100, 200_000, 8L << 20, 1_000, 20, 12_000, 1 << 20, treeShare());
 
-        /** With the default share for answers. */
+        /** With the default shares for answers and large values. */
         public Bounds(
                 int pendingWritesMax,
                 int waitingReadsMax,
@@ -77,7 +81,24 @@ public record ReplicaConfig(
                     subscriberStallTicks,
                     replyBytesMax,
                     treeBytesMax,
-                    answerShare(Runtime.getRuntime().maxMemory()));
+                    answerShare(Runtime.getRuntime().maxMemory()),
+                    Math.min(VALUE_CACHE_BYTES_MAX, Runtime.getRuntime().maxMemory() / 16));
+        }
+
+        public Bounds withValueCache(long bytes) {
+            return new Bounds(
+                    pendingWritesMax,
+                    waitingReadsMax,
+                    readWaitTicks,
+                    subscriptionsMax,
+                    changeLogMemoryBytes,
+                    sliceMax,
+                    bookmarkTicks,
+                    subscriberStallTicks,
+                    replyBytesMax,
+                    treeBytesMax,
+                    answerBytesMax,
+                    bytes);
         }
 
         /** @param memory where answers are until they are taken */

@@ -10,6 +10,7 @@ import io.fluxkeeper.core.journal.JournalBatch;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WatchItem;
 import io.fluxkeeper.core.store.StateDelta;
+import io.fluxkeeper.core.value.ValueName;
 import io.fluxkeeper.core.watch.WatchedEvent;
 import java.util.Collections;
 import java.util.List;
@@ -40,6 +41,10 @@ public sealed interface ReplicaEffect {
         void onEmit(Emit effect);
 
         void onReadChanges(ReadChanges effect);
+
+        void onReadValue(ReadValue effect);
+
+        void onEntriesForgotten(EntriesForgotten effect);
 
         void onEndSubscription(EndSubscription effect);
 
@@ -152,6 +157,25 @@ public sealed interface ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
             handler.onReadChanges(this);
+        }
+    }
+
+    /**
+     * Hold the value at once, so that the cleaner leaves it; fill the array with it, behind those asked for before; and say
+     * {@code ValuesRead}. If it cannot be read, end the peer.
+     */
+    record ReadValue(long number, ValueName name, byte[] into) implements ReplicaEffect {
+        @Override
+        public void handledBy(Handler handler) {
+            handler.onReadValue(this);
+        }
+    }
+
+    /** No {@link ReadValue} will ask for a whole entry up to there any more: tell the cleaner. */
+    record EntriesForgotten(Zxid upTo) implements ReplicaEffect {
+        @Override
+        public void handledBy(Handler handler) {
+            handler.onEntriesForgotten(this);
         }
     }
 

@@ -43,6 +43,8 @@ public sealed interface ReplicaInput {
 
         void onChangesRead(ChangesRead input);
 
+        void onValuesRead(ValuesRead input);
+
         void onStateFetched(StateFetched input);
 
         void onDiskSpace(DiskSpace input);
@@ -175,6 +177,14 @@ public sealed interface ReplicaInput {
                 rows.put(chunk.keys().get(i), chunk.values().get(i));
             }
             return new ChangesRead(rows);
+        }
+    }
+
+    /** The array of that {@code ReadValue} is filled, and those of all before it. */
+    record ValuesRead(long number) implements ReplicaInput {
+        @Override
+        public void handledBy(Handler handler) {
+            handler.onValuesRead(this);
         }
     }
 

@@ -70,4 +70,9 @@ public record Mutant(String name, List<String> checkers, List<Edit> edits, long 
     Mutant whereLossIsAccepted() {
         return new Mutant(name, checkers, edits, 3_000_000);
     }
+
+    /** The same, looked for where values stay in the journal. */
+    Mutant whereValuesAreLarge() {
+        return new Mutant(name, checkers, edits, 10_000_001);
+    }
 }

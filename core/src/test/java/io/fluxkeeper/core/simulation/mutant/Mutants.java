@@ -464,7 +464,15 @@ public final class Mutants {
 
     /** All of them. */
     public static final List<Mutant> ALL = java.util.stream.Stream.of(
-                    DURABILITY, AGREEMENT, SESSIONS, CLIENTS, LINES, UPGRADES, MembersMutants.ALL, AccessMutants.ALL)
+                    DURABILITY,
+                    AGREEMENT,
+                    SESSIONS,
+                    CLIENTS,
+                    LINES,
+                    UPGRADES,
+                    MembersMutants.ALL,
+                    AccessMutants.ALL,
+                    ValueMutants.ALL)
             .flatMap(List::stream)
             .toList();
 

@@ -1,0 +1,65 @@
+package io.fluxkeeper.core.consensus;
+
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.binary.BinaryReader;
+import io.fluxkeeper.core.binary.BinaryWriter;
+import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.ValueSource;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An entry in a block of {@link PackedEntries}: zxid, chain, and its payload or the name of that in the journal.
+ *
+ * @param at where the payload begins in the block, if it is there
+ * @param name null if it is
+ */
+record PackedEntry(
+        Zxid zxid,
+        Zxid previous,
+        long chain,
+        int length,
+        byte[] block,
+        int at,
+        @Nullable ValueName name) {
+    /** Zxid, chain and the length of the payload. */
+    private static final int HEAD_BYTES = 20;
+
+    static int bytesOf(Entry entry, boolean named) {
+        return HEAD_BYTES + (named ? ValueName.BYTES : entry.payload().length);
+    }
+
+    static void write(Entry entry, boolean named, BinaryWriter out) {
+        out.writeLong(entry.zxid().value()).writeLong(entry.chain());
+        if (named) {
+            ValueName.of(entry.zxid(), 0, entry.payload()).writeTo(out.writeInt(ValueName.MARK));
+        } else {
+            out.writeBytes(entry.payload());
+        }
+    }
+
+    /** @param before the zxid before the first one */
+    static List<PackedEntry> readAll(Zxid before, byte[] block, int length) {
+        List<PackedEntry> entries = new ArrayList<>();
+        BinaryReader in = new BinaryReader(block, 0, length);
+        Zxid previous = before;
+        while (in.remaining() > 0) {
+            Zxid zxid = new Zxid(in.readLong());
+            long chain = in.readLong();
+            ValueName name = ValueName.readIfMarked(in);
+            int bytes = name == null ? in.readInt() : name.length();
+            entries.add(new PackedEntry(zxid, previous, chain, bytes, block, in.position(), name));
+            in.skip(name == null ? bytes : 0);
+            previous = zxid;
+        }
+        return entries;
+    }
+
+    /** With bytes of its own. */
+    Entry unpacked(ValueSource journal) {
+        byte[] payload = name == null ? Arrays.copyOfRange(block, at, at + length) : journal.bytesOf(name);
+        return new Entry(zxid, previous, payload, chain);
+    }
+}

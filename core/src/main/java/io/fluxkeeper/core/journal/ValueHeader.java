@@ -1,0 +1,49 @@
+package io.fluxkeeper.core.journal;
+
+import io.fluxkeeper.core.binary.BigEndian;
+import io.fluxkeeper.core.binary.BinaryReader;
+import io.fluxkeeper.core.binary.BinaryWriter;
+import io.fluxkeeper.core.binary.MalformedBytesException;
+import io.fluxkeeper.core.value.ValueName;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The 32 bytes before a value that is not in a batch: a magic number, its name, and a CRC32C of both.
+ *
+ * @param lost whether no bytes follow, since they were given up
+ */
+record ValueHeader(ValueName name, boolean lost) {
+    static final int BYTES = 32;
+
+    private static final int MAGIC = 0x464b5656;
+    private static final int MAGIC_OF_LOST = 0x464b564c;
+    private static final int CRC_AT = BYTES - Integer.BYTES;
+
+    void writeTo(BinaryWriter out) {
+        int at = out.size();
+        name.writeTo(out.writeInt(lost ? MAGIC_OF_LOST : MAGIC));
+        out.writeInt(BatchHeader.crc(out.array(), at, CRC_AT));
+    }
+
+    /** The header at {@code at}; null when there is none, or one that is damaged. */
+    static @Nullable ValueHeader read(byte[] bytes, int at) {
+        int magic = at > bytes.length - BYTES ? 0 : (int) BigEndian.INT.get(bytes, at);
+        if (magic != MAGIC && magic != MAGIC_OF_LOST
+                || (int) BigEndian.INT.get(bytes, at + CRC_AT) != BatchHeader.crc(bytes, at, CRC_AT)) {
+            return null;
+        }
+        try {
+            return new ValueHeader(
+                    ValueName.read(new BinaryReader(bytes, at + Integer.BYTES, ValueName.BYTES)),
+                    magic == MAGIC_OF_LOST);
+        } catch (MalformedBytesException partOfAValue) {
+            return null;
+        }
+    }
+
+    /** Notes where its value is. @param position of the header @return where the next one is */
+    long addTo(Extents extents, long position) {
+        extents.add(name.zxid(), name.at(), name.length(), lost ? Extents.NOWHERE : position + BYTES);
+        return position + BYTES + (lost ? 0 : Integer.toUnsignedLong(BatchHeader.padded(name.length())));
+    }
+}

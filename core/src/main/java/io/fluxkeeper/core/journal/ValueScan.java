@@ -1,0 +1,79 @@
+package io.fluxkeeper.core.journal;
+
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.binary.BinaryReader;
+import io.fluxkeeper.core.binary.MalformedBytesException;
+import io.fluxkeeper.core.value.ValueName;
+import java.io.IOException;
+
+/**
+ * Finds the values in a file, by its headers alone. Behind damage it goes on at the next header, so that one bad block
+ * costs few values; whether a value is sound shows when it is read.
+ */
+final class ValueScan {
+    private static final int WINDOW_BYTES = 8 << 10;
+
+    /** No header is longer, nor any record without its payload. */
+    private static final int HEAD_BYTES_MAX = 512;
+
+    private static final int ALIGNMENT = 8;
+
+    private final FileSystemPort.OpenFile file;
+    private final long size;
+    private final Extents found = new Extents();
+    private byte[] window = new byte[0];
+    private long windowAt;
+
+    private ValueScan(FileSystemPort.OpenFile file) throws IOException {
+        this.file = file;
+        this.size = file.size();
+    }
+
+    static Extents of(FileSystemPort.OpenFile file) throws IOException {
+        ValueScan scan = new ValueScan(file);
+        long position = 0;
+        while (position < scan.size) {
+            position = scan.next(position);
+        }
+        return scan.found;
+    }
+
+    private long next(long position) throws IOException {
+        int at = show(position);
+        BatchHeader batch = BatchHeader.read(window, at);
+        if (batch != null && batch.bodyLength() >= 0 && batch.batchBytes() > 0) {
+            long body = position + BatchHeader.BYTES;
+            readRecords(body, Math.min(size, body + batch.bodyLength()));
+            return position + batch.batchBytes();
+        }
+        ValueHeader value = ValueHeader.read(window, at);
+        return value == null ? position + ALIGNMENT : value.addTo(found, position);
+    }
+
+    private void readRecords(long from, long end) throws IOException {
+        long position = from;
+        while (end - position > ValueName.LENGTH_MIN) {
+            int at = show(position);
+            BinaryReader in = new BinaryReader(window, at, window.length - at);
+            try {
+                Zxid zxid = BatchBody.skipToPayload(in);
+                int length = zxid == null ? 0 : Math.max(0, in.readInt());
+                position += (long) in.position() - at + length;
+                if (zxid != null) {
+                    BatchBody.addTo(found, zxid, length, position);
+                }
+            } catch (MalformedBytesException damaged) {
+                return; // the rest of the batch is missed by whoever needs it
+            }
+        }
+    }
+
+    /** @return where that position is in the window */
+    private int show(long position) throws IOException {
+        if (position < windowAt || Math.min(size, position + HEAD_BYTES_MAX) > windowAt + window.length) {
+            window = file.read(position, WINDOW_BYTES);
+            windowAt = position;
+        }
+        return (int) (position - windowAt);
+    }
+}

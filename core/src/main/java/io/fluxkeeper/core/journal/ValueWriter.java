@@ -1,0 +1,113 @@
+package io.fluxkeeper.core.journal;
+
+import io.fluxkeeper.core.binary.BinaryWriter;
+import io.fluxkeeper.core.value.ValueName;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+
+/** Writes values into files of their own: those that the cleaner moves, and those of a state that comes from elsewhere. */
+public final class ValueWriter implements Closeable {
+    private static final int PIECE_BYTES = 256 << 10;
+    private static final byte[] PADDING = new byte[8];
+
+    /** A file, and what is written to it and not published. */
+    private static final class Begun {
+        final ValueFile file;
+        final FileSystemPort.OpenFile open;
+        final Extents extents = new Extents();
+        long written;
+        boolean published;
+
+        Begun(ValueFile file, FileSystemPort.OpenFile open) {
+            this.file = file;
+            this.open = open;
+        }
+    }
+
+    private final FileSystemPort files;
+    private final ValueFiles values;
+    private final BinaryWriter piece = new BinaryWriter();
+
+    /** All but the last are durable and closed. */
+    private final ArrayDeque<Begun> begun = new ArrayDeque<>();
+
+    private boolean unpublished;
+
+    ValueWriter(FileSystemPort files, ValueFiles values) {
+        this.files = files;
+        this.values = values;
+    }
+
+    /** @param value without bytes for one that is lost */
+    public void add(ValueName name, byte[] value) throws IOException {
+        Begun into = withRoom();
+        ValueHeader header = new ValueHeader(name, value.length == 0);
+        header.addTo(into.extents, into.written + piece.size());
+        header.writeTo(piece);
+        for (int from = 0; from < value.length; from += PIECE_BYTES) {
+            piece.writeRaw(value, from, Math.min(PIECE_BYTES, value.length - from));
+            if (piece.size() >= PIECE_BYTES) {
+                writeOut(into);
+            }
+        }
+        piece.writeRaw(PADDING, 0, BatchHeader.padded(value.length) - value.length);
+        unpublished = true;
+    }
+
+    /** Makes everything durable that was added, and only then lets it be found. */
+    public void publish() throws IOException {
+        if (!unpublished) {
+            return;
+        }
+        Begun last = begun.getLast();
+        force(last);
+        files.syncDirectory();
+        for (Begun each : begun) {
+            each.file.grew(each.written, each.extents);
+            if (!each.published) {
+                values.add(each.file);
+                each.published = true;
+            }
+        }
+        begun.removeIf(each -> each != last);
+        unpublished = false;
+    }
+
+    /** Deletes the files of which nothing was published. */
+    @Override
+    public void close() throws IOException {
+        for (Begun each = begun.pollLast(); each != null; each = begun.pollLast()) {
+            each.open.close();
+            if (!each.published) {
+                each.file.delete();
+            }
+        }
+    }
+
+    private Begun withRoom() throws IOException {
+        Begun last = begun.peekLast();
+        if (last != null && last.written + piece.size() < values.fileBytes()) {
+            return last;
+        }
+        if (last != null) {
+            force(last);
+            last.open.close();
+        }
+        String name = values.freeName();
+        begun.add(new Begun(new ValueFile(files, name), files.create(name)));
+        return begun.getLast();
+    }
+
+    private void force(Begun file) throws IOException {
+        writeOut(file);
+        file.open.force();
+    }
+
+    private void writeOut(Begun into) throws IOException {
+        into.open.write(into.written, ByteBuffer.wrap(piece.array(), 0, piece.size()));
+        into.written += piece.size();
+        piece.clear();
+    }
+}

@@ -1,0 +1,52 @@
+package io.fluxkeeper.core.replica;
+
+import io.fluxkeeper.core.replica.contract.ReplicaEffect;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** Effects that wait for values from the disk, and those behind them: each receiver gets its own in order, and waits for nobody else's. */
+final class HeldEffects {
+    private record Held(ReplicaEffect effect, long read) {}
+
+    private final Consumer<ReplicaEffect> out;
+    private final Map<Long, ArrayDeque<Held>> byReceiver = new LinkedHashMap<>();
+    private long filled;
+
+    HeldEffects(Consumer<ReplicaEffect> out) {
+        this.out = out;
+    }
+
+    /** @param read the number of the one that fills its arrays; 0 for none */
+    void send(long receiver, ReplicaEffect effect, long read) {
+        if (read <= filled && countOf(receiver) == 0) {
+            out.accept(effect);
+        } else {
+            byReceiver.computeIfAbsent(receiver, first -> new ArrayDeque<>()).add(new Held(effect, read));
+        }
+    }
+
+    int countOf(long receiver) {
+        ArrayDeque<Held> held = byReceiver.isEmpty() ? null : byReceiver.get(receiver);
+        return held == null ? 0 : held.size();
+    }
+
+    /** That read has ended, and all before it. @return the receivers for which nothing waits any more */
+    List<Long> filled(long read) {
+        filled = read;
+        List<Long> served = new ArrayList<>();
+        byReceiver.forEach((receiver, held) -> {
+            while (!held.isEmpty() && held.getFirst().read <= read) {
+                out.accept(held.removeFirst().effect);
+            }
+            if (held.isEmpty()) {
+                served.add(receiver);
+            }
+        });
+        served.forEach(byReceiver::remove);
+        return served;
+    }
+}

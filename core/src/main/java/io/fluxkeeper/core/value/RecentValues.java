@@ -1,0 +1,40 @@
+package io.fluxkeeper.core.value;
+
+import io.fluxkeeper.core.binary.ArrayHeap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The values that were used last, within a number of bytes. The very last one stays whatever its size: it may be read in parts. */
+final class RecentValues {
+    /** What the map's cell, the name and the array's header take. */
+    private static final int CELL_BYTES = 96;
+
+    private final Map<ValueName, byte[]> values = new LinkedHashMap<>(16, 0.75f, true);
+    private final long bytesMax;
+    private long bytes;
+
+    RecentValues(long bytesMax) {
+        this.bytesMax = bytesMax;
+    }
+
+    byte @Nullable [] get(ValueName name) {
+        return values.get(name);
+    }
+
+    void put(ValueName name, byte[] value) {
+        if (values.put(name, value) == null) {
+            bytes += heapOf(value);
+        }
+        Iterator<byte[]> oldest = values.values().iterator();
+        while (bytes > bytesMax && values.size() > 1) {
+            bytes -= heapOf(oldest.next());
+            oldest.remove();
+        }
+    }
+
+    private static long heapOf(byte[] value) {
+        return CELL_BYTES + ArrayHeap.bytes(value.length);
+    }
+}

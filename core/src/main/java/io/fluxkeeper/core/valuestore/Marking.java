@@ -1,0 +1,98 @@
+package io.fluxkeeper.core.valuestore;
+
+import io.fluxkeeper.core.journal.DataDirectoryException;
+import io.fluxkeeper.core.store.DamagedStateException;
+import io.fluxkeeper.core.store.StateChunk;
+import io.fluxkeeper.core.store.StateDirectory;
+import io.fluxkeeper.core.store.StateStore;
+import io.fluxkeeper.core.value.ValueName;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Finds which values are needed, a chunk of rows at a time: by the last version of the state, and by states kept for the operator. */
+final class Marking implements Closeable {
+    private static final int CHUNK_BYTES = 256 << 10;
+
+    private final StateDirectory states;
+    private final Iterator<String> keptFiles;
+    private final NamedValues named = new NamedValues();
+    private StateStore.Pin pin;
+    private Iterator<StateChunk> chunks;
+
+    /** Null while the state in use is read. */
+    private @Nullable List<ValueName> inUse;
+
+    private @Nullable StateStore kept;
+
+    Marking(StateStore store, StateDirectory states) throws IOException {
+        this.states = states;
+        this.keptFiles = states.kept().iterator();
+        this.pin = store.pin();
+        this.chunks = pin.chunks(CHUNK_BYTES);
+    }
+
+    /** @return whether there is a further step */
+    boolean step() throws IOException {
+        try {
+            return readOn();
+        } catch (UncheckedIOException unreadable) {
+            return passOver(Objects.requireNonNull(unreadable.getCause()));
+        } catch (DamagedStateException | DataDirectoryException unreadable) {
+            return passOver(unreadable);
+        }
+    }
+
+    private boolean readOn() throws IOException {
+        if (chunks.hasNext()) {
+            chunks.next().showTo(named);
+            return true;
+        }
+        inUse = inUse == null ? List.copyOf(named.sorted()) : inUse;
+        close();
+        if (!keptFiles.hasNext()) {
+            return false;
+        }
+        StateStore next = states.open(keptFiles.next());
+        kept = next;
+        pin = next.pin();
+        chunks = pin.chunks(CHUNK_BYTES);
+        return true;
+    }
+
+    /** A state may have been kept because it is damaged. It needs what its readable rows name. */
+    private boolean passOver(IOException unreadable) throws IOException {
+        if (inUse == null) {
+            throw unreadable;
+        }
+        chunks = Collections.emptyIterator();
+        return true;
+    }
+
+    /** Sorted; once there is no further step. */
+    List<ValueName> needed() {
+        return named.sortedSoFar();
+    }
+
+    /** Whether the state in use names it, and not only a kept one. */
+    boolean isInUse(ValueName name) {
+        return Collections.binarySearch(Objects.requireNonNull(inUse), name) >= 0;
+    }
+
+    long rowBytes() {
+        return named.rowBytes();
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (StateStore closing = kept) {
+            kept = null;
+            pin.close();
+        }
+    }
+}

@@ -1,0 +1,70 @@
+package io.fluxkeeper.core.valuestore;
+
+import io.fluxkeeper.core.binary.MalformedBytesException;
+import io.fluxkeeper.core.store.DamagedStateException;
+import io.fluxkeeper.core.store.StateTable;
+import io.fluxkeeper.core.store.StateVisitor;
+import io.fluxkeeper.core.tree.Znode;
+import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.watch.ChangeBlock;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the names of values from rows. */
+public final class NamedValues implements StateVisitor {
+    private final List<ValueName> names = new ArrayList<>();
+    private long rowBytes;
+
+    /** The first row that made no sense. Whoever loads the same rows knows better what that means, and says so first. */
+    private @Nullable String senseless;
+
+    @Override
+    public void accept(StateTable table, String key, byte[] row) {
+        rowBytes += row.length;
+        try {
+            collect(table, row);
+        } catch (MalformedBytesException | IndexOutOfBoundsException e) {
+            senseless =
+                    senseless != null ? senseless : "row " + table.keyOf(key) + " of " + table + ": " + e.getMessage();
+        }
+    }
+
+    private void collect(StateTable table, byte[] row) {
+        if (table == StateTable.CHANGES) {
+            ChangeBlock.forEachName(row, names::add);
+        } else if (table == StateTable.ZNODES) {
+            ValueName name = Znode.decode(row).valueName();
+            if (name != null) {
+                names.add(name);
+            }
+        }
+    }
+
+    /** Of all that it was shown. */
+    long rowBytes() {
+        return rowBytes;
+    }
+
+    /** Each once, in the order of the log, which is mostly that of the disk; a view until it is shown more. */
+    List<ValueName> sorted() throws DamagedStateException {
+        if (senseless != null) {
+            throw new DamagedStateException(senseless);
+        }
+        return sortedSoFar();
+    }
+
+    /** Likewise, of the rows that made sense. */
+    List<ValueName> sortedSoFar() {
+        Collections.sort(names);
+        int distinct = 0;
+        for (int i = 0; i < names.size(); i++) {
+            if (distinct == 0 || !names.get(i).equals(names.get(distinct - 1))) {
+                names.set(distinct++, names.get(i));
+            }
+        }
+        names.subList(distinct, names.size()).clear();
+        return names;
+    }
+}

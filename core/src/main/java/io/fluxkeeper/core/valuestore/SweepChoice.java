@@ -1,0 +1,71 @@
+package io.fluxkeeper.core.valuestore;
+
+import io.fluxkeeper.core.journal.ValueFile;
+import io.fluxkeeper.core.journal.ValueFiles;
+import io.fluxkeeper.core.value.ValueName;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** Which files a sweep empties: all that have nothing that is needed, and while too much room is wasted, those with least. */
+final class SweepChoice {
+    /** Room for so many files may be wasted, however little is needed. */
+    private static final int SLACK_FILES = 8;
+
+    /** And so many times what is needed: then a file that is moved is a third full at most. */
+    private static final int WASTE_A_BYTE = 2;
+
+    /** But no more than this part of what is free on the disk. */
+    private static final int FREE_SHARE = 4;
+
+    /** Fuller files are never moved. */
+    private static final double FULL_MAX = 0.75;
+
+    /** A file counts as this part of a whole one at least, so that small ones do not pile up. */
+    private static final int SMALL_SHARE = 16;
+
+    /** @param needed bytes of values that no newer file has */
+    record Use(ValueFile file, long bytes, long needed) {
+        double fullness() {
+            return (double) needed / bytes;
+        }
+    }
+
+    private SweepChoice() {}
+
+    /** @return in the order in which to empty them */
+    static List<Use> of(ValueFiles values, Predicate<ValueFile> mayGo, List<ValueName> needed) throws IOException {
+        List<Use> uses = uses(values, needed).stream()
+                .filter(use -> mayGo.test(use.file))
+                .sorted(Comparator.comparingDouble(Use::fullness))
+                .toList();
+        long neededBytes = uses.stream().mapToLong(Use::needed).sum();
+        long waste = uses.stream().mapToLong(Use::bytes).sum() - neededBytes;
+        long wasteMax = Math.min(
+                SLACK_FILES * values.fileBytes() + WASTE_A_BYTE * neededBytes, values.freeBytes() / FREE_SHARE);
+        List<Use> chosen = new ArrayList<>();
+        for (Use use : uses) {
+            if (use.needed == 0 || waste > wasteMax && use.fullness() <= FULL_MAX) {
+                chosen.add(use);
+                waste -= use.bytes - use.needed;
+            }
+        }
+        return chosen;
+    }
+
+    private static List<Use> uses(ValueFiles values, List<ValueName> needed) {
+        List<Use> uses = new ArrayList<>();
+        BitSet counted = new BitSet();
+        for (ValueFile file : values.all()) {
+            BitSet here = file.mayHave(needed);
+            here.andNot(counted);
+            counted.or(here);
+            long bytes = here.stream().mapToLong(i -> needed.get(i).length()).sum();
+            uses.add(new Use(file, Math.max(file.bytes(), values.fileBytes() / SMALL_SHARE), bytes));
+        }
+        return uses;
+    }
+}

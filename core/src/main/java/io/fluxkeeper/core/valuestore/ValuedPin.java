@@ -1,0 +1,117 @@
+package io.fluxkeeper.core.valuestore;
+
+import io.fluxkeeper.core.journal.ValueFiles;
+import io.fluxkeeper.core.store.StateChunk;
+import io.fluxkeeper.core.store.StateMeta;
+import io.fluxkeeper.core.store.StateStore;
+import io.fluxkeeper.core.store.StateTable;
+import io.fluxkeeper.core.value.ValueName;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A version of the state: its rows, then the values that they name. The cleaner leaves those alone meanwhile. */
+final class ValuedPin implements StateStore.Pin {
+    private final StateStore.Pin rows;
+    private final ValueFiles values;
+    private final Consumer<IOException> damage;
+    private final long hold;
+    private boolean released;
+
+    /** @param damage told if a value cannot be read */
+    ValuedPin(StateStore.Pin rows, ValueFiles values, Consumer<IOException> damage) {
+        this.rows = rows;
+        this.values = values;
+        this.damage = damage;
+        this.hold = values.holds().hold(rows.meta().applied().value());
+    }
+
+    @Override
+    public StateMeta meta() {
+        return rows.meta();
+    }
+
+    @Override
+    public Iterator<StateChunk> chunks(int chunkBytes) {
+        return new Chunks(chunkBytes);
+    }
+
+    @Override
+    public void close() {
+        release();
+        rows.close();
+    }
+
+    /** Lets the values go. */
+    void release() {
+        values.holds().release(hold);
+        released = true;
+    }
+
+    boolean isReleased() {
+        return released;
+    }
+
+    private final class Chunks implements Iterator<StateChunk> {
+        private final int chunkBytes;
+        private final Iterator<StateChunk> ofRows;
+        private final NamedValues named = new NamedValues();
+
+        /** Null while there are rows. */
+        private @Nullable Iterator<ValueName> left;
+
+        Chunks(int chunkBytes) {
+            this.chunkBytes = chunkBytes;
+            this.ofRows = rows.chunks(chunkBytes);
+        }
+
+        @Override
+        public boolean hasNext() {
+            if (left == null && !ofRows.hasNext()) {
+                left = named.sortedSoFar().iterator();
+            }
+            return left == null || left.hasNext();
+        }
+
+        @Override
+        public StateChunk next() {
+            if (!hasNext()) {
+                throw new NoSuchElementException();
+            }
+            if (left == null) {
+                StateChunk chunk = ofRows.next();
+                chunk.showTo(named);
+                return chunk;
+            }
+            try {
+                return nextValues(left);
+            } catch (IOException unreadable) {
+                damage.accept(unreadable);
+                throw new UncheckedIOException(unreadable);
+            }
+        }
+
+        private StateChunk nextValues(Iterator<ValueName> names) throws IOException {
+            List<String> keys = new ArrayList<>();
+            List<byte[]> read = new ArrayList<>();
+            long bytes = 0;
+            while (bytes < chunkBytes && names.hasNext()) {
+                ValueName name = names.next();
+                byte[] value = new byte[name.length()];
+                ValueFiles.Found found = values.read(name, value);
+                if (found == ValueFiles.Found.NOTHING) {
+                    throw new UnreadableValueException(name);
+                }
+                keys.add(name.key());
+                read.add(found == ValueFiles.Found.WHOLE ? value : new byte[0]);
+                bytes += value.length;
+            }
+            return StateChunk.of(StateTable.VALUES, keys, read);
+        }
+    }
+}

@@ -1,0 +1,80 @@
+package io.fluxkeeper.core.valuestore;
+
+import io.fluxkeeper.core.journal.ValueWriter;
+import io.fluxkeeper.core.store.DamagedStateException;
+import io.fluxkeeper.core.store.StateChunk;
+import io.fluxkeeper.core.store.StateMeta;
+import io.fluxkeeper.core.store.StateStores;
+import io.fluxkeeper.core.store.StateTable;
+import io.fluxkeeper.core.value.ValueName;
+import java.io.IOException;
+import java.util.Iterator;
+import org.jspecify.annotations.Nullable;
+
+/** Takes the rows of a state, then exactly the values that they name. Those are durable before the state has its name. */
+final class ValuedReceiver implements StateStores.StateReceiver {
+    private final StateStores.StateReceiver rows;
+    private final ValueWriter writer;
+    private final NamedValues named = new NamedValues();
+
+    /** Null while rows come. */
+    private @Nullable Iterator<ValueName> expected;
+
+    ValuedReceiver(StateStores.StateReceiver rows, ValueWriter writer) {
+        this.rows = rows;
+        this.writer = writer;
+    }
+
+    @Override
+    public void accept(StateChunk chunk) throws IOException {
+        if (chunk.table() == StateTable.VALUES) {
+            acceptValues(chunk);
+        } else if (expected == null) {
+            rows.accept(chunk);
+            chunk.showTo(named);
+        } else {
+            throw new DamagedStateException("rows of the state came behind its values");
+        }
+    }
+
+    private void acceptValues(StateChunk chunk) throws IOException {
+        if (!chunk.isIntact()) {
+            throw new DamagedStateException("a chunk of values came in damaged");
+        }
+        for (byte[] value : chunk.values()) {
+            ValueName name = expected().hasNext() ? expected().next() : null;
+            if (name == null || value.length > 0 && !name.names(value)) {
+                throw new DamagedStateException("a value came that is not the next one that the state names");
+            }
+            writer.add(name, value);
+        }
+    }
+
+    private Iterator<ValueName> expected() throws DamagedStateException {
+        if (expected == null) {
+            expected = named.sorted().iterator();
+        }
+        return expected;
+    }
+
+    @Override
+    public String finish(StateMeta meta) throws IOException {
+        if (expected().hasNext()) {
+            throw new DamagedStateException(
+                    "the state came without " + expected().next());
+        }
+        writer.publish();
+        writer.close();
+        return rows.finish(meta);
+    }
+
+    @Override
+    public void abort() {
+        rows.abort();
+        try {
+            writer.close();
+        } catch (IOException left) {
+            // Nothing names what is in them: the cleaner deletes them after the next start.
+        }
+    }
+}

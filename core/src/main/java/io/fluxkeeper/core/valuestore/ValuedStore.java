@@ -1,0 +1,129 @@
+package io.fluxkeeper.core.valuestore;
+
+import io.fluxkeeper.core.journal.ValueFiles;
+import io.fluxkeeper.core.store.StateChunk;
+import io.fluxkeeper.core.store.StateDelta;
+import io.fluxkeeper.core.store.StateMeta;
+import io.fluxkeeper.core.store.StateStore;
+import io.fluxkeeper.core.store.StateTable;
+import io.fluxkeeper.core.store.StateVisitor;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The state in use with its large values. It decides when those are swept. */
+final class ValuedStore implements StateStore {
+    /** A sweep is due when so many files have come since the last one. */
+    private static final int NEW_FILES_MIN = 4;
+
+    /** And so many times what it read of rows: marking is to cost little beside writing. */
+    private static final int NEW_BYTES_A_ROW_BYTE = 8;
+
+    private final StateStore rows;
+    private final ValuedStores stores;
+    private final ValueFiles values;
+    private final List<ValuedPin> pins = new ArrayList<>();
+
+    private @Nullable Sweep sweep;
+    private long sweepAtBytes;
+    private boolean folded;
+
+    /** Found by a reader of a pin, whose failures are those of a transfer. This one is the peer's. */
+    private @Nullable IOException damage;
+
+    ValuedStore(StateStore rows, ValuedStores stores) {
+        this.rows = rows;
+        this.stores = stores;
+        this.values = stores.values;
+    }
+
+    @Override
+    public boolean clean(boolean anyway) throws IOException {
+        if (damage != null) {
+            throw damage;
+        }
+        Sweep running = sweep;
+        if (running == null) {
+            sweep = isSweepDue(anyway) ? new Sweep(rows, stores, this::commitAgain) : null;
+        } else if (!running.step()) {
+            sweep = null;
+            running.close();
+            sweepAtBytes = values.retiredBytes()
+                    + Math.max(NEW_FILES_MIN * values.fileBytes(), NEW_BYTES_A_ROW_BYTE * running.rowBytes());
+        }
+        return sweep != null;
+    }
+
+    private boolean isSweepDue(boolean anyway) throws IOException {
+        return !values.retired().isEmpty() && (anyway || values.retiredBytes() >= sweepAtBytes) && stores.areSettled();
+    }
+
+    /** Makes a further version, also if nothing has changed. */
+    private void commitAgain() throws IOException {
+        if (!folded) {
+            StateMeta same = rows.meta();
+            rows.fold(new StateDelta(same.applied(), same.chain(), same.digest(), List.of()));
+        }
+        commit();
+    }
+
+    @Override
+    public void fold(StateDelta delta) throws IOException {
+        folded = true;
+        rows.fold(delta);
+    }
+
+    @Override
+    public void commit() throws IOException {
+        rows.commit();
+        folded = false;
+    }
+
+    @Override
+    public Pin pin() throws IOException {
+        ValuedPin pin = new ValuedPin(rows.pin(), values, found -> damage = found);
+        pins.removeIf(ValuedPin::isReleased);
+        pins.add(pin);
+        return pin;
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (rows;
+                Sweep givenUp = sweep) {
+            sweep = null;
+            pins.forEach(ValuedPin::release);
+        }
+    }
+
+    @Override
+    public StateMeta meta() {
+        return rows.meta();
+    }
+
+    @Override
+    public void load(StateVisitor visitor) throws IOException {
+        rows.load(visitor);
+    }
+
+    @Override
+    public StateChunk read(StateTable table, String fromKey, int bytesMax) throws IOException {
+        return rows.read(table, fromKey, bytesMax);
+    }
+
+    @Override
+    public long uncommittedBytes() {
+        return rows.uncommittedBytes();
+    }
+
+    @Override
+    public boolean hasRoomToGain() {
+        return rows.hasRoomToGain();
+    }
+
+    @Override
+    public String fileName() {
+        return rows.fileName();
+    }
+}

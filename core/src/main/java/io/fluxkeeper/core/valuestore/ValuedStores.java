@@ -1,0 +1,65 @@
+package io.fluxkeeper.core.valuestore;
+
+import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.binary.BinaryReader;
+import io.fluxkeeper.core.journal.ValueFiles;
+import io.fluxkeeper.core.store.StateChunk;
+import io.fluxkeeper.core.store.StateDirectory;
+import io.fluxkeeper.core.store.StateStore;
+import io.fluxkeeper.core.store.StateStores;
+import io.fluxkeeper.core.store.StateStores.StateReceiver;
+import io.fluxkeeper.core.store.StateTable;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/** State files whose large values are in {@link ValueFiles}: whoever uses them sees whole states. */
+public final class ValuedStores implements StateStores {
+    final StateDirectory states;
+    final ValueFiles values;
+
+    public ValuedStores(StateDirectory states, ValueFiles values) {
+        this.states = states;
+        this.values = values;
+    }
+
+    @Override
+    public StateStore open(String fileName) throws IOException {
+        StateStore rows = states.open(fileName);
+        StateChunk settings = rows.read(StateTable.SETTINGS, SemanticsVersion.SETTING, 1);
+        if (settings.keys().contains(SemanticsVersion.SETTING)
+                && new BinaryReader(settings.values().get(0)).readLong() >= SemanticsVersion.VALUES_IN_JOURNAL) {
+            values.beginUse(); // the entries that came with this state may be in batches of an older format
+        }
+        return with(rows);
+    }
+
+    /** One that is open already, with its values. */
+    public StateStore with(StateStore rows) {
+        return new ValuedStore(rows, this);
+    }
+
+    /** Whether all that needs values can be asked which: no state is about to be installed, and none is damaged. */
+    boolean areSettled() throws IOException {
+        return states.names().size() == 1 && !states.hasDamaged();
+    }
+
+    @Override
+    public StateReceiver receive() throws IOException {
+        return new ValuedReceiver(states.receive(), values.writer());
+    }
+
+    @Override
+    public void delete(String fileName) throws IOException {
+        states.delete(fileName);
+    }
+
+    @Override
+    public @Nullable String keep(String fileName) throws IOException {
+        return states.keep(fileName);
+    }
+
+    @Override
+    public void deleteDamaged() throws IOException {
+        states.deleteDamaged();
+    }
+}

@@ -1,0 +1,328 @@
+package io.fluxkeeper.core.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.consensus.DurableRecord;
+import io.fluxkeeper.core.journal.DataDirectoryException;
+import io.fluxkeeper.core.journal.FaultyFiles;
+import io.fluxkeeper.core.journal.FileJournal;
+import io.fluxkeeper.core.journal.JournalBatch;
+import io.fluxkeeper.core.protocol.ClientRequest;
+import io.fluxkeeper.core.store.StateChunk;
+import io.fluxkeeper.core.store.StateMeta;
+import io.fluxkeeper.core.store.StateStore;
+import io.fluxkeeper.core.store.StateStores;
+import io.fluxkeeper.core.valuestore.UnreadableValueException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The journal is where large values live: what the cleaner, crashes, damage and operators do to them. */
+class ValuesOnDiskTest {
+    private static final int VALUE_BYTES = 1_000;
+    private static final int KEPT = 30;
+
+    private final FaultyFiles files = new FaultyFiles();
+    private final Map<String, byte[]> written = new TreeMap<>();
+    private LoneDisk peer;
+    private int writes;
+
+    /** Each segment has one value that stays, among many that do not. */
+    @BeforeEach
+    void fill() throws IOException {
+        peer = new LoneDisk(files, false);
+        overwriteAll();
+    }
+
+    private void overwriteAll() throws IOException {
+        for (int i = 0; i < KEPT; i++) {
+            put("/kept-" + i);
+            for (int again = 0; again < 6; again++) {
+                put("/hot");
+            }
+        }
+        peer.commit();
+    }
+
+    private void put(String path) throws IOException {
+        written.put(path, LoneDisk.value(++writes, VALUE_BYTES));
+        peer.put(path, written.get(path));
+    }
+
+    private static void assertHas(LoneDisk peer, Map<String, byte[]> expected) throws IOException {
+        for (Map.Entry<String, byte[]> znode : expected.entrySet()) {
+            assertThat(peer.get(znode.getKey())).as(znode.getKey()).isEqualTo(znode.getValue());
+        }
+    }
+
+    private static int indexOf(byte[] value, byte[] file) {
+        return new String(file, StandardCharsets.ISO_8859_1).indexOf(new String(value, StandardCharsets.ISO_8859_1));
+    }
+
+    private List<String> filesWith(byte[] value) {
+        return files.list().stream()
+                .filter(name -> indexOf(value, files.bytes(name)) >= 0)
+                .toList();
+    }
+
+    private void flipABitOf(String path) {
+        String file = filesWith(written.get(path)).get(0);
+        files.flipBit(file, indexOf(written.get(path), files.bytes(file)) + 77L, 3);
+    }
+
+    private long retiredBytes() {
+        return files.list().stream()
+                .filter(name -> name.startsWith("values-"))
+                .mapToLong(name -> files.bytes(name).length)
+                .sum();
+    }
+
+    @Test
+    void aValueIsOnTheDiskOnceAndACopyOfTheDirectoryHasIt() throws IOException {
+        assertThat(filesWith(written.get("/kept-3"))).singleElement().asString().startsWith("values-");
+        assertThat(peer.recovered.state().treeBytes()).isLessThan((long) KEPT * VALUE_BYTES);
+
+        assertHas(new LoneDisk(files.copy(), false), written);
+    }
+
+    @Test
+    void theCleanerKeepsTheFilesWithinThreeTimesWhatIsNeededAndItsSlack() throws IOException {
+        overwriteAll();
+        long bound = 3L * (KEPT + 16) * VALUE_BYTES + 8 * LoneDisk.SEGMENT_BYTES;
+        assertThat(retiredBytes()).isGreaterThan(2 * bound);
+
+        peer.clean();
+
+        assertThat(retiredBytes()).isLessThan(bound);
+        assertHas(peer, written);
+    }
+
+    @Test
+    void thePowerMayFailAtEachFsyncAndEachDeletionOfASweep() throws IOException {
+        int failed = 0;
+        for (int seed = 0; seed < 40; seed++) {
+            LoneDisk sweeping = new LoneDisk(files.copy(), false);
+            if (seed % 2 == 0) {
+                sweeping.files.failForce(1 + seed / 2);
+            } else {
+                sweeping.files.dieBeforeDeletion(1 + seed / 2);
+            }
+            try {
+                sweeping.clean();
+            } catch (IOException asArranged) {
+                failed++;
+            }
+            sweeping.files.crash(new SplittableRandom(seed));
+
+            LoneDisk again = new LoneDisk(sweeping.files, false);
+            again.clean();
+
+            assertThat(again.recovered.log().note()).as("seed %d", seed).isEmpty();
+            assertHas(again, written);
+        }
+        assertThat(failed).isGreaterThan(20);
+    }
+
+    /** The copy that the killed process made is in the operating system's cache alone. */
+    @Test
+    void aCopyThatWasNeverSyncedDoesNotReplaceItsOriginal() throws IOException {
+        for (int seed = 1; seed < 16; seed++) {
+            LoneDisk killed = new LoneDisk(files.copy(), false);
+            killed.files.failForce(seed);
+            assertThatThrownBy(killed::clean).isInstanceOf(IOException.class);
+            killed.files.die();
+            new LoneDisk(killed.files, false).clean();
+            killed.files.crash(new SplittableRandom(seed));
+
+            assertHas(new LoneDisk(killed.files, false), written);
+        }
+    }
+
+    @Test
+    void onAFullDiskNothingIsMovedAndWhatNobodyNeedsStillGoes() throws IOException {
+        overwriteAll();
+        long before = retiredBytes();
+        peer.recovered.store().clean(true);
+        peer.commit();
+        files.setFreeBytes(VALUE_BYTES / 2);
+
+        peer.clean();
+
+        assertThat(retiredBytes()).isLessThan(before * 2 / 3);
+        assertHas(peer, written);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"altered", "torn", "lost"})
+    void aPeerThatIsAloneSaysWhichValuesItLacksAndChangesNoFile(String damage) throws IOException {
+        String file = filesWith(written.get("/kept-3")).get(0);
+        files.die();
+        switch (damage) {
+            case "altered" -> flipABitOf("/kept-3");
+            case "torn" -> files.cut(file, indexOf(written.get("/kept-3"), files.bytes(file)) + 10L);
+            default -> files.delete(file);
+        }
+        List<String> before = files.list();
+
+        assertThatThrownBy(() -> new LoneDisk(files, false))
+                .isInstanceOf(DataDirectoryException.class)
+                .hasMessageContainingAll("the data of /kept-3 ", "--accept-loss");
+        assertThat(files.list()).isEqualTo(before);
+    }
+
+    @Test
+    void damageBesideTheValuesCostsNothing() throws IOException {
+        String file = filesWith(written.get("/kept-3")).get(0);
+        assertThat(indexOf(written.get("/kept-3"), files.bytes(file)))
+                .as("it is not in the first batch")
+                .isGreaterThan(VALUE_BYTES);
+        files.zero(file, 0, 512);
+
+        assertHas(new LoneDisk(files.copy(), false), written);
+    }
+
+    @Test
+    void acceptingTheLossOfOneValueKeepsAllElseForGood() throws IOException {
+        put("/only-in-the-journal");
+        flipABitOf("/kept-3");
+        written.remove("/kept-3");
+        files.die();
+
+        peer = new LoneDisk(files, true);
+        assertThat(peer.recovered.log().note()).contains("the data of /kept-3:");
+        files.setFreeBytes(20 * LoneDisk.SEGMENT_BYTES); // so that even the note of the loss is moved
+        peer.clean();
+        files.die();
+        peer = new LoneDisk(files, false);
+
+        assertHas(peer, written);
+        assertThat(peer.ask(LoneDisk.getData("/kept-3"))).asString().contains("SYSTEM_ERROR", "set or delete it");
+        assertThat(copyOf(peer.recovered.store().pin()).ask(LoneDisk.getData("/kept-3")))
+                .asString()
+                .contains("set or delete it");
+        put("/kept-3");
+        assertHas(peer, written);
+    }
+
+    /** As a backup is restored. */
+    private static LoneDisk copyOf(StateStore.Pin pin) throws IOException {
+        LoneDisk other = new LoneDisk(new FaultyFiles(), false);
+        StateStores.StateReceiver receiver = other.recovered.stores().receive();
+        for (Iterator<StateChunk> chunks = pin.chunks(3_000); chunks.hasNext(); ) {
+            receiver.accept(chunks.next());
+        }
+        StateMeta meta = pin.meta();
+        pin.close();
+        String file = receiver.finish(meta);
+        long next = ((FileJournal) other.recovered.journal()).lastNumber() + 1;
+        other.recovered
+                .journal()
+                .append(List.of(new JournalBatch(
+                        next,
+                        meta.applied(),
+                        List.of(
+                                new DurableRecord.Epochs(9, 9),
+                                new DurableRecord.StateInstalled(file, meta.applied(), meta.chain(), meta.digest())))));
+        other.files.crash(new SplittableRandom(1));
+        return new LoneDisk(other.files, false);
+    }
+
+    @Test
+    void aPinnedVersionKeepsItsValuesUntilItIsClosed() throws IOException {
+        Map<String, byte[]> then = new TreeMap<>(written);
+        StateStore.Pin pin = peer.recovered.store().pin();
+        overwriteAll();
+        peer.clean();
+
+        assertHas(copyOf(pin), then);
+        peer.clean();
+        assertThat(filesWith(then.get("/kept-3"))).isEmpty();
+    }
+
+    @Test
+    void aStateThatComesWithoutItsValuesIsRefusedAndLeavesNothing() throws IOException {
+        LoneDisk other = new LoneDisk(new FaultyFiles(), false);
+        List<String> before = other.files.list();
+        StateStores.StateReceiver receiver = other.recovered.stores().receive();
+        StateStore.Pin pin = peer.recovered.store().pin();
+        List<StateChunk> chunks = new ArrayList<>();
+        pin.chunks(3_000).forEachRemaining(chunks::add);
+        for (StateChunk chunk : chunks.subList(0, chunks.size() - 1)) {
+            receiver.accept(chunk);
+        }
+
+        assertThatThrownBy(() -> receiver.finish(pin.meta()))
+                .hasMessageStartingWith("the state came without the 1000 bytes");
+        receiver.abort();
+        assertThat(other.files.list()).isEqualTo(before);
+    }
+
+    @Test
+    void aKeptStateKeepsItsValuesUntilTheOperatorDeletesIt() throws IOException {
+        List<byte[]> then = List.copyOf(written.values());
+        String kept = "kept-" + peer.recovered.store().fileName();
+        files.create(kept)
+                .write(0, ByteBuffer.wrap(files.bytes(peer.recovered.store().fileName())));
+        files.create("kept-state-unreadable.mv").write(0, ByteBuffer.wrap(LoneDisk.value(0, 20_000)));
+        overwriteAll();
+
+        peer.clean();
+        assertThat(then).allMatch(value -> !filesWith(value).isEmpty());
+
+        files.delete(kept);
+        peer.clean();
+        assertThat(then).anyMatch(value -> filesWith(value).isEmpty());
+    }
+
+    @Test
+    void nothingGoesWhileADamagedStateIsKept() throws IOException {
+        files.create("damaged-state-0.mv").close();
+        List<String> before = files.list();
+
+        peer.clean();
+
+        assertThat(files.list()).isEqualTo(before);
+    }
+
+    @Test
+    void aDamagedValueIsNotHandedOnAndStopsThePeer() throws IOException {
+        flipABitOf("/kept-3");
+        StateStore.Pin pin = peer.recovered.store().pin();
+
+        assertThatThrownBy(() -> copyOf(pin)).hasCauseInstanceOf(UnreadableValueException.class);
+        assertThatThrownBy(() -> peer.recovered.store().clean(false)).isInstanceOf(UnreadableValueException.class);
+    }
+
+    @Test
+    void untilTheVersionIsRaisedAnOlderProgramFindsAllItNeeds() throws IOException {
+        int older = SemanticsVersion.VALUES_IN_JOURNAL - 1;
+        FaultyFiles disk = new FaultyFiles();
+        peer = new LoneDisk(disk, false, older, 0);
+        overwriteAll();
+        disk.die();
+        peer = new LoneDisk(disk, false);
+        overwriteAll();
+        assertThat(disk.list()).noneMatch(name -> name.startsWith("values-"));
+        assertHas(new LoneDisk(disk.copy(), false, older, 0), written);
+
+        peer.ask(new ClientRequest.ChangeSettings(Map.of(SemanticsVersion.SETTING, older + 1L)));
+        put("/kept-3");
+        peer.commit();
+
+        assertHas(new LoneDisk(disk.copy(), false), written);
+        assertThatThrownBy(() -> new LoneDisk(disk.copy(), false, older, 0))
+                .hasMessageEndingWith("start a newer version.");
+    }
+}

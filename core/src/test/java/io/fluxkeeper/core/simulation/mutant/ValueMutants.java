@@ -1,0 +1,57 @@
+package io.fluxkeeper.core.simulation.mutant;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Broken rules of the values that stay in the journal. */
+final class ValueMutants {
+    private static final String LOST = "values are kept, durable is kept";
+
+    static final List<Mutant> ALL = Stream.of(
+                    Mutant.of(
+                            "a trimmed segment goes with its values",
+                            LOST,
+                            "journal/ValueFiles",
+                            "inUse && !file.ask(Extents::isEmpty)",
+                            "false"),
+                    Mutant.of(
+                            "the cleaner forgets the values of the change log",
+                            LOST,
+                            "valuestore/NamedValues",
+                            "ChangeBlock.forEachName(row, names::add);",
+                            ""),
+                    Mutant.of(
+                            "the cleaner forgets the entries of the history",
+                            LOST,
+                            "journal/ValueHolds",
+                            "file.wasSegment &&",
+                            "false &&"),
+                    Mutant.of(
+                            "values that came with a state are not synced",
+                            LOST,
+                            "journal/ValueWriter",
+                            "file.open.force();",
+                            ""),
+                    Mutant.of(
+                            "a start does not read the values",
+                            LOST,
+                            "valuestore/ValueCheck",
+                            "check.unreadable.add(name);",
+                            ""),
+                    Mutant.of(
+                            "an answer leaves before its value is read",
+                            "reads, watch events, exact state",
+                            "replica/HeldEffects",
+                            "read <= filled &&",
+                            ""),
+                    Mutant.of(
+                            "an answer overtakes one that waits for its value",
+                            "replies in order, one-shot watches",
+                            "replica/HeldEffects",
+                            "&& countOf(receiver) == 0",
+                            ""))
+            .map(Mutant::whereValuesAreLarge)
+            .toList();
+
+    private ValueMutants() {}
+}

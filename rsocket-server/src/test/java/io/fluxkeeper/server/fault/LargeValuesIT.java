@@ -1,0 +1,243 @@
+package io.fluxkeeper.server.fault;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.FluxkeeperException;
+import io.fluxkeeper.client.ObserveSpec;
+import io.fluxkeeper.client.TreeEvent;
+import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.server.TestPorts;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.client.ZKClientConfig;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** Values that stay in the journal, with real processes; {@code core/docs/testing.md} has the sizes of the long run. */
+@Timeout(value = 1, unit = TimeUnit.HOURS)
+class LargeValuesIT {
+    private static final Duration PATIENCE = Duration.ofMinutes(10);
+    private static final int VALUE_BYTES = 100_000;
+    private static final int WRITERS = 8;
+
+    @TempDir
+    Path directory;
+
+    /** Another one for each znode and version. */
+    private static byte[] value(int znode, int version, int bytes) {
+        byte[] value = new byte[bytes];
+        new SplittableRandom((long) znode << 32 | version).nextBytes(value);
+        return value;
+    }
+
+    private static Mono<ServerReply.Data> check(FluxkeeperClient client, int znode, int version) {
+        return client.get("/v" + znode).doOnNext(read -> {
+            assertThat(read.stat().version()).as("version of /v%d", znode).isEqualTo(version);
+            assertThat(Arrays.mismatch(read.data(), value(znode, version, VALUE_BYTES)))
+                    .as("first wrong byte of /v%d", znode)
+                    .isEqualTo(-1);
+        });
+    }
+
+    /** Once the new ensemble has its semantics version. */
+    private static FluxkeeperClient connect(String... addresses) {
+        FluxkeeperClient client = FluxkeeperClient.builder()
+                .addresses(addresses)
+                .sessionTimeout(Duration.ofSeconds(60))
+                .requestTimeout(PATIENCE)
+                .connect()
+                .block(PATIENCE);
+        await().atMost(PATIENCE)
+                .until(() -> client.settings().block(PATIENCE).settings().stream()
+                        .anyMatch(setting -> setting.name().equals(SemanticsVersion.SETTING)
+                                && setting.value() >= SemanticsVersion.VALUES_IN_JOURNAL));
+        return client;
+    }
+
+    private static void create(FluxkeeperClient client, int znodes) {
+        Flux.range(0, znodes)
+                .flatMap(i -> client.create("/v" + i, value(i, 0, VALUE_BYTES)), WRITERS)
+                .blockLast(PATIENCE);
+    }
+
+    private static void checkAll(ServerProcess peer, int[] versions) {
+        FluxkeeperClient client = connect(peer.clientAddress);
+        Flux.range(0, versions.length)
+                .flatMap(i -> check(client, i, versions[i]), WRITERS)
+                .blockLast(PATIENCE);
+        client.close().block(PATIENCE);
+    }
+
+    private static List<Path> valueFiles(ServerProcess peer) throws IOException {
+        try (Stream<Path> files = Files.list(peer.data())) {
+            return files.filter(file -> file.getFileName().toString().startsWith("values-"))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    /** One peer loses a value while it runs: it serves nothing wrong, stops, and gets all of the tree from another. */
+    @Test
+    void aTreeLargerThanTheHeapIsServedAndHealed() throws IOException {
+        int[] versions = new int[Integer.getInteger("values.megabytes", 200) * (1_000_000 / VALUE_BYTES)];
+        try (ProcessEnsemble ensemble = ProcessEnsemble.prepared(directory)
+                .started(peer -> peer.heap(System.getProperty("values.heap", "128m")))) {
+            ensemble.awaitServing();
+            FluxkeeperClient client = connect(ensemble.addresses());
+            create(client, versions.length);
+            client.close().block(PATIENCE);
+            ServerProcess follower = ensemble.peer(ensemble.awaitLeader().id == 1 ? 2 : 1);
+            follower.kill();
+            follower.start();
+            ensemble.awaitServing(follower);
+            checkAll(follower, versions);
+
+            try (FileChannel file = FileChannel.open(valueFiles(follower).get(0), StandardOpenOption.WRITE)) {
+                file.write(ByteBuffer.allocate(4_096), file.size() / 2);
+            }
+            FluxkeeperClient impatient = follower.connect();
+            assertThatThrownBy(() -> Flux.range(0, versions.length)
+                            .concatMap(i -> check(impatient, i, 0))
+                            .blockLast(PATIENCE))
+                    .isInstanceOf(FluxkeeperException.class);
+            impatient.close().block(PATIENCE);
+            assertThat(follower.exitCode()).isEqualTo(70);
+            assertThat(follower.outputSinceStart()).contains("are damaged or missing on the disk");
+
+            follower.start();
+            ensemble.awaitServing(follower);
+            assertThat(follower.outputSinceStart()).contains("they lack the data of /v", " by SNAP of ");
+            checkAll(follower, versions);
+        }
+    }
+
+    /** Most writes go to a few znodes, so that each segment keeps some values and loses most: those are moved. */
+    @Test
+    @EnabledIfSystemProperty(named = "values.kills", matches = "\\d+")
+    void everyReadIsTheNewestValueWhileValuesMoveAndPeersAreKilled() throws IOException {
+        int[] versions = new int[100 * WRITERS];
+        try (ProcessEnsemble ensemble = new ProcessEnsemble(directory)) {
+            ensemble.awaitServing();
+            FluxkeeperClient client = connect(ensemble.addresses());
+            create(client, versions.length);
+            Set<Path> moved = new HashSet<>();
+            for (int round = 0; round < Integer.getInteger("values.kills"); round++) {
+                long seed = (long) round * WRITERS;
+                AtomicInteger done = new AtomicInteger();
+                CompletableFuture<Void> load = Flux.range(0, WRITERS)
+                        .flatMap(writer -> writeAndRead(client, writer, versions, new SplittableRandom(seed + writer)))
+                        .doOnNext(read -> done.incrementAndGet())
+                        .then()
+                        .toFuture();
+                await().atMost(PATIENCE).until(() -> done.get() > 300 * WRITERS || load.isDone());
+                ServerProcess victim = round % 2 == 0 ? ensemble.awaitLeader() : ensemble.peer(1 + round % 3);
+                victim.kill();
+                for (Path file : victim.output().contains(" by SNAP of ") ? List.<Path>of() : valueFiles(victim)) {
+                    if (isOfValuesAlone(file)) {
+                        moved.add(file);
+                    }
+                }
+                victim.start();
+                load.join();
+                ensemble.awaitServing();
+            }
+            client.close().block(PATIENCE);
+            ensemble.peers.forEach(peer -> checkAll(peer, versions));
+            System.out.println(Arrays.stream(versions).sum() + " writes and as many reads; " + moved.size()
+                    + " files of moved values");
+            assertThat(moved).as("files that the cleaner wrote").isNotEmpty();
+        }
+    }
+
+    private static boolean isOfValuesAlone(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            return new String(in.readNBytes(4), StandardCharsets.US_ASCII).equals("FKVV");
+        }
+    }
+
+    /** Each writer has znodes of its own, so it knows what they hold. */
+    private static Flux<ServerReply.Data> writeAndRead(
+            FluxkeeperClient client, int writer, int[] versions, SplittableRandom random) {
+        int own = versions.length / WRITERS;
+        return Flux.range(0, 400).concatMap(i -> {
+            int written = writer * own + (random.nextInt(20) == 0 ? random.nextInt(own) : 0);
+            int read = writer * own + random.nextInt(own);
+            int version = ++versions[written];
+            return client.set("/v" + written, value(written, version, VALUE_BYTES), version - 1)
+                    .then(check(client, read, versions[read]));
+        });
+    }
+
+    @Test
+    void theLargestValueIsASettingOfEachPort() throws Exception {
+        Path limits = Files.writeString(
+                directory.resolve("limits.yaml"),
+                "{limits: {requestBytesMax: 11MiB}, zookeeper: {requestBytesMax: 50MiB}}");
+        List<Integer> ports = TestPorts.take(3);
+        try (ProcessEnsemble ensemble = ProcessEnsemble.prepared(directory, "--config", limits.toString())) {
+            ensemble.peer(1).start();
+            assertThat(ensemble.peer(1).exitCode()).isEqualTo(2);
+            assertThat(ensemble.peer(1).output()).contains("zookeeper.requestBytesMax", "a heap of more than 800 MiB");
+            ensemble.started(peer -> {
+                        peer.heap("1g");
+                        peer.with("--zookeeper-port", ports.get(peer.id - 1).toString());
+                    })
+                    .awaitServing();
+            int follower = ensemble.awaitLeader().id == 1 ? 2 : 1;
+            FluxkeeperClient client = connect(ensemble.peer(follower % 3 + 1).clientAddress);
+            byte[] large = value(1, 0, 10_000_000);
+            byte[] huge = value(1, 1, 50_000_000);
+            client.create("/large", large).block(PATIENCE);
+            Flux<byte[]> observed = client.observe(ObserveSpec.znode("/large").includingData())
+                    .ofType(TreeEvent.OfZnode.class)
+                    .map(TreeEvent.OfZnode::data);
+            assertThat(Arrays.mismatch(observed.blockFirst(PATIENCE), large)).isEqualTo(-1);
+
+            ZKClientConfig roomy = new ZKClientConfig();
+            roomy.setProperty("jute.maxbuffer", Integer.toString(50 << 20));
+            try (ZooKeeper other = new ZooKeeper("127.0.0.1:" + ports.get(follower - 1), 40_000, event -> {}, roomy)) {
+                other.setData("/large", huge, 0);
+                assertThat(Arrays.mismatch(other.getData("/large", false, null), huge))
+                        .isEqualTo(-1);
+            }
+
+            assertThat(Arrays.mismatch(
+                            client.sync()
+                                    .then(client.get("/large"))
+                                    .block(PATIENCE)
+                                    .data(),
+                            huge))
+                    .isEqualTo(-1);
+            assertThatThrownBy(() -> observed.blockFirst(PATIENCE))
+                    .hasMessageContaining("watch without data, and get them");
+            client.close().block(PATIENCE);
+        } finally {
+            TestPorts.giveBack(ports);
+        }
+    }
+}
