@@ -115,17 +115,25 @@ final class Deliveries {
             told = applied;
             effects.add(new ReplicaEffect.AppliedUpTo(applied));
         }
-        if (!applied.equals(folded) && isFoldDue()) {
-            folded = applied;
-            foldDueTick = context.tick + Math.max(1, FOLD_MILLIS / context.config.tickMillis());
-            StateMachine state = context.state;
-            effects.add(new ReplicaEffect.Fold(
-                    new StateDelta(applied, chain, state.digest(), state.takeChanges(), loggedBytes)));
-            loggedBytes = 0;
+        if (isFoldDue()) {
+            fold(effects);
         }
         List<Entry> executed = due;
         due = delivered;
         delivered = executed;
+    }
+
+    /** Tells the store of all that was executed, if it does not know of it. */
+    void fold(List<ReplicaEffect> effects) {
+        StateMachine state = context.state;
+        if (state.applied().equals(folded)) {
+            return;
+        }
+        folded = state.applied();
+        foldDueTick = context.tick + Math.max(1, FOLD_MILLIS / context.config.tickMillis());
+        effects.add(new ReplicaEffect.Fold(
+                new StateDelta(folded, chain, state.digest(), state.takeChanges(), loggedBytes)));
+        loggedBytes = 0;
     }
 
     /**

@@ -367,6 +367,9 @@ public final class Replica {
                 "the fetched state is of %s, the leader said %s",
                 state.applied(),
                 install.zxid());
+        if (install.keepOld()) {
+            deliveries.fold(effects); // the state that is kept is to have its last changes too
+        }
         context.state = state;
         versions.stateReplaced(gate, effects);
         transfer(install); // before what shows the new state

@@ -113,7 +113,8 @@ class SimulationTest {
         "zab, 3000239",
         "multi-paxos, 1136",
         "multi-paxos, 1471",
-        "multi-paxos, 5400"
+        "multi-paxos, 5400",
+        "multi-paxos, 13000148"
     })
     void whatASeedFoundStaysMended(String consensus, long seed) throws InterruptedException {
         new SimulationRun(consensus, false, totals -> {}).run(seed, seed);
