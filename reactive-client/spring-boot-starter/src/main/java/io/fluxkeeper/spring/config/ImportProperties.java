@@ -12,7 +12,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  */
 @ConfigurationProperties(ImportProperties.PREFIX)
 public record ImportProperties(
-        @DefaultValue("5s") Duration timeout,
+        @DefaultValue("10s") Duration timeout,
         @DefaultValue("true") boolean refresh) {
     static final String PREFIX = "fluxkeeper.config";
 
