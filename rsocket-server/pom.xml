@@ -233,6 +233,16 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables>
+            <!-- So that ZooKeeper's client takes the values of LargeValuesIT. -->
+            <jute.maxbuffer>52428800</jute.maxbuffer>
+          </systemPropertyVariables>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
       </plugin>
       <!-- target/fluxkeeper-VERSION.tar.gz and .zip, for whoever runs peers. -->

@@ -8,7 +8,6 @@ import io.netty.resolver.NoopAddressResolverGroup;
 import io.netty.util.concurrent.Future;
 import io.rsocket.DuplexConnection;
 import io.rsocket.transport.ClientTransport;
-import io.rsocket.transport.netty.RSocketLengthCodec;
 import io.rsocket.transport.netty.TcpDuplexConnection;
 import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
@@ -94,7 +93,7 @@ public final class LinkTransport implements ClientTransport {
                         tls.begin(channel, host, connectTimeout);
                     }
                 })
-                .doOnConnected(tcp -> tcp.addHandlerLast(new RSocketLengthCodec(frameBytesMax)));
+                .doOnConnected(tcp -> tcp.addHandlerLast(new FrameCutter(frameBytesMax)));
         this.asLiving = tcp ->
                 LiveConnection.dialled(new TcpDuplexConnection("client", tcp), tcp.channel(), keepAlive, listener);
     }

@@ -30,7 +30,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.zookeeper.ZooKeeper;
-import org.apache.zookeeper.client.ZKClientConfig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -218,9 +217,9 @@ class LargeValuesIT {
                     .map(TreeEvent.OfZnode::data);
             assertThat(Arrays.mismatch(observed.blockFirst(PATIENCE), large)).isEqualTo(-1);
 
-            ZKClientConfig roomy = new ZKClientConfig();
-            roomy.setProperty("jute.maxbuffer", Integer.toString(50 << 20));
-            try (ZooKeeper other = new ZooKeeper("127.0.0.1:" + ports.get(follower - 1), 40_000, event -> {}, roomy)) {
+            // The build sets jute.maxbuffer: that client reads it once, for all of the process.
+
+            try (ZooKeeper other = new ZooKeeper("127.0.0.1:" + ports.get(follower - 1), 40_000, event -> {})) {
                 other.setData("/large", huge, 0);
                 assertThat(Arrays.mismatch(other.getData("/large", false, null), huge))
                         .isEqualTo(-1);

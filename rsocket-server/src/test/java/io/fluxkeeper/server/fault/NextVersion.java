@@ -30,15 +30,16 @@ final class NextVersion {
         edit(
                 "tree/Znode",
                 "        out.writeByte(isContainer() ? CONTAINER_FORMAT : ephemeralOwner < 0 ? TTL_FORMAT : FORMAT);",
-                "        boolean noted = ephemeralOwner >= 0 && data != null && new String(data).startsWith(\"" + NOTE
+                "        boolean noted = ephemeralOwner >= 0 && data instanceof byte[] text && new String(text).startsWith(\""
+                        + NOTE
                         + "\");\n" + "        out.writeByte(noted ? 4 : isContainer() ? CONTAINER_FORMAT\n"
                         + "                : ephemeralOwner < 0 ? TTL_FORMAT : FORMAT);",
-                "        out.writeBytes(data);\n",
-                "        out.writeBytes(data);\n        if (noted) {\n            out.writeInt(data.length);\n        }\n",
+                "        out.writeBytes((byte[]) data);\n",
+                "        out.writeBytes((byte[]) data);\n        if (noted) {\n            out.writeInt(dataLength);\n        }\n",
                 "if (format < FORMAT || format > TTL_FORMAT) {",
                 "if (format < FORMAT || format > 4) {",
                 "            in.requireEnd();\n",
-                "            if (format == 4 && in.readInt() != data.length) {\n"
+                "            if (format == 4 && in.readInt() != ((byte[]) data).length) {\n"
                         + "                throw new MalformedBytesException(\"the note is lost\");\n            }\n"
                         + "            in.requireEnd();\n");
         program.compile();
