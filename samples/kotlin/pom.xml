@@ -58,7 +58,6 @@
   </dependencies>
 
   <build>
-    <testSourceDirectory>src/test/kotlin</testSourceDirectory>
     <plugins>
       <plugin>
         <groupId>org.jetbrains.kotlin</groupId>
@@ -76,5 +75,6 @@
         </executions>
       </plugin>
     </plugins>
+    <testSourceDirectory>src/test/kotlin</testSourceDirectory>
   </build>
 </project>
