@@ -8,6 +8,7 @@ import io.netty.resolver.NoopAddressResolverGroup;
 import io.netty.util.concurrent.Future;
 import io.rsocket.DuplexConnection;
 import io.rsocket.transport.ClientTransport;
+import io.rsocket.transport.netty.RSocketLengthCodec;
 import io.rsocket.transport.netty.TcpDuplexConnection;
 import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
@@ -93,7 +94,8 @@ public final class LinkTransport implements ClientTransport {
                         tls.begin(channel, host, connectTimeout);
                     }
                 })
-                .doOnConnected(tcp -> tcp.addHandlerLast(new FrameCutter(frameBytesMax)));
+                .doOnConnected(tcp ->
+                        tcp.addHandlerLast(new TextCheck()).addHandlerLast(new RSocketLengthCodec(frameBytesMax)));
         this.asLiving = tcp ->
                 LiveConnection.dialled(new TcpDuplexConnection("client", tcp), tcp.channel(), keepAlive, listener);
     }

@@ -1,0 +1,30 @@
+package io.fluxkeeper.link;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.CorruptedFrameException;
+import io.rsocket.frame.FrameLengthCodec;
+
+/**
+ * Notices by the first bytes of a connection that they are text, and then leaves. The first letters of {@code HTTP/1.1} are
+ * a length that a frame may have; but no connection begins with a stream whose number is as high as the next ones say.
+ */
+final class TextCheck extends ChannelInboundHandlerAdapter {
+    private static final int STREAM_AT = FrameLengthCodec.FRAME_LENGTH_SIZE;
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        context.pipeline().remove(this);
+        if (message instanceof ByteBuf in && isText(in)) {
+            in.release();
+            context.fireExceptionCaught(new CorruptedFrameException("it begins with text"));
+        } else {
+            context.fireChannelRead(message);
+        }
+    }
+
+    private static boolean isText(ByteBuf in) {
+        return in.readableBytes() > STREAM_AT && in.getByte(in.readerIndex() + STREAM_AT) >= ' ';
+    }
+}
