@@ -96,7 +96,7 @@ final class RecipeScenarios {
 
     private Flux<?> again(String name, FluxkeeperClient client, LockSpec spec, int weight) {
         return Locks.of(client)
-                .using(spec, fence -> hold(name, "the lock", weight, work()))
+                .using(spec, fence -> hold(name, "the lock", weight, longWork()))
                 .onErrorComplete(LeaseLostException.class)
                 .repeat();
     }
@@ -109,7 +109,7 @@ final class RecipeScenarios {
                                 name,
                                 "the office",
                                 2,
-                                work().then(term.resign()).then(Mono.never()))));
+                                longWork().then(term.resign()).then(Mono.never()))));
         eachGetsATurn();
     }
 
@@ -234,6 +234,11 @@ final class RecipeScenarios {
 
     private Mono<Long> work() {
         return Mono.defer(() -> Mono.delay(ofMillis(ensemble.random().nextInt(2_000))));
+    }
+
+    /** Outlasts a session, so only its cancellation keeps it from overlapping with the next holder's. */
+    private Mono<Long> longWork() {
+        return work().delaySubscription(SimulatedEnsemble.SESSION_TIMEOUT);
     }
 
     /** A process that is paused or dead does no work, so it does not count. */

@@ -7,7 +7,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs {@link RecipeScenarios}, half of the seeds with each algorithm; {@code -Dsimulated.seeds=N} for more. */
 class SimulatedRecipesTest {
-    private static final int SEEDS = Integer.getInteger("simulated.seeds", 10);
+    private static final int SEEDS = Integer.getInteger("simulated.seeds", 20);
 
     @ParameterizedTest
     @MethodSource("io.fluxkeeper.testing.simulated.RecipeScenarios#all")
