@@ -45,6 +45,8 @@ final class Enrolment {
     private final BitSet inUse = new BitSet();
 
     private @Nullable Registration registration;
+    private @Nullable Tenure currentTenure;
+    private Disposable laterGain = Disposables.disposed();
     private Disposable clock = Disposables.disposed();
     private SessionEvent.@Nullable Lost lost;
 
@@ -95,6 +97,7 @@ final class Enrolment {
 
     private void enter(FluxkeeperClient session, SessionEvent opened) {
         Tenure tenure = Tenure.of(session, opened.session(), null);
+        currentTenure = tenure;
         register(session);
         clock = tenure.certain()
                 .then(Mono.fromRunnable(() -> turns.take(() -> setCertain(true))))
@@ -130,6 +133,7 @@ final class Enrolment {
 
     private void leaveSession() {
         clock.dispose();
+        laterGain.dispose();
         certain = false;
         if (registration != null) {
             registration.stop();
@@ -185,6 +189,12 @@ final class Enrolment {
     }
 
     private void gain(int partition, Registration mine) {
+        Tenure tenure = currentTenure;
+        if (tenure != null && tenure.left().isZero()) { // after a pause, an assignment may overtake the clock's timer
+            laterGain.dispose();
+            laterGain = tenure.certain().subscribe(null, null, () -> turns.take(this::compare));
+            return;
+        }
         String right = "partition " + partition + " of " + directory.parent();
         Fence fence = Fence.of(mine.session(), right, mine.since(), List.of(mine.path()));
         Holding holding = new Holding(partition, fence, released -> turns.take(() -> released(released)));
@@ -251,6 +261,7 @@ final class Enrolment {
         over = true;
         following.dispose();
         clock.dispose();
+        laterGain.dispose();
         holdings.values().forEach(Holding::end);
         if (registration != null) {
             registration.leave();
