@@ -49,6 +49,7 @@ import org.slf4j.LoggerFactory;
  */
 final class RunningPeer implements ReplicaListener {
     private static final Logger LOG = LoggerFactory.getLogger(FluxkeeperServer.class);
+    private static final long FIRST_TRANSACTION_MILLIS_MAX = 3_000;
 
     private final ServerConfig config;
     private final PeerParts parts;
@@ -365,6 +366,19 @@ final class RunningPeer implements ReplicaListener {
             LOG.info("peer {}: {}", config.id(), words);
         }
         if (changed.serving()) {
+            becomeReady();
+        }
+    }
+
+    /**
+     * The first transaction of a new ensemble raises its version; before it, newer requests are refused and ACLs are ignored. There
+     * is no such transaction while a peer is missing or runs an older release, so the wait has a limit.
+     */
+    private void becomeReady() {
+        if (status.applied().equals(Zxid.ZERO)) {
+            CompletableFuture<Void> unused =
+                    serving.completeOnTimeout(null, FIRST_TRANSACTION_MILLIS_MAX, TimeUnit.MILLISECONDS);
+        } else {
             serving.complete(null);
         }
     }
@@ -395,6 +409,9 @@ final class RunningPeer implements ReplicaListener {
     @Override
     public void applied(Zxid zxid) {
         status = status.with(zxid);
+        if (!serving.isDone() && status.serving()) {
+            becomeReady();
+        }
     }
 
     @Override

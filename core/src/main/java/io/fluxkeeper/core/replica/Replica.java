@@ -339,6 +339,7 @@ public final class Replica {
             if (context.isLeading()) {
                 leaderDesk.established(context.broadcast.lastLogged());
                 versions.leading(context.broadcast.lastLogged());
+                versions.tick(leaderDesk); // a new ensemble has its version before its first session
             }
             desks.forEach(Desk::leaderFound);
         }

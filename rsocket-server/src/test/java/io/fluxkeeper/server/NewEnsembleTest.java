@@ -1,0 +1,39 @@
+package io.fluxkeeper.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.FluxkeeperClientBuilder;
+import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.server.config.ConfigKey;
+import java.time.Duration;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import reactor.core.publisher.Mono;
+
+/** A new ensemble takes every kind of request from the start. Its ticks are slow here, so that nothing can wait for one. */
+class NewEnsembleTest {
+    private static final Duration SOON = Duration.ofSeconds(50);
+
+    @ParameterizedTest(name = "{0}, {1} peers, session {2}")
+    @CsvSource({"zab, 1, true", "zab, 3, false", "multi-paxos, 1, false", "multi-paxos, 3, true"})
+    void theFirstRequestMayBeOfTheNewestKind(String consensus, int peers, boolean session) {
+        EmbeddedEnsemble ensemble = EmbeddedEnsemble.start(
+                        peers, peer -> peer.set(ConfigKey.CONSENSUS, consensus).set(ConfigKey.TICK_TIME, "300ms"))
+                .block(SOON);
+        try {
+            FluxkeeperClientBuilder builder = FluxkeeperClient.builder()
+                    .addresses(ensemble.addresses().get(0).toString())
+                    .requestTimeout(SOON);
+            Mono<FluxkeeperClient> client = session
+                    ? builder.connect()
+                    : ensemble.ready().then(builder.withoutSession().connect());
+            ServerReply.Created created = Mono.usingWhen(
+                            client, first -> first.createOrGet("/a", null), FluxkeeperClient::close)
+                    .block(SOON);
+            assertThat(created.path().value()).isEqualTo("/a");
+        } finally {
+            ensemble.close().block(SOON);
+        }
+    }
+}
