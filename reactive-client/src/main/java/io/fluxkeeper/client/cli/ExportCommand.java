@@ -7,14 +7,13 @@ import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.ZnodePath;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
@@ -40,8 +39,8 @@ final class ExportCommand extends ServiceCommand {
             description = "What to begin with; / for everything but what the service keeps for itself.")
     private ZnodePath path = ZnodePath.ROOT;
 
-    /** One that is to be printed. @param acl null for open to all, or not asked for */
-    private record Znode(TreeEvent.Present there, @Nullable List<Acl> acl) {}
+    /** @param acl of the event's znode; null for open to all, or not asked for */
+    private record Seen(TreeEvent event, @Nullable List<Acl> acl) {}
 
     @Override
     int run(Service service) throws InterruptedException {
@@ -50,54 +49,62 @@ final class ExportCommand extends ServiceCommand {
             surroundings().console().complain("NO_NODE: " + path + " does not exist");
             return Cli.REFUSED;
         }
-        AtomicInteger beginnings = new AtomicInteger();
-        Flux<TreeEvent.Present> znodes = client.observe(
-                        ObserveSpec.subtree(path.value()).includingData())
-                .doOnNext(event -> {
-                    if (event instanceof TreeEvent.Reset && beginnings.incrementAndGet() > 1) {
-                        throw new IllegalStateException("it begins anew");
-                    }
-                })
-                .takeUntil(event -> event instanceof TreeEvent.Exact)
-                .ofType(TreeEvent.Present.class)
-                .filter(znode -> lasts(znode) && !ServiceZnodes.contain(client.root(), znode.path()));
-        try {
-            print(service, znodes, client);
-            return Cli.OK;
-        } catch (IllegalStateException failed) {
-            if (beginnings.get() < 2) {
-                throw failed;
+        // Znodes change while they are read: the lines are those of one moment only when the last has come.
+        try (SpooledLines lines = new SpooledLines()) {
+            Optional<IOException> failure = service.awaitEnd(client.observe(
+                            ObserveSpec.subtree(path.value()).includingData())
+                    .takeUntil(event -> event instanceof TreeEvent.Exact)
+                    .filter(event -> !(event instanceof TreeEvent.OfZnode znode
+                            && ServiceZnodes.contain(client.root(), znode.path())))
+                    .flatMapSequential(event -> with(client, event), LISTS_MAX)
+                    .publishOn(Schedulers.boundedElastic(), LISTS_MAX)
+                    .<IOException>handle((seen, failures) -> {
+                        try {
+                            note(seen, lines);
+                        } catch (IOException cannot) {
+                            failures.next(cannot);
+                        }
+                    })
+                    .next()
+                    .singleOptional());
+            if (failure.isPresent()) {
+                throw failure.get();
             }
-            surroundings()
-                    .console()
-                    .complain("the peer was lost, and what was printed is not of one moment: try again");
-            return Cli.NOT_REACHABLE;
+            lines.forEach(surroundings().console().out()::println);
+            return Cli.OK;
+        } catch (IOException cannot) {
+            surroundings().console().complain("the export needs a temporary file of its size: " + cannot.getMessage());
+            return Cli.REFUSED;
         }
     }
 
-    private void print(Service service, Flux<TreeEvent.Present> znodes, FluxkeeperClient client)
-            throws InterruptedException {
-        service.awaitEnd(znodes.flatMapSequential(znode -> with(client, znode), LISTS_MAX)
-                .publishOn(Schedulers.boundedElastic())
-                .doOnNext(znode -> surroundings().console().out().println(line(znode)))
-                .then(Mono.just(true)));
+    private static void note(Seen seen, SpooledLines lines) throws IOException {
+        if (seen.event instanceof TreeEvent.Reset) {
+            lines.clear();
+        } else if (seen.event instanceof TreeEvent.OfZnode znode) {
+            if (lasts(znode)) {
+                lines.put(znode.path(), line(znode, seen.acl).toString());
+            } else {
+                lines.remove(znode.path());
+            }
+        }
     }
 
-    private static boolean lasts(TreeEvent.Present znode) {
+    private static boolean lasts(TreeEvent.OfZnode znode) {
         return znode.stat() != null && znode.stat().ephemeralOwner().equals(SessionId.NONE);
     }
 
-    private Mono<Znode> with(FluxkeeperClient client, TreeEvent.Present znode) {
-        return withAcl
+    private Mono<Seen> with(FluxkeeperClient client, TreeEvent event) {
+        return withAcl && event instanceof TreeEvent.OfZnode znode && lasts(znode)
                 ? client.acl(znode.path().value())
                         .map(access -> Optional.ofNullable(access.acl()))
                         .onErrorResume(NoNodeException.class, gone -> Mono.just(Optional.empty()))
-                        .map(acl -> new Znode(znode, acl.orElse(null)))
-                : Mono.just(new Znode(znode, null));
+                        .map(acl -> new Seen(event, acl.orElse(null)))
+                : Mono.just(new Seen(event, null));
     }
 
-    private static JsonLine line(Znode znode) {
-        JsonLine line = new JsonLine().put("path", znode.there.path().value()).putData(znode.there.data());
-        return znode.acl == null ? line : line.put("acl", AclText.of(znode.acl));
+    private static JsonLine line(TreeEvent.OfZnode znode, @Nullable List<Acl> acl) {
+        JsonLine line = new JsonLine().put("path", znode.path().value()).putData(znode.data());
+        return acl == null ? line : line.put("acl", AclText.of(acl));
     }
 }

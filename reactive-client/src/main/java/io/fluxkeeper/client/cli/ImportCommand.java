@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.cli;
 
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -8,10 +9,8 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NodeExistsException;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.ZnodePath;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,7 +43,8 @@ final class ImportCommand extends ServiceCommand {
     /** Writes under way; a session applies them in order. */
     private static final int WRITES_MAX = 64;
 
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = new ObjectMapper().enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
+    private static final List<String> FIELDS = List.of("path", "data", "dataBase64", "acl");
 
     @Option(names = "--overwrite", description = "Give znodes that are there already the data of the file.")
     private boolean overwrite;
@@ -75,25 +75,23 @@ final class ImportCommand extends ServiceCommand {
     @Override
     int run(Service service) throws InterruptedException {
         AtomicInteger written = new AtomicInteger();
-        try (BufferedReader lines = new BufferedReader(new InputStreamReader(open(), StandardCharsets.UTF_8))) {
+        try (InputStream in = open();
+                JsonParser lines = JSON.createParser(in)) {
             FluxkeeperClient client = service.forWrites();
-            AtomicInteger number = new AtomicInteger();
-            Flux<Wanted> wanted = Flux.<Wanted>generate(sink -> next(lines, number.incrementAndGet(), sink))
-                    .subscribeOn(Schedulers.boundedElastic());
+
+            Flux<Wanted> wanted =
+                    Flux.<Wanted>generate(sink -> next(lines, sink)).subscribeOn(Schedulers.boundedElastic());
             service.awaitEnd(wanted.flatMapSequential(
                             znode -> write(client, znode).doOnNext(done -> written.incrementAndGet()), WRITES_MAX)
                     .then(Mono.just(true)));
+            if (unreadable != null) {
+                surroundings().console().complain(unreadable + "; " + written + " were written before");
+                return Cli.REFUSED;
+            }
             print(() -> written + " znodes", () -> new JsonLine().put("znodes", written.get()));
             return Cli.OK;
         } catch (IOException cannot) {
             throw wrong(file + " cannot be read: " + cannot.getMessage());
-        } catch (IllegalStateException failed) {
-            String why = unreadable;
-            if (why == null) {
-                throw failed;
-            }
-            surroundings().console().complain(why + "; " + written + " were written before");
-            return Cli.REFUSED;
         } catch (NodeExistsException there) {
             surroundings()
                     .console()
@@ -112,31 +110,47 @@ final class ImportCommand extends ServiceCommand {
         return surroundings().console().in();
     }
 
-    private void next(BufferedReader lines, int number, SynchronousSink<Wanted> sink) {
+    /** What cannot be read ends the file, so that the writes under way are finished and counted. */
+    private void next(JsonParser lines, SynchronousSink<Wanted> sink) {
         try {
-            String line = lines.readLine();
-            if (line == null) {
-                sink.complete();
-            } else {
-                sink.next(parse(number == 1 && line.startsWith("\ufeff") ? line.substring(1) : line));
+            if (lines.nextToken() != null) {
+                sink.next(parse(JSON.readTree(lines)));
+                return;
             }
+        } catch (JsonProcessingException noJson) {
+            unreadable = place(lines) + "this is no JSON object: " + noJson.getOriginalMessage();
         } catch (IOException | IllegalArgumentException | TypeConversionException wrong) {
-            unreadable = "line " + number + " of " + file + ": " + wrong.getMessage();
-            sink.error(wrong);
+            unreadable = place(lines) + wrong.getMessage();
+        }
+        sink.complete();
+    }
+
+    private String place(JsonParser lines) {
+        return "line " + lines.currentLocation().getLineNr() + " of " + file + ": ";
+    }
+
+    /** Passing over any of this would create a znode without its data, or open to all. */
+    private static void requireUnderstood(JsonNode json) {
+        json.fieldNames().forEachRemaining(name -> {
+            if (!FIELDS.contains(name)) {
+                throw new IllegalArgumentException(
+                        "there is no field " + JsonLine.quote(name) + "; there are " + String.join(", ", FIELDS));
+            }
+            if (json.hasNonNull(name) && !json.get(name).isTextual()) {
+                throw new IllegalArgumentException(name + " must be a string in quotes, or null");
+            }
+        });
+        if (json.hasNonNull("data") && json.hasNonNull("dataBase64")) {
+            throw new IllegalArgumentException("a line has data or dataBase64, not both");
         }
     }
 
-    private Wanted parse(String line) {
-        JsonNode json;
-        try {
-            json = JSON.readTree(line);
-        } catch (JsonProcessingException noJson) {
-            throw new IllegalArgumentException("this is no JSON object: " + noJson.getOriginalMessage());
-        }
+    private Wanted parse(JsonNode json) {
         JsonNode path = json.path("path");
         if (!path.isTextual()) {
             throw new IllegalArgumentException("a line is like {\"path\":\"/a\",\"data\":\"text\"}, or has dataBase64");
         }
+        requireUnderstood(json);
         JsonNode text = json.path("data");
         JsonNode base64 = json.path("dataBase64");
         byte[] data = base64.isTextual()

@@ -2,15 +2,20 @@ package io.fluxkeeper.server.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.server.EmbeddedEnsemble;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import reactor.core.Disposable;
+import reactor.core.publisher.Flux;
 
 /** A subtree becomes lines of text, and the lines a subtree again. */
 @Timeout(120)
@@ -69,6 +74,53 @@ class ExportCommandTest {
                 .as("nobody may write to it")
                 .contains("NO_AUTH");
         assertThat(shell.run("get", "/app").out()).startsWith("ü");
+    }
+
+    @Test
+    void anExportUnderWritesIsOfOneMoment() {
+        FluxkeeperClient client =
+                FluxkeeperClient.builder().addresses(shell.address()).connect().block(SOON);
+        Flux.range(1_000, 1_000)
+                .flatMap(i ->
+                        client.createWithParents("/busy/" + i, "x".repeat(1_000).getBytes(StandardCharsets.UTF_8)))
+                .blockLast(SOON);
+        Disposable writes = Flux.range(0, 100_000)
+                .map(i -> i.toString().getBytes(StandardCharsets.UTF_8))
+                .flatMap(
+                        value -> client.multi()
+                                .set("/busy/1000", value, -1)
+                                .set("/busy/1999", value, -1)
+                                .commit(),
+                        4)
+                .subscribe();
+        try {
+            List<String> lines = shell.run("export", "/busy").lines();
+            assertThat(lines).hasSize(1_001);
+            assertThat(lines.get(1).replace("/busy/1000", "/busy/1999")).isEqualTo(lines.get(1_000));
+        } finally {
+            writes.dispose();
+            client.close().block(SOON);
+        }
+    }
+
+    @Test
+    void linesMayBeLaidOutAndSavedByOtherPrograms() throws Exception {
+        Path file = Files.writeString(
+                directory.resolve("lines"),
+                "\ufeff\r\n{\r\n \"path\": \"/wide\",\r\n \"data\": \"ü\"\r\n}\r\n\r\n",
+                StandardCharsets.UTF_16LE);
+        assertThat(shell.run("import", file.toString()).err()).isEmpty();
+        assertThat(shell.run("get", "/wide").out()).startsWith("ü");
+    }
+
+    @Test
+    void dataIsNeverDroppedInSilence() {
+        assertThat(shell.withInput("{\"path\":\"/n\",\"data\":5}", "import", "-")
+                        .err())
+                .contains("data must be a string");
+        assertThat(shell.withInput("{\"path\":\"/n\"}\n{\"path\":\"/o\",\"Data\":\"5\"}", "import", "-")
+                        .err())
+                .contains("line 2", "no field \"Data\"", "1 were written");
     }
 
     @Test
