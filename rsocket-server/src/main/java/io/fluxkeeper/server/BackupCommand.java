@@ -1,27 +1,26 @@
 package io.fluxkeeper.server;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.fluxkeeper.core.backup.BackupReader;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.link.tls.TlsFiles;
 import io.fluxkeeper.server.migration.NewFile;
 import io.fluxkeeper.server.migration.Tool;
 import io.netty.handler.ssl.JdkSslContext;
-import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.PrintStream;
-import java.net.ConnectException;
+import java.net.HttpURLConnection;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
+import javax.net.ssl.HttpsURLConnection;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -38,11 +37,11 @@ import picocli.CommandLine.Parameters;
             ""
         },
         footer = {"", "Exit codes: 0 done, 1 refused or damaged, 2 wrong usage, 3 the peer is not reached."})
-final class BackupCommand implements Tool {
+final class BackupCommand extends Tool {
     static final String NAME = "backup";
 
-    private static final int BUFFER_BYTES = 1 << 20;
-    private static final Duration CONNECT_MAX = Duration.ofSeconds(10);
+    private static final int CONNECT_MILLIS_MAX = 10_000;
+    private static final int SILENCE_MILLIS_MAX = 60_000;
 
     @Parameters(index = "0", paramLabel = "FILE", description = "Where to write it; there must be no such file yet.")
     private Path file = Path.of("");
@@ -70,13 +69,6 @@ final class BackupCommand implements Tool {
     @Option(names = "--cert", paramLabel = "FILE", description = "Your own certificate, and its key (PEM).")
     private @Nullable Path certificate;
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Print this help.")
-    @SuppressWarnings("UnusedVariable") // read by the parser
-    private boolean help;
-
     /** The peer is not there, or has gone. */
     static final class NotReachedException extends IOException {
         private static final long serialVersionUID = 1L;
@@ -93,42 +85,63 @@ final class BackupCommand implements Tool {
         AtomicReference<StateMeta> meta = new AtomicReference<>();
         NewFile.write(file, unfinished -> {
             fetch(unfinished);
-            meta.set(check(unfinished));
+            meta.set(new BackupFile(unfinished).check());
         });
         out.println("the state at " + Objects.requireNonNull(meta.get()).applied() + " is in " + file + ", "
                 + Files.size(file) + " bytes");
     }
 
-    private void fetch(Path to) throws IOException, InterruptedException {
-        HttpClient.Builder client = HttpClient.newBuilder().connectTimeout(CONNECT_MAX);
-        boolean secure = ca != null || certificate != null;
-        if (secure && new TlsFiles(certificate, certificate, ca).forClient() instanceof JdkSslContext tls) {
-            client.sslContext(tls.context());
-        }
-        HttpRequest.Builder request =
-                HttpRequest.newBuilder(URI.create((secure ? "https://" : "http://") + admin + "/backup"));
-        if (tokenFile != null) {
-            request.header(
-                    "Authorization", "Bearer " + Files.readString(tokenFile).strip());
-        }
-        HttpResponse<InputStream> response;
+    private void fetch(Path to) throws IOException {
+        HttpURLConnection connection = connection();
         try {
-            response = client.build().send(request.build(), HttpResponse.BodyHandlers.ofInputStream());
-        } catch (ConnectException | java.net.http.HttpTimeoutException notThere) {
-            throw new NotReachedException("nobody answers at " + admin, notThere);
-        }
-        try (InputStream body = response.body()) {
-            if (response.statusCode() != 200) {
-                throw new IOException(admin + " refuses: "
-                        + new ObjectMapper().readTree(body).path("error").asText("status " + response.statusCode()));
+            if (connection.getResponseCode() != HttpURLConnection.HTTP_OK) {
+                throw new IOException(admin + " refuses: " + refusal(connection));
             }
-            Files.copy(body, to, StandardCopyOption.REPLACE_EXISTING);
+            try (InputStream body = connection.getInputStream();
+                    OutputStream written = Files.newOutputStream(to)) {
+                body.transferTo(written);
+            }
+        } catch (SocketException | SocketTimeoutException | UnknownHostException notThere) {
+            throw new NotReachedException(
+                    "nobody answers at " + admin + " (" + notThere.getMessage()
+                            + "); is it the admin port, and does it need --ca?",
+                    notThere);
+        } finally {
+            connection.disconnect();
         }
     }
 
-    private static StateMeta check(Path written) throws IOException {
-        try (InputStream in = new BufferedInputStream(Files.newInputStream(written), BUFFER_BYTES)) {
-            return new BackupReader(in).read(chunk -> {});
+    /** Java's newer HTTP client cannot limit how long a peer is silent in the middle of an answer. */
+    private HttpURLConnection connection() throws IOException {
+        boolean secure = ca != null || certificate != null;
+        URI page = URI.create((secure ? "https://" : "http://") + admin + "/backup");
+        if (page.getPort() < 0) {
+            throw new IOException("--admin takes HOST:PORT, not " + admin);
+        }
+        HttpURLConnection connection = (HttpURLConnection) page.toURL().openConnection();
+        connection.setConnectTimeout(CONNECT_MILLIS_MAX);
+        connection.setReadTimeout(SILENCE_MILLIS_MAX);
+        connection.setInstanceFollowRedirects(false);
+        connection.setRequestProperty("Accept", "*/*");
+        if (connection instanceof HttpsURLConnection https
+                && new TlsFiles(certificate, certificate, ca).forClient() instanceof JdkSslContext tls) {
+            https.setSSLSocketFactory(tls.context().getSocketFactory());
+        }
+        if (tokenFile != null) {
+            connection.setRequestProperty(
+                    "Authorization", "Bearer " + Files.readString(tokenFile).strip());
+        }
+        return connection;
+    }
+
+    private static String refusal(HttpURLConnection connection) throws IOException {
+        String status = "status " + connection.getResponseCode();
+        try (InputStream body = connection.getErrorStream()) {
+            return body == null
+                    ? status
+                    : new ObjectMapper().readTree(body).path("error").asText(status);
+        } catch (JsonProcessingException notOurs) {
+            return status + "; is it the admin port of a peer?";
         }
     }
 }

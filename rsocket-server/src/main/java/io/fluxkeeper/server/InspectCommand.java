@@ -39,7 +39,7 @@ import picocli.CommandLine.Parameters;
             "and the last transactions in its journal: zxid, time, peer, who wrote, and what; never the data.",
             ""
         })
-final class InspectCommand implements Tool {
+final class InspectCommand extends Tool {
     static final String NAME = "inspect";
 
     private static final String LOCK = "peer.lock";
@@ -56,13 +56,6 @@ final class InspectCommand implements Tool {
 
     @Option(names = "--path", paramLabel = "PATH", description = "Only those that write there, or below it.")
     private @Nullable String path;
-
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Print this help.")
-    @SuppressWarnings("UnusedVariable") // read by the parser
-    private boolean help;
 
     @Override
     public void run(PrintStream out) throws IOException {

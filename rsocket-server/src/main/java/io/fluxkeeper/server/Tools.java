@@ -4,6 +4,9 @@ import io.fluxkeeper.server.migration.ImportCommand;
 import io.fluxkeeper.server.migration.Tool;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.util.Map;
 import java.util.function.Supplier;
 import picocli.CommandLine;
@@ -12,9 +15,14 @@ import picocli.CommandLine.ParameterException;
 /** Commands of this program that run no peer, and how they end. */
 final class Tools {
     private static final Map<String, Supplier<Tool>> ALL = Map.of(
-            BackupCommand.NAME, BackupCommand::new,
-            ImportCommand.NAME, ImportCommand::new,
-            InspectCommand.NAME, InspectCommand::new);
+            BackupCommand.NAME,
+            BackupCommand::new,
+            ExtractCommand.NAME,
+            ExtractCommand::new,
+            ImportCommand.NAME,
+            ImportCommand::new,
+            InspectCommand.NAME,
+            InspectCommand::new);
 
     private final PrintStream out;
 
@@ -24,6 +32,17 @@ final class Tools {
 
     static boolean has(String name) {
         return ALL.containsKey(name);
+    }
+
+    /** For the most common troubles with a file, Java's own message is just its name. */
+    static String inWords(Exception failure) {
+        if (failure instanceof NoSuchFileException) {
+            return failure.getMessage() + ": no such file or directory";
+        }
+        if (failure instanceof NotDirectoryException) {
+            return failure.getMessage() + ": not a directory";
+        }
+        return failure.getMessage() + (failure instanceof AccessDeniedException ? ": permission denied" : "");
     }
 
     /** Why a tool did not do what it was asked to, in one line. */
@@ -57,7 +76,7 @@ final class Tools {
         } catch (BackupCommand.NotReachedException notThere) {
             throw new FailedException(String.valueOf(notThere.getMessage()), Main.NOT_REACHED);
         } catch (IOException | IllegalArgumentException cannot) {
-            throw new FailedException(String.valueOf(cannot.getMessage()), Main.CANNOT_START);
+            throw new FailedException(inWords(cannot), Main.CANNOT_START);
         } catch (InterruptedException ended) {
             Thread.currentThread().interrupt();
             throw new FailedException("interrupted", Main.CANNOT_START);

@@ -22,13 +22,11 @@ import io.fluxkeeper.core.state.Transaction;
 import io.fluxkeeper.core.state.TransactionCodec;
 import io.fluxkeeper.core.store.DamagedStateException;
 import io.fluxkeeper.core.store.OtherVersionException;
-import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.store.StateDirectory;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateStores.StateReceiver;
 import io.fluxkeeper.core.tree.PlanAccess;
 import io.fluxkeeper.core.znode.Identity;
-import io.fluxkeeper.core.znode.MemberList;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -47,6 +45,11 @@ public final class Restoration {
     /** Of Multi-Paxos; nobody else proposes in this ensemble yet. */
     private static final long FIRST_BALLOT = 1L << Byte.SIZE;
 
+    private static final int BATCH_RECORDS_MAX = 1_000;
+
+    /** What a file system puts into the directory at which it is mounted. */
+    private static final String LOST_AND_FOUND = "lost+found";
+
     private final FileSystemPort files;
     private final StateDirectory stores;
     private final Options options;
@@ -55,11 +58,9 @@ public final class Restoration {
      * What a peer is told once.
      *
      * @param ensembleId drawn at random
-     * @param members who will belong to the ensemble, this peer included
      * @param startBits drawn at random
      */
-    public record Options(
-            PeerId self, Algorithm consensus, long ensembleId, MemberList members, long nowMillis, int startBits) {}
+    public record Options(PeerId self, Algorithm consensus, long ensembleId, long nowMillis, int startBits) {}
 
     public Restoration(FileSystemPort files, StateDirectory stores, Options options) {
         this.files = files;
@@ -67,18 +68,26 @@ public final class Restoration {
         this.options = options;
     }
 
+    /** A backup that can be read more than once. */
+    @FunctionalInterface
+    public interface Source {
+        /** As {@link BackupReader#read}. */
+        StateMeta read(BackupReader.Taker taker) throws IOException;
+    }
+
     /**
-     * Reads it and makes everything durable. After a failure the directory has to be emptied.
+     * Checks the whole backup, and only then writes the directory, durably. If writing fails, the directory has to be emptied.
      *
      * @return which state it is
      * @throws DataDirectoryException if the directory has data already
      * @throws DamagedBackupException if the backup cannot be used
      */
-    public StateMeta run(BackupReader backup) throws IOException {
-        if (!files.list().isEmpty()) {
+    public StateMeta run(Source backup) throws IOException {
+        if (!files.list().stream().allMatch(LOST_AND_FOUND::equals)) {
             throw new DataDirectoryException("The data directory " + files.location()
                     + " is not empty: restore into a new one, so that nothing is overwritten.");
         }
+        StateMachine state = load(backup);
         PeerRecovery.Options alone = new PeerRecovery.Options(
                 options.self,
                 options.consensus,
@@ -90,25 +99,30 @@ public final class Restoration {
                 options.startBits);
         try (PeerRecovery.Recovered peer = PeerRecovery.start(files, stores, alone)) {
             StateReceiver receiver = peer.stores().receive();
-            StateMachine.Loader loader = StateMachine.loader(EnsembleSettings.DEFAULT);
+            WithoutMembers rows = new WithoutMembers(state, receiver::accept);
             StateMeta meta;
-            StateMachine state;
             try {
-                meta = backup.read(chunk -> take(chunk, receiver, loader));
-                state = loader.finish(meta);
-            } catch (OtherVersionException | DamagedStateException unusable) {
+                meta = rows.describedLike(backup.read(rows));
+            } catch (IOException failed) {
                 receiver.abort();
-                throw new DamagedBackupException("the backup " + unusable.getMessage());
+                throw failed;
             }
             begin(peer, receiver.finish(meta), meta, state);
             return meta;
         }
     }
 
-    private static void take(StateChunk chunk, StateReceiver receiver, StateMachine.Loader loader) throws IOException {
-        receiver.accept(chunk);
-        for (int row = 0; row < chunk.keys().size(); row++) {
-            loader.accept(chunk.table(), chunk.keys().get(row), chunk.values().get(row));
+    private static StateMachine load(Source backup) throws IOException {
+        StateMachine.Loader loader = StateMachine.loader(EnsembleSettings.DEFAULT);
+        try {
+            return loader.finish(backup.read(chunk -> {
+                for (int row = 0; row < chunk.keys().size(); row++) {
+                    loader.accept(
+                            chunk.table(), chunk.keys().get(row), chunk.values().get(row));
+                }
+            }));
+        } catch (OtherVersionException | DamagedStateException unusable) {
+            throw new DamagedBackupException("the backup " + unusable.getMessage());
         }
     }
 
@@ -119,31 +133,58 @@ public final class Restoration {
         List<DurableRecord> records = new ArrayList<>(List.of(
                 new DurableRecord.MembershipMark(Membership.FOUNDED, options.ensembleId),
                 new DurableRecord.StateInstalled(file, meta.applied(), meta.chain(), meta.digest())));
-        byte[] first = firstTransaction(state);
-        if (options.consensus == Algorithm.ZAB) {
-            long epoch = meta.applied().epoch() + EPOCHS_AHEAD;
-            records.add(new DurableRecord.Epochs(epoch, epoch));
-            records.add(new DurableRecord.Append(Entry.after(meta.applied(), meta.chain(), Zxid.of(epoch, 1), first)));
-        } else { // slots have no gaps
-            Entry entry = Entry.after(meta.applied(), meta.chain(), AcceptedTail.next(meta.applied()), first);
-            records.add(new DurableRecord.Promised(FIRST_BALLOT));
-            records.add(new DurableRecord.Accepted(FIRST_BALLOT, entry.zxid(), first));
-            records.add(new DurableRecord.Decided(entry.zxid(), entry.chain()));
-        }
+        List<byte[]> first = firstTransactions(state);
+        records.addAll(options.consensus == Algorithm.ZAB ? zabLog(meta, first) : paxosLog(meta, first));
         records.add(new DurableRecord.Remembered(memory));
-        peer.journal()
-                .append(List.of(
-                        new JournalBatch(peer.lastBatch() + 1, state.semanticsVersion(), meta.applied(), records)));
+        long batch = peer.lastBatch();
+        for (int from = 0; from < records.size(); from += BATCH_RECORDS_MAX) {
+            List<DurableRecord> part = records.subList(from, Math.min(records.size(), from + BATCH_RECORDS_MAX));
+            peer.journal().append(List.of(new JournalBatch(++batch, state.semanticsVersion(), meta.applied(), part)));
+        }
     }
 
-    /** Who belonged to the old ensemble, and where ZooKeeper's clients found it, is of the past. */
-    private byte[] firstTransaction(StateMachine state) {
-        List<Operation> operations = new ArrayList<>();
-        operations.add(new Operation.SetData(ZnodePath.of(PlanAccess.CONFIG), new byte[0], -1));
-        if (state.semanticsVersion() >= SemanticsVersion.MEMBERS && state.tree().get(MemberList.PATH) != null) {
-            operations.add(new Operation.SetData(ZnodePath.of(MemberList.PATH), options.members.toBytes(), -1));
+    private static List<DurableRecord> zabLog(StateMeta meta, List<byte[]> transactions) {
+        long epoch = meta.applied().epoch() + EPOCHS_AHEAD;
+        List<DurableRecord> records = new ArrayList<>(List.of(new DurableRecord.Epochs(epoch, epoch)));
+        entries(meta, Zxid.of(epoch, 1), transactions).forEach(entry -> records.add(new DurableRecord.Append(entry)));
+        return records;
+    }
+
+    /** Slots have no gaps, so nothing is skipped here. */
+    private static List<DurableRecord> paxosLog(StateMeta meta, List<byte[]> transactions) {
+        List<DurableRecord> records = new ArrayList<>(List.of(new DurableRecord.Promised(FIRST_BALLOT)));
+        for (Entry entry : entries(meta, AcceptedTail.next(meta.applied()), transactions)) {
+            records.add(new DurableRecord.Accepted(FIRST_BALLOT, entry.zxid(), entry.payload()));
+            records.add(new DurableRecord.Decided(entry.zxid(), entry.chain()));
         }
-        Transaction.Body body = new Transaction.Write(null, 0, true, operations, List.of(Identity.SUPER));
+        return records;
+    }
+
+    private static List<Entry> entries(StateMeta meta, Zxid first, List<byte[]> transactions) {
+        Entry last = Entry.after(meta.applied(), meta.chain(), first, transactions.get(0));
+        List<Entry> entries = new ArrayList<>(List.of(last));
+        for (byte[] transaction : transactions.subList(1, transactions.size())) {
+            last = Entry.after(last.zxid(), last.chain(), AcceptedTail.next(last.zxid()), transaction);
+            entries.add(last);
+        }
+        return entries;
+    }
+
+    /**
+     * Forgets where ZooKeeper's clients found the old ensemble, and ends all sessions. A client that returned to its session would
+     * not learn that its later writes are gone, and would hold again the locks that it has released since.
+     */
+    private List<byte[]> firstTransactions(StateMachine state) {
+        Operation forget = new Operation.SetData(ZnodePath.of(PlanAccess.CONFIG), new byte[0], -1);
+        List<byte[]> transactions = new ArrayList<>();
+        transactions.add(encode(new Transaction.Write(null, 0, true, List.of(forget), List.of(Identity.SUPER))));
+        for (StateMachine.SessionView session : state.sessions()) {
+            transactions.add(encode(new Transaction.ExpireSession(session.id(), session.generation())));
+        }
+        return transactions;
+    }
+
+    private byte[] encode(Transaction.Body body) {
         return TransactionCodec.encode(
                 new Transaction(options.nowMillis, new Transaction.Origin(options.self, 0, 0), body));
     }

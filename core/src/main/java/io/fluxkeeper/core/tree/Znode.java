@@ -186,7 +186,7 @@ public final class Znode {
     }
 
     /** With one child less; the number of creates only grows. */
-    Znode withChildDeleted(Zxid zxid) {
+    public Znode withChildDeleted(Zxid zxid) {
         return withChildren(zxid, creates, numChildren - 1);
     }
 

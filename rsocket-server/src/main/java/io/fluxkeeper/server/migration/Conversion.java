@@ -5,6 +5,7 @@ import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.backup.BackupWriter;
 import io.fluxkeeper.core.binary.BinaryWriter;
+import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.session.Setting;
 import io.fluxkeeper.core.state.StateDigest;
@@ -14,7 +15,9 @@ import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateTable;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
+import io.fluxkeeper.core.znode.Acls;
 import io.fluxkeeper.core.znode.MemberList;
+import io.fluxkeeper.core.znode.QuotaPaths;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.Users;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -32,6 +35,9 @@ final class Conversion {
     private static final int CHUNK_BYTES = 256 << 10;
     private static final String CONFIG = "/zookeeper/config";
     private static final long NO_ENSEMBLE = 1;
+
+    /** The most that {@code limits.requestBytesMax} can allow. */
+    private static final int VALUE_BYTES_MAX = 1920 << 10;
 
     /** What cannot come along, with the reason. */
     final List<String> problems = new ArrayList<>();
@@ -52,13 +58,22 @@ final class Conversion {
         for (String path : ZnodeTree.BUILT_IN) {
             tree.znodes.computeIfAbsent(path, missing -> new OldZnode());
         }
-        tree.znodes.forEach((path, znode) -> {
-            if (znode.isEphemeral()) {
-                ephemerals++;
-            } else if (mayCome(path)) {
-                keep(path, znode);
-            }
-        });
+        new TreeMap<>(tree.znodes).forEach(this::take); // parents first
+    }
+
+    private void take(String path, OldZnode znode) {
+        if (znode.isEphemeral()) {
+            ephemerals++;
+            return;
+        }
+        String why = whyNot(path, znode);
+        if (why == null) {
+            keep(path, znode);
+        } else if (ZnodeTree.BUILT_IN.contains(path)) {
+            throw new IllegalArgumentException(path + " can neither come along nor be left out: " + why);
+        } else {
+            problems.add(path + ": " + why);
+        }
     }
 
     private void keep(String path, OldZnode znode) {
@@ -71,17 +86,27 @@ final class Conversion {
         newest = Math.max(newest, Math.max(znode.ctime, znode.mtime));
     }
 
-    private boolean mayCome(String path) {
-        String reserved = path.equals(MemberList.PATH) || Users.isWithin(path) ? "it has another meaning here" : null;
+    /** Null if it can come along. */
+    private @Nullable String whyNot(String path, OldZnode znode) {
+        String parent = OldTree.parentOf(path);
+        if (parent != null && !kept.containsKey(StateTable.ZNODES.storedKey(parent))) {
+            return "its parent does not come along";
+        }
+        if (path.equals(MemberList.PATH) || Users.isWithin(path)) {
+            return "it has another meaning here";
+        }
+        if (znode.data != null && znode.data.length > VALUE_BYTES_MAX) {
+            return "its value has " + znode.data.length + " bytes, and at most " + VALUE_BYTES_MAX + " are allowed";
+        }
         try {
-            new ZnodePath(path);
+            new Operation.SetAcl(new ZnodePath(path), znode.acl, Operation.ANY_VERSION); // checks both
         } catch (IllegalArgumentException wrong) {
-            reserved = String.valueOf(wrong.getMessage());
+            return String.valueOf(wrong.getMessage());
         }
-        if (reserved != null) {
-            problems.add(path + ": " + reserved);
+        if (znode.acl == null) {
+            return null;
         }
-        return reserved == null;
+        return znode.acl.isEmpty() ? "its ACL is missing from the snapshot" : Acls.whatIsWrong(znode.acl, List.of());
     }
 
     int znodes() {
@@ -122,7 +147,9 @@ final class Conversion {
 
     private Znode znode(String path, OldZnode old) {
         int count = children.getOrDefault(path, 0);
-        byte @Nullable [] data = path.equals(CONFIG) ? new byte[0] : old.data; // where the old servers were
+        // Peers tell by themselves where they are, and how much of a quota is used.
+        boolean madeUpHere = path.equals(CONFIG) || QuotaPaths.usedIn(path) != null;
+        byte @Nullable [] data = madeUpHere ? new byte[0] : old.data;
         Stat stat = new Stat(
                 new Zxid(old.czxid),
                 new Zxid(old.mzxid),

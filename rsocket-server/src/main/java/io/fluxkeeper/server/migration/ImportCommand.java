@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
             ""
         },
         footer = {"", "Exit codes: 0 done, 1 it cannot be done, 2 wrong usage."})
-public final class ImportCommand implements Tool {
+public final class ImportCommand extends Tool {
     public static final String NAME = "import-zookeeper";
 
     private static final int SHOWN_MAX = 20;
@@ -53,16 +53,12 @@ public final class ImportCommand implements Tool {
     @Option(names = "--skip", description = "Leave out what cannot come along; else nothing is written.")
     private boolean skip;
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Print this help.")
-    @SuppressWarnings("UnusedVariable") // read by the parser
-    private boolean help;
-
     @Override
     public void run(PrintStream told) throws IOException, InterruptedException {
         if (Files.isRegularFile(data)) {
+            if (out != null) {
+                throw new IOException(data + " is a file: to write a backup, name the dataDir of ZooKeeper");
+            }
             new ZooCfg(data).lines().forEach(told::println);
             return;
         }
@@ -73,7 +69,7 @@ public final class ImportCommand implements Tool {
             NewFile.requireNone(out);
         }
         List<String> notes = new ArrayList<>();
-        Conversion conversion = new Conversion(new ZooKeeperData(data, logs == null ? data : logs).read(notes));
+        Conversion conversion = new Conversion(new ZooKeeperData(data, logs).read(notes));
         notes.forEach(told::println);
         told.println(conversion.znodes() + " znodes with " + conversion.bytes() + " bytes, as of zxid 0x"
                 + Long.toHexString(conversion.last().value()));

@@ -3,11 +3,12 @@ package io.fluxkeeper.server.migration;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
-/** A file that has its name only once it is whole and on the disk. Nothing is overwritten. */
+/** A file that has its name only once it is whole and on the disk. Only its owner can read it. Nothing is overwritten. */
 public final class NewFile {
     /** Writes it, and fails if it is not as it should be. */
     public interface Filling {
@@ -23,7 +24,11 @@ public final class NewFile {
     }
 
     public static void write(Path file, Filling filling) throws IOException, InterruptedException {
-        Path unfinished = file.resolveSibling(file.getFileName() + ".unfinished");
+        Path directory = file.toAbsolutePath().resolveSibling("");
+        if (!Files.isDirectory(directory)) {
+            throw new NoSuchFileException(directory.toString());
+        }
+        Path unfinished = Files.createTempFile(directory, file.getFileName() + ".", ".unfinished");
         try {
             filling.fill(unfinished);
             try (FileChannel written = FileChannel.open(unfinished, StandardOpenOption.WRITE)) {

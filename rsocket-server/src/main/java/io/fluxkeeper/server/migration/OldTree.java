@@ -3,8 +3,11 @@ package io.fluxkeeper.server.migration;
 import io.fluxkeeper.core.znode.Acl;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,8 +30,26 @@ final class OldTree {
 
     final Map<String, OldZnode> znodes = new HashMap<>();
 
+    /** By session, the paths at which it has had znodes. */
+    private final Map<Long, Set<String>> owned = new HashMap<>();
+
     /** The last transaction in it. */
     long last;
+
+    void put(String path, OldZnode znode) {
+        znodes.put(path, znode);
+        if (znode.isEphemeral()) {
+            owned.computeIfAbsent(znode.owner, session -> new HashSet<>()).add(path);
+        }
+    }
+
+    /** The last transaction that has left a trace in a znode. */
+    long newestTrace() {
+        return znodes.values().stream()
+                .mapToLong(znode -> Math.max(znode.mzxid, znode.pzxid))
+                .max()
+                .orElse(0);
+    }
 
     /** One transaction of the log. */
     void apply(long zxid, long timeMillis, long session, int type, RecordReader record) throws IOException {
@@ -36,9 +57,22 @@ final class OldTree {
         if (type == MULTI) {
             multi(zxid, timeMillis, session, record);
         } else if (type == CLOSE_SESSION) {
-            znodes.entrySet().removeIf(each -> each.getValue().owner == session && left(each.getKey(), zxid));
+            close(session, zxid, record);
         } else {
             operation(zxid, timeMillis, session, type, record);
+        }
+    }
+
+    /** From ZooKeeper 3.6 on, the record lists the session's znodes, which the snapshot may lack already. */
+    private void close(long session, long zxid, RecordReader record) throws IOException {
+        for (String path : Objects.requireNonNullElse(owned.remove(session), Set.<String>of())) {
+            OldZnode znode = znodes.get(path);
+            if (znode != null && znode.owner == session) {
+                delete(path, zxid);
+            }
+        }
+        for (String path : record.readPathsIfAny()) {
+            delete(path, zxid);
         }
     }
 
@@ -77,12 +111,7 @@ final class OldTree {
                 long owner = type == CREATE_TTL ? OldZnode.ownerOfTtl(record.readLong()) : OldZnode.ownerOfContainer();
                 create(path, OldZnode.created(data, acl, zxid, timeMillis, owner), parentCreates);
             }
-            case DELETE, DELETE_CONTAINER -> {
-                String path = record.readText();
-                if (znodes.remove(path) != null) {
-                    left(path, zxid);
-                }
-            }
+            case DELETE, DELETE_CONTAINER -> delete(record.readText(), zxid);
             case SET_DATA, RECONFIG -> {
                 OldZnode znode = znodes.get(record.readText());
                 byte[] data = record.readBytes();
@@ -115,19 +144,16 @@ final class OldTree {
             parent.creates = creates;
             parent.pzxid = created.czxid;
         }
-        OldZnode before = znodes.putIfAbsent(path, created);
-        if (before != null) {
-            before.acl = created.acl;
-        }
+        put(path, created); // if the snapshot has it already, the log has all that happened to it since
     }
 
-    /** @return true */
-    private boolean left(String path, long zxid) {
+    /** The snapshot may have the parent from before, and lack the znode all the same. */
+    private void delete(String path, long zxid) {
+        znodes.remove(path);
         OldZnode parent = znodes.get(parentOf(path));
         if (parent != null) {
             parent.pzxid = Math.max(parent.pzxid, zxid);
         }
-        return true;
     }
 
     static @Nullable String parentOf(String path) {

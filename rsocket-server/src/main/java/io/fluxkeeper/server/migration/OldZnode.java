@@ -14,7 +14,7 @@ final class OldZnode {
 
     byte @Nullable [] data;
 
-    /** Null for open to all. */
+    /** Null for open to all; empty if the snapshot names an ACL that it does not have, until the log tells it. */
     @Nullable List<Acl> acl;
 
     long czxid;
@@ -57,9 +57,9 @@ final class OldZnode {
         return owner == CONTAINER;
     }
 
-    /** In milliseconds; null for none. */
+    /** In milliseconds; null for none. Sessions of server 255 begin with the same byte, but not with zeros after it. */
     @Nullable Long ttl() {
-        return owner >>> Long.SIZE - Byte.SIZE == TTL_BYTE ? owner & (1L << TTL_BITS) - 1 : null;
+        return owner >>> TTL_BITS == ownerOfTtl(0) >>> TTL_BITS ? owner & (1L << TTL_BITS) - 1 : null;
     }
 
     boolean isEphemeral() {

@@ -68,16 +68,27 @@ final class RecordReader {
         return bytes == null ? "" : new String(bytes, StandardCharsets.UTF_8);
     }
 
+    /** The list that a record may end with. Without one, nothing follows, or the digest of the tree, which is no such list. */
+    List<String> readPathsIfAny() throws IOException {
+        List<String> paths = new ArrayList<>();
+        try {
+            for (int left = readCount(); left > 0; left--) {
+                paths.add(readText());
+            }
+        } catch (EOFException | DamagedFileException noList) {
+            return List.of();
+        }
+        return paths.stream().allMatch(path -> path.startsWith("/")) ? paths : List.of();
+    }
+
     /** Null for a list that is open to all, or empty. */
     @Nullable List<Acl> readAcl() throws IOException {
         List<Acl> acl = new ArrayList<>();
         for (int left = readCount(); left > 0; left--) {
             int permissions = readInt();
             Identity identity = new Identity(readText(), readText());
-            if (permissions >= 1 && permissions <= Acl.ALL) { // others allow nothing
-                acl.add(new Acl(permissions, identity));
-            }
+            acl.add(new Acl(permissions & Acl.ALL, identity)); // other bits allow nothing
         }
-        return acl.isEmpty() || acl.contains(Acl.OPEN) ? null : List.copyOf(acl);
+        return acl.isEmpty() || acl.equals(List.of(Acl.OPEN)) ? null : List.copyOf(acl);
     }
 }

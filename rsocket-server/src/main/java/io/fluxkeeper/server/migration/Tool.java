@@ -2,9 +2,18 @@ package io.fluxkeeper.server.migration;
 
 import java.io.IOException;
 import java.io.PrintStream;
+import picocli.CommandLine.Option;
 
 /** A command that runs no peer. Its options are picocli's. */
-public interface Tool {
+public abstract class Tool {
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            order = Integer.MAX_VALUE,
+            description = "Print this help.")
+    @SuppressWarnings("UnusedVariable") // read by the parser
+    private boolean help;
+
     /** @throws IOException that says in one line why it cannot be done */
-    void run(PrintStream out) throws IOException, InterruptedException;
+    public abstract void run(PrintStream out) throws IOException, InterruptedException;
 }

@@ -1,6 +1,7 @@
 package io.fluxkeeper.server.migration;
 
 import java.io.IOException;
+import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,9 +21,13 @@ final class ZooCfg {
     private static final Pattern SERVER = Pattern.compile(
             "\\s*(?<host>\\[[^]]+]|[^:;]+):(?<port>\\d+)(?::\\d+)?(?::(?<role>\\w+))?(?:;(?:(?<address>[^;]*):)?(?<clients>\\d+))?\\s*");
 
+    private static final Pattern NUMERIC = Pattern.compile(
+            "tickTime|(min|max)SessionTimeout|max(Client)?Cnxns|(secureClient|client|admin\\.server)Port");
+
     /** Where clients of this service's own connect. */
     private static final int CLIENT_PORT = 7400;
 
+    private static final int ID_MAX = 255;
     private static final int TICK_DEFAULT = 3_000;
     private static final int SESSION_TICKS_MIN = 2;
     private static final int SESSION_TICKS_MAX = 20;
@@ -57,7 +62,7 @@ final class ZooCfg {
         instead.put("standaloneEnabled", "fluxkeeper ensemble changes the members");
         instead.put("extendedTypesEnabled", "znodes can always have a time to live");
         instead.put("electionAlg", "consensus");
-        instead.put("dataLogDir", "journal and state are in one directory");
+        instead.put("dataLogDir", "journal.directory; name the old one with --logs when you import the data");
         return instead;
     }
 
@@ -68,13 +73,24 @@ final class ZooCfg {
         if (dynamic != null) {
             read(file.resolveSibling(dynamic)); // an absolute path stays as it is
         }
+        if (given.keySet().stream().noneMatch(name -> name.matches("dataDir|clientPort|server\\.\\d+"))) {
+            throw new IOException(file + " is no zoo.cfg: it has no line dataDir=, clientPort= or server.1=");
+        }
+        for (Map.Entry<String, String> each : given.entrySet()) {
+            if (NUMERIC.matcher(each.getKey()).matches() && !each.getValue().matches("-1|\\d{1,9}")) {
+                throw new IOException(
+                        file + ": " + each.getKey() + " must be a whole number, not \"" + each.getValue() + "\"");
+            }
+        }
     }
 
-    /** As ZooKeeper does, but for a mark at the beginning that Windows writes. */
+    /** As ZooKeeper does, but also with the marks that Windows writes. A comment may have any encoding. */
     private void read(Path file) throws IOException {
-        String text = Files.readString(file, StandardCharsets.UTF_8);
+        byte[] bytes = Files.readAllBytes(file);
+        boolean wide = bytes.length > 0 && (bytes[0] & 0xfe) == 0xfe;
+        String text = new String(bytes, wide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
         Properties properties = new Properties();
-        properties.load(new java.io.StringReader(text.startsWith("\ufeff") ? text.substring(1) : text));
+        properties.load(new StringReader(text.startsWith("\ufeff") ? text.substring(1) : text));
         properties
                 .stringPropertyNames()
                 .forEach(name ->
@@ -94,7 +110,11 @@ final class ZooCfg {
         }
         String address = given.remove("clientPortAddress");
         if (address != null) {
-            lines.add("client: " + address + ":" + CLIENT_PORT);
+            lines.add("client: \"" + (address.matches("[^\\[]*:.*") ? "[" + address + "]" : address) + ":" + CLIENT_PORT
+                    + "\"");
+        } else if (ensemble.isEmpty()) {
+            notes.add("ZooKeeper listened on all addresses, this peer only on 127.0.0.1: `client: 0.0.0.0:"
+                    + CLIENT_PORT + "` opens it");
         }
         String data = given.remove("dataDir");
         lines.add("data: /var/lib/fluxkeeper   # empty; `fluxkeeper server import-zookeeper "
@@ -123,6 +143,9 @@ final class ZooCfg {
             if (!server.matches()) {
                 notes.add("server." + id + "=" + place + " is not understood: add the peer by hand");
                 return;
+            }
+            if (id < 1 || id > ID_MAX) {
+                notes.add("server." + id + ": ids are 1 to " + ID_MAX + " here, so give it another one above");
             }
             members.add(
                     "  " + id + ": \"" + server.group("host") + ":" + server.group("port") + ":" + CLIENT_PORT + "\"");

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import java.util.zip.Adler32;
 import java.util.zip.CheckedInputStream;
 import java.util.zip.GZIPInputStream;
+import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 
 /** The data directory of a ZooKeeper server that does not run, or a copy of it: snapshots, and logs of transactions. */
@@ -38,14 +39,18 @@ final class ZooKeeperData {
 
     /**
      * @param data with its snapshots
-     * @param logs with its logs; the same, if its configuration names no other
+     * @param logs with its logs; null if its configuration names no other
      * @throws IOException that says what is missing
      */
-    ZooKeeperData(Path data, Path logs) throws IOException {
+    ZooKeeperData(Path data, @Nullable Path logs) throws IOException {
         this.snapshots = files(data, SNAPSHOT);
-        this.logs = files(logs, LOG);
+        this.logs = files(logs == null ? data : logs, LOG);
         if (snapshots.isEmpty()) {
             throw new IOException("there is no " + SNAPSHOT + "… of ZooKeeper in " + data + " or its " + INNER);
+        }
+        if (logs == null && this.logs.isEmpty()) {
+            throw new IOException("there is no transaction log in " + data + ", so the latest writes would be missing:"
+                    + " name the dataLogDir of zoo.cfg with --logs");
         }
     }
 
@@ -75,13 +80,19 @@ final class ZooKeeperData {
     OldTree read(List<String> notes) throws IOException {
         for (int i = snapshots.size() - 1; i >= 0; i--) {
             Path snapshot = snapshots.get(i);
+            OldTree tree;
             try {
-                OldTree tree = readSnapshot(snapshot);
-                replay(tree, zxidOf(snapshot, SNAPSHOT), notes);
-                return tree;
-            } catch (DamagedFileException | EOFException damaged) {
+                tree = readSnapshot(snapshot);
+            } catch (DamagedFileException | EOFException | ZipException damaged) {
                 notes.add(snapshot.getFileName() + " is not whole, as after a crash: an older one is used");
+                continue;
             }
+            replay(tree, zxidOf(snapshot, SNAPSHOT), notes);
+            long known = Math.max(tree.newestTrace(), zxidOf(snapshots.get(snapshots.size() - 1), SNAPSHOT));
+            if (known > tree.last && (int) known != 0) { // number 0 of an epoch is no transaction
+                throw missing(tree.last, known);
+            }
+            return tree;
         }
         throw new IOException("no snapshot is whole; the last is " + snapshots.get(snapshots.size() - 1));
     }
@@ -102,7 +113,7 @@ final class ZooKeeperData {
             OldTree tree = new OldTree();
             tree.last = zxidOf(file, SNAPSHOT);
             for (String path = reader.readText(); !path.equals("/"); path = reader.readText()) {
-                tree.znodes.put(path.isEmpty() ? "/" : path, readZnode(reader, acls));
+                tree.put(path.isEmpty() ? "/" : path, readZnode(reader, acls));
             }
             long computed = sum.getValue();
             if (reader.readLong() != computed) {
@@ -116,7 +127,7 @@ final class ZooKeeperData {
         OldZnode znode = new OldZnode();
         znode.data = reader.readBytes();
         long acl = reader.readLong();
-        znode.acl = acl == OPEN_ACL ? null : acls.get(acl);
+        znode.acl = acl == OPEN_ACL ? null : acls.getOrDefault(acl, List.of());
         znode.czxid = reader.readLong();
         znode.mzxid = reader.readLong();
         znode.ctime = reader.readLong();
@@ -135,55 +146,80 @@ final class ZooKeeperData {
         for (int i = 0; i < logs.size(); i++) {
             first = zxidOf(logs.get(i), LOG) <= snapshot ? i : first;
         }
-        for (Path log : new ArrayList<>(logs.subList(first, logs.size()))) {
-            if (!replay(tree, log, snapshot) && !log.equals(logs.get(logs.size() - 1))) {
-                notes.add(log.getFileName() + " ends in a transaction that was not written whole");
+        for (Path log : logs.subList(first, logs.size())) {
+            long begins = zxidOf(log, LOG);
+            if (begins > tree.last + 1 && (int) begins != 1) { // each epoch counts from 1
+                throw missing(tree.last, begins - 1);
+            }
+            try (InputStream in = open(log)) {
+                if (!replay(tree, in, snapshot)) {
+                    notes.add(log.getFileName() + " ends in a transaction that was not written whole");
+                }
+            } catch (DamagedFileException damaged) {
+                throw new IOException(
+                        log + " is damaged (" + damaged.getMessage() + "): use another server's files", damaged);
             }
         }
+        if (logs.isEmpty()) {
+            notes.add("there is no transaction log: writes after the snapshot do not come along");
+        }
+    }
+
+    private static IOException missing(long after, long upTo) {
+        return new IOException(
+                "the transactions after 0x" + Long.toHexString(after) + " up to 0x" + Long.toHexString(upTo)
+                        + " are in no log: check --logs, copy the logs after the snapshots, or use another server's files");
     }
 
     /** @return false if its last transaction was not written whole, as when a server dies */
-    private static boolean replay(OldTree tree, Path file, long snapshot) throws IOException {
-        try (InputStream in = open(file)) {
-            RecordReader reader = new RecordReader(in);
+    private static boolean replay(OldTree tree, InputStream log, long snapshot) throws IOException {
+        RecordReader reader = new RecordReader(log);
+        try {
             requireHeader(reader, LOG_MAGIC);
-            while (true) {
+            while (log.available() > 0) {
                 long sum = reader.readLong();
                 byte[] entry = reader.readBytes();
                 if (entry == null || entry.length == 0) {
-                    return true; // what was allocated ahead
+                    requireOnlyZeros(log);
+                    return true;
                 }
                 Adler32 computed = new Adler32();
                 computed.update(entry);
-                int end = reader.readByte();
-                if (computed.getValue() != sum || end != ENTRY_END) {
-                    return requireEnd(file, reader);
+                if (reader.readByte() != ENTRY_END || computed.getValue() != sum) {
+                    requireOnlyZeros(log);
+                    return false;
                 }
                 apply(tree, new RecordReader(entry), snapshot);
             }
-        } catch (EOFException end) {
             return true;
+        } catch (EOFException cut) {
+            return false;
         }
     }
 
-    /** Anything behind a transaction that is not whole would be lost without a word. */
-    private static boolean requireEnd(Path file, RecordReader reader) throws IOException {
-        reader.readLong();
-        byte[] next = reader.readBytes();
-        if (next != null && next.length > 0) {
-            throw new IOException(file + " is damaged in its middle: use another server's files");
+    /** ZooKeeper allocates zeros ahead. Anything else after the last whole transaction would be lost without a word. */
+    private static void requireOnlyZeros(InputStream rest) throws IOException {
+        byte[] zeros = new byte[BUFFER_BYTES];
+        byte[] found = new byte[BUFFER_BYTES];
+        for (int count = rest.read(found); count > 0; count = rest.read(found)) {
+            if (!Arrays.equals(found, 0, count, zeros, 0, count)) {
+                throw new DamagedFileException("a transaction in its middle cannot be read");
+            }
         }
-        return false;
     }
 
     private static void apply(OldTree tree, RecordReader entry, long snapshot) throws IOException {
-        long session = entry.readLong();
-        entry.readInt();
-        long zxid = entry.readLong();
-        long timeMillis = entry.readLong();
-        int type = entry.readInt();
-        if (zxid > snapshot) {
-            tree.apply(zxid, timeMillis, session, type, entry);
+        try {
+            long session = entry.readLong();
+            entry.readInt();
+            long zxid = entry.readLong();
+            long timeMillis = entry.readLong();
+            int type = entry.readInt();
+            if (zxid > snapshot) {
+                tree.apply(zxid, timeMillis, session, type, entry);
+            }
+        } catch (EOFException unknown) {
+            throw new DamagedFileException("a transaction has an unknown form");
         }
     }
 

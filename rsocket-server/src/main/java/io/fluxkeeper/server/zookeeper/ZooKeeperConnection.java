@@ -205,7 +205,8 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         frame.readInt(); // the protocol's version, always 0
         Zxid seen = new Zxid(Math.max(0, frame.readLong()));
         int timeout = Math.max(1, frame.readInt());
-        long wanted = frame.readLong();
+        long named = frame.readLong();
+        long wanted = named < 0 ? Long.MAX_VALUE : named; // from a ZooKeeper server above 127: unknown, so expired
         byte[] password = frame.readBytes();
         withReadOnly = frame.left() > 0;
         boolean opens = wanted == 0 || password == null;

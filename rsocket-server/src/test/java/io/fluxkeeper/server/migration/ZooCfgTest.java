@@ -1,6 +1,7 @@
 package io.fluxkeeper.server.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.server.config.ConfigText;
@@ -12,6 +13,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ZooCfgTest {
     @TempDir
@@ -68,6 +71,20 @@ class ZooCfgTest {
                 .containsEntry(new PeerId(1), new PeerAddress("fd00::1", 2888, 7400))
                 .hasSize(2);
         assertThat(config.zooKeeper().port()).isEqualTo(2182);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ISO-8859-1", "UTF-16", "x-UTF-16LE-BOM"})
+    void otherEncodingsAreRead(String encoding) throws IOException {
+        Path file = Files.write(directory.resolve("zoo.cfg"), "# Zürich\nclientPort=2182\n".getBytes(encoding));
+        assertThat(config(new ZooCfg(file).lines()).zooKeeper().port()).isEqualTo(2182);
+    }
+
+    @Test
+    void whatZooKeeperWouldRefuseIsRefused() {
+        assertThatThrownBy(() -> converted("1\n")).hasMessageContaining("is no zoo.cfg");
+        assertThatThrownBy(() -> converted("dataDir=/data\ntickTime=2,000\n"))
+                .hasMessageContaining("tickTime must be a whole number");
     }
 
     @Test

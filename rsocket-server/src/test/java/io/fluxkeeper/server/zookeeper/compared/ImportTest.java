@@ -2,11 +2,17 @@ package io.fluxkeeper.server.zookeeper.compared;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.server.FluxkeeperServer;
 import io.fluxkeeper.server.Main;
+import io.fluxkeeper.server.RestoredPeers;
 import io.fluxkeeper.server.config.ConfigKey;
+import io.fluxkeeper.server.migration.ImportCommand;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,6 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.xerial.snappy.SnappyOutputStream;
+import picocli.CommandLine;
 
 /** The data of a real ZooKeeper server come along: each znode is as ZooKeeper's own client has read it there. */
 @Timeout(120)
@@ -41,7 +48,7 @@ class ImportTest {
     @TempDir
     private Path directory;
 
-    private static ZooKeeper connect(String address) throws IOException, InterruptedException {
+    static ZooKeeper connect(String address) throws IOException, InterruptedException {
         CountDownLatch connected = new CountDownLatch(1);
         ZooKeeper client = new ZooKeeper(address, 20_000, event -> {
             if (event.getState() == Watcher.Event.KeeperState.SyncConnected) {
@@ -78,6 +85,11 @@ class ImportTest {
         client.create("/app/null", null, OPEN, CreateMode.PERSISTENT);
         client.create(
                 "/app/secret", new byte[0], Arrays.asList(new ACL(31, new Id("auth", ""))), CreateMode.PERSISTENT);
+        client.create(
+                "/app/both",
+                null,
+                Arrays.asList(OPEN.get(0), new ACL(0, new Id("ip", "127.0.0.2"))),
+                CreateMode.PERSISTENT);
         client.create("/container", new byte[0], OPEN, CreateMode.CONTAINER);
         client.create("/container/child", new byte[0], OPEN, CreateMode.PERSISTENT);
         client.create("/passing", new byte[0], OPEN, CreateMode.PERSISTENT);
@@ -149,6 +161,50 @@ class ImportTest {
     }
 
     @Test
+    void nothingIsLeftOutOrOpenedInSilence() throws Exception {
+        Path old = Files.createDirectory(directory.resolve("old"));
+        try (RealZooKeeper server = new RealZooKeeper(old);
+                ZooKeeper client = connect("127.0.0.1:" + server.port())) {
+            client.create(
+                    "/closed", null, Arrays.asList(new ACL(0, ZooDefs.Ids.ANYONE_ID_UNSAFE)), CreateMode.PERSISTENT);
+            client.create(
+                    "/long",
+                    null,
+                    Arrays.asList(OPEN.get(0), new ACL(1, new Id("digest", "a".repeat(1_024) + ":x"))),
+                    CreateMode.PERSISTENT);
+            client.create("/long/child", null, OPEN, CreateMode.PERSISTENT);
+        }
+        Path files = old.resolve("data/version-2");
+        Path logs = Files.createDirectory(directory.resolve("logs"));
+        Path backup = directory.resolve("backup");
+        Files.move(files.resolve("log.1"), logs.resolve("log.3"));
+        assertThatThrownBy(() -> importing(files, "--dry-run")).hasMessageContaining("name the dataLogDir");
+        assertThatThrownBy(() -> importing(files, "--logs", logs, "--dry-run"))
+                .hasMessageContaining("after 0x0 up to 0x2 are in no log");
+        Files.move(logs.resolve("log.3"), files.resolve("log.1"));
+        assertThatThrownBy(() -> importing(files, "--out", backup)).hasMessageContaining("2 znodes cannot come along");
+        assertThat(importing(files, "--out", backup, "--skip"))
+                .contains("/long: the identities of an ACL", "/long/child: its parent");
+        try (RestoredPeers peers = new RestoredPeers(directory, "multi-paxos")) {
+            peers.restore(1, backup);
+            peers.start(1).ready().block(SOON);
+            assertThat(peers.ask(1, client -> client.children("/")).names()).containsExactly("closed", "zookeeper");
+            assertThatThrownBy(() -> peers.ask(1, client -> client.get("/closed")))
+                    .hasMessageContaining("NO_AUTH");
+        }
+    }
+
+    /** Runs the command, and returns what it prints. */
+    static String importing(Object... args) throws IOException, InterruptedException {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        CommandLine.populateCommand(
+                        new ImportCommand(),
+                        Stream.of(args).map(Object::toString).toArray(String[]::new))
+                .run(new PrintStream(out, true, UTF_8));
+        return out.toString(UTF_8);
+    }
+
+    @Test
     void eachZnodeIsAsItWas() throws Exception {
         Path old = Files.createDirectory(directory.resolve("old"));
         try (RealZooKeeper server = new RealZooKeeper(old)) {
@@ -187,6 +243,16 @@ class ImportTest {
             before.forEach((path, znode) -> assertThat(after.get(path)).as(path).isEqualTo(znode));
             assertThat(client.create("/queue/n-", null, OPEN, CreateMode.PERSISTENT_SEQUENTIAL))
                     .isEqualTo("/queue/n-0000000020");
+            try (ZooKeeper ofServer200 = new ZooKeeper(
+                    server.zooKeeperAddress().orElseThrow().toString(),
+                    600_000,
+                    event -> {},
+                    200L << 56 | 1,
+                    new byte[16])) {
+                await("an old session is told that it has expired")
+                        .atMost(SOON)
+                        .until(() -> !ofServer200.getState().isAlive());
+            }
             client.close();
         } finally {
             server.stop().block(SOON);

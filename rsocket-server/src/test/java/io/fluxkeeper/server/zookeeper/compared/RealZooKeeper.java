@@ -3,6 +3,7 @@ package io.fluxkeeper.server.zookeeper.compared;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Properties;
@@ -18,6 +19,14 @@ final class RealZooKeeper implements AutoCloseable {
 
     /** @param directory for its data and its log */
     RealZooKeeper(Path directory) throws IOException {
+        this(directory, 0);
+    }
+
+    /**
+     * @param wantedPort 0 for any
+     * @param properties more system properties, each {@code NAME=VALUE}
+     */
+    RealZooKeeper(Path directory, int wantedPort, String... properties) throws IOException {
         process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx256m",
@@ -29,7 +38,9 @@ final class RealZooKeeper implements AutoCloseable {
                         "-cp",
                         System.getProperty("java.class.path"),
                         RealZooKeeper.class.getName(),
-                        directory.toString())
+                        directory.toString(),
+                        Integer.toString(wantedPort),
+                        String.join("\n", properties))
                 .redirectError(directory.resolve("zookeeper.log").toFile())
                 .start();
         BufferedReader output =
@@ -50,13 +61,14 @@ final class RealZooKeeper implements AutoCloseable {
 
     @Override
     public void close() {
-        process.destroyForcibly();
+        process.destroyForcibly().onExit().join();
     }
 
-    /** That process. @param arguments its directory */
+    /** That process. @param arguments its directory, port and properties */
     public static void main(String[] arguments) throws Exception {
+        System.getProperties().load(new StringReader(arguments[2]));
         Properties settings = new Properties();
-        settings.setProperty("clientPort", "0");
+        settings.setProperty("clientPort", arguments[1]);
         settings.setProperty("clientPortAddress", "127.0.0.1");
         settings.setProperty("admin.enableServer", "false");
         settings.setProperty("maxClientCnxns", "0");
@@ -69,6 +81,7 @@ final class RealZooKeeper implements AutoCloseable {
         server.start();
         String address = server.getConnectionString();
         System.out.println(LISTENS + address.substring(address.lastIndexOf(':') + 1));
+        System.setOut(System.err); // nobody reads any further
         while (System.in.read() >= 0) {
             // Until whoever started it is gone.
         }

@@ -1,0 +1,68 @@
+package io.fluxkeeper.core.backup;
+
+import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.binary.BinaryWriter;
+import io.fluxkeeper.core.state.StateDigest;
+import io.fluxkeeper.core.state.StateMachine;
+import io.fluxkeeper.core.store.StateChunk;
+import io.fluxkeeper.core.store.StateMeta;
+import io.fluxkeeper.core.store.StateTable;
+import io.fluxkeeper.core.tree.Znode;
+import io.fluxkeeper.core.znode.MemberList;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Passes on the rows of a backup without the old list of members. A transaction would remove it too late: a peer connects to the
+ * members in its state before it executes anything.
+ */
+final class WithoutMembers implements BackupReader.Taker {
+    private static final String LIST = StateTable.ZNODES.storedKey(MemberList.PATH);
+    private static final String PARENT = StateTable.ZNODES.storedKey("/zookeeper");
+
+    private final boolean hasList;
+    private final BackupReader.Taker next;
+    private final StateDigest digest = new StateDigest();
+
+    /** @param state what the backup holds */
+    WithoutMembers(StateMachine state, BackupReader.Taker next) {
+        this.hasList = state.semanticsVersion() >= SemanticsVersion.MEMBERS
+                && state.tree().get(MemberList.PATH) != null;
+        this.next = next;
+    }
+
+    @Override
+    public void take(StateChunk chunk) throws IOException {
+        StateChunk left = hasList && chunk.table() == StateTable.ZNODES ? withoutList(chunk) : chunk;
+        if (!left.keys().isEmpty()) {
+            digest.accept(left);
+            next.take(left);
+        }
+    }
+
+    /** Describes the rows that were passed on. */
+    StateMeta describedLike(StateMeta backup) {
+        return new StateMeta(backup.applied(), backup.chain(), digest.value());
+    }
+
+    private static StateChunk withoutList(StateChunk chunk) {
+        List<String> keys = new ArrayList<>();
+        List<byte[]> values = new ArrayList<>();
+        for (int row = 0; row < chunk.keys().size(); row++) {
+            String key = chunk.keys().get(row);
+            byte[] value = chunk.values().get(row);
+            if (!key.equals(LIST)) {
+                keys.add(key);
+                values.add(key.equals(PARENT) ? withOneChildLess(Znode.decode(value)) : value);
+            }
+        }
+        return StateChunk.of(chunk.table(), keys, values);
+    }
+
+    private static byte[] withOneChildLess(Znode parent) {
+        BinaryWriter row = new BinaryWriter();
+        parent.withChildDeleted(parent.pzxid()).writeTo(row);
+        return row.toByteArray();
+    }
+}

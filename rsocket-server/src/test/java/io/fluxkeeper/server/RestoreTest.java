@@ -1,0 +1,201 @@
+package io.fluxkeeper.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.znode.CreateMode;
+import io.fluxkeeper.core.znode.Identity;
+import io.fluxkeeper.server.config.ConfigKey;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * What becomes of a backup with a live session and a list of members: on late peers, after lost disks, and after an operator's
+ * mistakes. {@code -Drestore.all=true} tries every order.
+ */
+@Timeout(300)
+class RestoreTest {
+    private static final Duration SOON = Duration.ofSeconds(60);
+    private static final List<String> ALGORITHMS = List.of("zab", "multi-paxos");
+
+    @TempDir
+    private static Path backups;
+
+    @TempDir
+    private Path directory;
+
+    @BeforeAll
+    static void backUp() throws Exception {
+        for (String consensus : ALGORITHMS) {
+            EmbeddedEnsemble old = EmbeddedEnsemble.start(
+                            1, peer -> peer.set(ConfigKey.CONSENSUS, consensus).set(ConfigKey.ADMIN, "127.0.0.1:0"))
+                    .block(SOON);
+            try {
+                old.ready().then(old.add()).block(SOON);
+                FluxkeeperServer peer = old.peer(new PeerId(1)).orElseThrow();
+                FluxkeeperClient client = FluxkeeperClient.builder()
+                        .addresses(peer.clientAddress().toString())
+                        .sessionTimeout(SOON)
+                        .connect()
+                        .block(SOON);
+                client.multi()
+                        .create("/app", "ü\n".getBytes(UTF_8), CreateMode.PERSISTENT)
+                        .create("/app/binary", new byte[] {0, -1, 7}, CreateMode.PERSISTENT)
+                        .create("/app/lock", null, CreateMode.EPHEMERAL)
+                        .create("/app/read", null, CreateMode.PERSISTENT, List.of(new Acl(Acl.READ, Identity.ANYONE)))
+                        .create("/apple", null, CreateMode.PERSISTENT)
+                        .commit()
+                        .block(SOON);
+                tool(
+                        "backup",
+                        backups.resolve(consensus),
+                        "--admin",
+                        peer.adminAddress().orElseThrow(),
+                        "--token-file",
+                        peer.dataDirectory().resolve("operator.token"));
+                client.close().block(SOON);
+            } finally {
+                old.close().block(SOON);
+            }
+        }
+    }
+
+    private static String tool(String name, Object... args) throws Tools.FailedException {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        new Tools(new PrintStream(out, true, StandardCharsets.US_ASCII))
+                .run(name, Stream.of(args).map(Object::toString).toArray(String[]::new));
+        return out.toString(UTF_8);
+    }
+
+    /** A number starts that peer; a negative one kills it, and starts it again without its disk. */
+    static Stream<Arguments> orders() {
+        if (!Boolean.getBoolean("restore.all")) {
+            return Stream.of(
+                    Arguments.of("zab", List.of(3, 2, 1, -1)), Arguments.of("multi-paxos", List.of(1, 3, 2, -1)));
+        }
+        List<List<Integer>> orders = new ArrayList<>();
+        for (int a = 1; a <= 3; a++) {
+            for (int b : List.of(a % 3 + 1, (a + 1) % 3 + 1)) {
+                int c = 6 - a - b;
+                orders.addAll(List.of(
+                        List.of(a, b, -a, c),
+                        List.of(a, b, -b, c),
+                        List.of(a, b, c, -a),
+                        List.of(a, b, c, -b),
+                        List.of(a, b, c, -c)));
+            }
+        }
+        return ALGORITHMS.stream().flatMap(consensus -> orders.stream().map(order -> Arguments.of(consensus, order)));
+    }
+
+    @ParameterizedTest(name = "{0} {1}")
+    @MethodSource("orders")
+    void everyPeerEndsWithTheBackupAndWhatWasWrittenSince(String consensus, List<Integer> order) {
+        try (RestoredPeers peers = new RestoredPeers(directory, consensus)) {
+            peers.restore(1, backups.resolve(consensus));
+            List<String> expected = new ArrayList<>(List.of("binary", "read"));
+            for (int step : order) {
+                take(step, peers);
+                if (peers.running().contains(1)) {
+                    peers.awaitVotes();
+                    for (int id : peers.running()) {
+                        assertThat(peers.ask(id, client -> client.children("/app"))
+                                        .names())
+                                .as("at peer %d after step %d", id, step)
+                                .containsExactlyInAnyOrderElementsOf(expected);
+                    }
+                    peers.ask(Math.abs(step), client -> client.create("/app/" + step, null));
+                    expected.add(Integer.toString(step));
+                }
+            }
+        }
+    }
+
+    /** With one peer late and another without its disk, no majority is left, and the operator has to say so. */
+    private static void take(int step, RestoredPeers peers) {
+        if (step > 0) {
+            peers.start(step);
+            return;
+        }
+        boolean majorityLost = peers.running().size() == 2 && peers.running().contains(1);
+        peers.loseDisk(-step);
+        if (majorityLost) {
+            peers.awaitOutage(); // a peer that serves, however briefly, has used up its --accept-loss
+        }
+        peers.start(-step, ConfigKey.ACCEPT_LOSS, Boolean.toString(majorityLost));
+    }
+
+    @Test
+    void aSecondRestoredPeerIsRefused() {
+        try (RestoredPeers peers = new RestoredPeers(directory, "zab")) {
+            assertThatThrownBy(() -> peers.restore(2, backups.resolve("zab")))
+                    .hasMessageContaining("only the peer with the lowest id");
+            peers.start(3);
+            assertThatThrownBy(() -> peers.restore(1, backups.resolve("zab")))
+                    .hasMessageContaining("peer 3 is running");
+        }
+    }
+
+    @Test
+    void aSinglePeerNeedsNoneOfTheOldMembers() throws Exception {
+        assertThat(Main.execute("restore", backups.resolve("zab").toString(), "--data", directory.toString()))
+                .isZero();
+        try (LonePeer peer = new LonePeer(directory, server -> server, client -> client)) {
+            assertThat(peer.client(client -> client)
+                            .children("/zookeeper")
+                            .block(SOON)
+                            .names())
+                    .containsExactly("config", "quota");
+        }
+    }
+
+    @Test
+    void aDamagedBackupLeavesNothingBehind() throws IOException {
+        byte[] whole = Files.readAllBytes(backups.resolve("zab"));
+        Path cut = Files.write(directory.resolve("cut"), Arrays.copyOf(whole, whole.length - 1));
+        Files.createDirectories(directory.resolve("restored-1/lost+found"));
+        try (RestoredPeers peers = new RestoredPeers(directory, "zab")) {
+            assertThatThrownBy(() -> peers.restore(1, cut)).hasMessageContaining("not whole");
+            peers.restore(1, backups.resolve("zab"));
+        }
+    }
+
+    @Test
+    void oneSubtreeIsExtracted() throws Exception {
+        assertThat(tool("extract", backups.resolve("zab"), "/app")).isEqualTo("""
+                {"path":"/app","data":"ü\\n"}
+                {"path":"/app/binary","dataBase64":"AP8H"}
+                {"path":"/app/read","data":null,"acl":"world:anyone:r"}
+                """);
+        assertThatThrownBy(() -> tool("extract", backups.resolve("zab"), "/ap"))
+                .hasMessageContaining("nothing to extract at /ap");
+        assertThatThrownBy(() -> tool("extract", backups.resolve("none"), "/")).hasMessageContaining("no such file");
+    }
+
+    @Test
+    void onlyItsOwnerCanReadABackup() throws IOException {
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(backups.resolve("zab"))))
+                .isEqualTo("rw-------");
+    }
+}

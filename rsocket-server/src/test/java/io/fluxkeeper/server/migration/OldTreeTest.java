@@ -1,0 +1,40 @@
+package io.fluxkeeper.server.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.List;
+import org.apache.jute.BinaryOutputArchive;
+import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.txn.CloseSessionTxn;
+import org.apache.zookeeper.txn.DeleteTxn;
+import org.junit.jupiter.api.Test;
+
+/** What a real server's snapshot has only by chance. */
+class OldTreeTest {
+    private static RecordReader written(org.apache.jute.Record record) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        record.serialize(BinaryOutputArchive.getArchive(bytes), "txn");
+        return new RecordReader(bytes.toByteArray());
+    }
+
+    @Test
+    void aParentLearnsOfDeletionsThatTheSnapshotHasAlready() throws IOException {
+        OldTree tree = new OldTree();
+        OldZnode parent = OldZnode.created(null, null, 1, 0, 0);
+        tree.znodes.put("/a", parent);
+        tree.apply(5, 0, 77, ZooDefs.OpCode.delete, written(new DeleteTxn("/a/b")));
+        assertThat(parent.pzxid).isEqualTo(5);
+        tree.apply(6, 0, 77, ZooDefs.OpCode.closeSession, written(new CloseSessionTxn(List.of("/a/c"))));
+        assertThat(parent.pzxid).isEqualTo(6);
+    }
+
+    @Test
+    void aSessionOfServer255IsNoTimeToLive() {
+        assertThat(OldZnode.created(null, null, 1, 0, 0xff00_2a3b_4c5d_0001L).isEphemeral())
+                .isTrue();
+        assertThat(OldZnode.created(null, null, 1, 0, 0xff00_0000_0000_03e8L).ttl())
+                .isEqualTo(1_000);
+    }
+}
