@@ -159,8 +159,14 @@ public final class AdminListener {
 
     private static Mono<Answer> answer(Page page, Query query) {
         return Mono.defer(() -> page.answer(query))
-                .timeout(ANSWER_MAX)
+                .timeout(page.patience(), Mono.fromSupplier(() -> late(page.patience())))
                 .onErrorResume(failed -> Mono.just(answerFor(failed)));
+    }
+
+    private static Answer late(Duration waited) {
+        return Answer.error(
+                HttpResponseStatus.SERVICE_UNAVAILABLE,
+                "the replica did not answer within " + waited.toSeconds() + " s");
     }
 
     private static Answer answerFor(Throwable failed) {
@@ -168,9 +174,7 @@ public final class AdminListener {
             return Answer.error(wrong.status(), String.valueOf(wrong.getMessage()));
         }
         if (failed instanceof java.util.concurrent.TimeoutException) {
-            return Answer.error(
-                    HttpResponseStatus.SERVICE_UNAVAILABLE,
-                    "the replica did not answer within " + ANSWER_MAX.toSeconds() + " s");
+            return late(ANSWER_MAX);
         }
         LOG.error("a page of the admin port failed", failed);
         return Answer.error(HttpResponseStatus.INTERNAL_SERVER_ERROR, "this page failed; see the peer's log");

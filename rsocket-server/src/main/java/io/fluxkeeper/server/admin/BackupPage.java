@@ -40,7 +40,10 @@ public final class BackupPage implements Page {
     /** The store is told twice a second what was executed. */
     private static final Duration LOOK = Duration.ofMillis(100);
 
-    private static final int LOOKS_MAX = 40;
+    private static final int LOOKS_MAX = 200;
+
+    /** A backup begins with a commit of the store, which takes seconds under load. */
+    private static final Duration BEGIN_MAX = Duration.ofSeconds(45);
 
     private final Inquiry inquiry;
     private final StoreTasks store;
@@ -64,6 +67,11 @@ public final class BackupPage implements Page {
             present = inUse;
             task.run();
         }));
+    }
+
+    @Override
+    public Duration patience() {
+        return BEGIN_MAX;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.fluxkeeper.server.admin;
 
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -10,6 +11,11 @@ import reactor.core.publisher.Mono;
 public interface Page {
     /** Answers one request, on the port's event loop: never blocks. An error is answered as {@link BadQuery} or logged. */
     Mono<Answer> answer(Query query);
+
+    /** How long it may take to begin its answer. */
+    default Duration patience() {
+        return AdminListener.ANSWER_MAX;
+    }
 
     /** Whether it is shown to everybody. Probes and scrapers have no credentials. */
     default boolean isOpen(Query query) {
