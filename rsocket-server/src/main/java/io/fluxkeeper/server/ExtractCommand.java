@@ -14,8 +14,12 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -46,36 +50,49 @@ final class ExtractCommand extends Tool {
     public void run(PrintStream out) throws IOException {
         ZnodePath subtree = ZnodePath.of(top);
         BackupFile backup = new BackupFile(file);
-        backup.check(); // whoever reads the output must not get half a subtree
-        backup.read(chunk -> {
-            if (chunk.table() == StateTable.ZNODES) {
-                print(chunk, subtree, out);
-            }
-        });
+        try (BackupValues values = new BackupValues()) {
+            backup.read(
+                    chunk -> { // checks all of it, before anything is printed
+                        znodesOf(chunk, subtree).values().forEach(values::want);
+                        if (chunk.table() == StateTable.VALUES) {
+                            values.take(chunk);
+                        }
+                    });
+            backup.read(chunk -> print(znodesOf(chunk, subtree), values, out));
+        }
         if (!found) {
             throw new IOException(file + " has nothing to extract at " + top);
         }
     }
 
-    private void print(StateChunk chunk, ZnodePath subtree, PrintStream out) throws IOException {
+    private static Map<ZnodePath, Znode> znodesOf(StateChunk chunk, ZnodePath subtree) {
+        if (chunk.table() != StateTable.ZNODES) {
+            return Map.of();
+        }
+        Map<ZnodePath, Znode> znodes = new LinkedHashMap<>();
         for (int row = 0; row < chunk.keys().size(); row++) {
             ZnodePath path = ZnodePath.of(StateTable.ZNODES.keyOf(chunk.keys().get(row)));
             if (subtree.contains(path) && !OF_THE_SERVICE.contains(path)) {
-                Znode znode = Znode.decode(chunk.values().get(row));
-                if (!znode.isEphemeral()) {
-                    out.writeBytes((line(path, znode) + "\n").getBytes(UTF_8));
-                    found = true;
-                }
+                znodes.put(path, Znode.decode(chunk.values().get(row)));
             }
+        }
+        znodes.values().removeIf(Znode::isEphemeral);
+        return Collections.unmodifiableMap(znodes);
+    }
+
+    private void print(Map<ZnodePath, Znode> znodes, BackupValues values, PrintStream out) throws IOException {
+        for (Map.Entry<ZnodePath, Znode> each : znodes.entrySet()) {
+            byte[] data = values.dataOf(each.getKey(), each.getValue());
+            out.writeBytes((line(each.getKey(), data, each.getValue().acl()) + "\n").getBytes(UTF_8));
+            found = true;
         }
         if (out.checkError()) {
             throw new IOException("the output is incomplete: its disk is full, or its reader has gone");
         }
     }
 
-    private static ObjectNode line(ZnodePath path, Znode znode) {
+    private static ObjectNode line(ZnodePath path, byte @Nullable [] data, @Nullable List<Acl> acl) {
         ObjectNode line = JSON.createObjectNode().put("path", path.value());
-        byte[] data = znode.data();
         if (data == null) {
             line.putNull("data");
         } else if (isText(data)) {
@@ -83,7 +100,6 @@ final class ExtractCommand extends Tool {
         } else {
             line.put("dataBase64", data);
         }
-        List<Acl> acl = znode.acl();
         return acl == null ? line : line.put("acl", acl.stream().map(Acl::text).collect(Collectors.joining(",")));
     }
 

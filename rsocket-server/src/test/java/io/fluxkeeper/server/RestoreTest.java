@@ -65,6 +65,8 @@ class RestoreTest {
                         .create("/app/lock", null, CreateMode.EPHEMERAL)
                         .create("/app/read", null, CreateMode.PERSISTENT, List.of(new Acl(Acl.READ, Identity.ANYONE)))
                         .create("/apple", null, CreateMode.PERSISTENT)
+                        .create("/apple/b", "b".repeat(600).getBytes(UTF_8), CreateMode.PERSISTENT)
+                        .create("/apple/a", "a".repeat(700).getBytes(UTF_8), CreateMode.PERSISTENT)
                         .commit()
                         .block(SOON);
                 tool(
@@ -188,6 +190,12 @@ class RestoreTest {
                 {"path":"/app/binary","dataBase64":"AP8H"}
                 {"path":"/app/read","data":null,"acl":"world:anyone:r"}
                 """);
+        assertThat(tool("extract", backups.resolve("zab"), "/apple"))
+                .isEqualTo("""
+                {"path":"/apple","data":null}
+                {"path":"/apple/a","data":"%s"}
+                {"path":"/apple/b","data":"%s"}
+                """.formatted("a".repeat(700), "b".repeat(600)));
         assertThatThrownBy(() -> tool("extract", backups.resolve("zab"), "/ap"))
                 .hasMessageContaining("nothing to extract at /ap");
         assertThatThrownBy(() -> tool("extract", backups.resolve("none"), "/")).hasMessageContaining("no such file");

@@ -8,10 +8,13 @@ import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateTable;
 import io.fluxkeeper.core.tree.Znode;
+import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.valuestore.NamedValues;
 import io.fluxkeeper.core.znode.MemberList;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Passes on the rows of a backup without the old list of members. A transaction would remove it too late: a peer connects to the
@@ -21,20 +24,22 @@ final class WithoutMembers implements BackupReader.Taker {
     private static final String LIST = StateTable.ZNODES.storedKey(MemberList.PATH);
     private static final String PARENT = StateTable.ZNODES.storedKey("/zookeeper");
 
-    private final boolean hasList;
+    private final @Nullable Znode list;
+    private final NamedValues named = new NamedValues();
     private final BackupReader.Taker next;
     private final StateDigest digest = new StateDigest();
 
     /** @param state what the backup holds */
     WithoutMembers(StateMachine state, BackupReader.Taker next) {
-        this.hasList = state.semanticsVersion() >= SemanticsVersion.MEMBERS
-                && state.tree().get(MemberList.PATH) != null;
+        this.list = state.semanticsVersion() >= SemanticsVersion.MEMBERS
+                ? state.tree().get(MemberList.PATH)
+                : null;
         this.next = next;
     }
 
     @Override
     public void take(StateChunk chunk) throws IOException {
-        StateChunk left = hasList && chunk.table() == StateTable.ZNODES ? withoutList(chunk) : chunk;
+        StateChunk left = list == null ? chunk : withoutList(chunk, list.valueName());
         if (!left.keys().isEmpty()) {
             digest.accept(left);
             next.take(left);
@@ -46,13 +51,28 @@ final class WithoutMembers implements BackupReader.Taker {
         return new StateMeta(backup.applied(), backup.chain(), digest.value());
     }
 
-    private static StateChunk withoutList(StateChunk chunk) {
+    /** @param value of a long list; it stays only while the change log names it */
+    private StateChunk withoutList(StateChunk chunk, @Nullable ValueName value) throws IOException {
+        if (chunk.table() == StateTable.VALUES) {
+            boolean unnamed = value != null
+                    && chunk.keys().contains(value.key())
+                    && !named.sorted().contains(value);
+            return value != null && unnamed ? without(value.key(), chunk) : chunk;
+        }
+        StateChunk left = chunk.table() == StateTable.ZNODES ? without(LIST, chunk) : chunk;
+        if (value != null) {
+            left.showTo(named);
+        }
+        return left;
+    }
+
+    private static StateChunk without(String dropped, StateChunk chunk) {
         List<String> keys = new ArrayList<>();
         List<byte[]> values = new ArrayList<>();
         for (int row = 0; row < chunk.keys().size(); row++) {
             String key = chunk.keys().get(row);
             byte[] value = chunk.values().get(row);
-            if (!key.equals(LIST)) {
+            if (!key.equals(dropped)) {
                 keys.add(key);
                 values.add(key.equals(PARENT) ? withOneChildLess(Znode.decode(value)) : value);
             }

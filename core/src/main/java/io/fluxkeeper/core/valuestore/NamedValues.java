@@ -48,7 +48,7 @@ public final class NamedValues implements StateVisitor {
     }
 
     /** Each once, in the order of the log, which is mostly that of the disk; a view until it is shown more. */
-    List<ValueName> sorted() throws DamagedStateException {
+    public List<ValueName> sorted() throws DamagedStateException {
         if (senseless != null) {
             throw new DamagedStateException(senseless);
         }

@@ -36,7 +36,7 @@ final class Conversion {
     private static final String CONFIG = "/zookeeper/config";
     private static final long NO_ENSEMBLE = 1;
 
-    /** The most that {@code limits.requestBytesMax} can allow. */
+    /** Imported values stay in their rows, and no row has ever had a larger one. */
     private static final int VALUE_BYTES_MAX = 1920 << 10;
 
     /** What cannot come along, with the reason. */

@@ -61,6 +61,7 @@ final class ZooCfg {
         instead.put("reconfigEnabled", "fluxkeeper ensemble changes the members");
         instead.put("standaloneEnabled", "fluxkeeper ensemble changes the members");
         instead.put("extendedTypesEnabled", "znodes can always have a time to live");
+        instead.put("jute.maxbuffer", "zookeeper.requestBytesMax");
         instead.put("electionAlg", "consensus");
         instead.put("dataLogDir", "journal.directory; name the old one with --logs when you import the data");
         return instead;

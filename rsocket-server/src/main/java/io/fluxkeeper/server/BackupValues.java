@@ -1,0 +1,68 @@
+package io.fluxkeeper.server;
+
+import io.fluxkeeper.core.store.StateChunk;
+import io.fluxkeeper.core.tree.Znode;
+import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.znode.ZnodePath;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The large values of some znodes, in a temporary file: a backup has them after all znodes, and in another order. */
+final class BackupValues implements Closeable {
+    private final Set<ValueName> wanted = new HashSet<>();
+    private final Map<ValueName, Long> positions = new HashMap<>();
+    private final FileChannel file;
+
+    BackupValues() throws IOException {
+        file = FileChannel.open(
+                Files.createTempFile("fluxkeeper-extract", null),
+                EnumSet.of(StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE));
+    }
+
+    void want(Znode znode) {
+        ValueName name = znode.valueName();
+        if (name != null) {
+            wanted.add(name);
+        }
+    }
+
+    /** Keeps the wanted ones of a chunk of values. */
+    void take(StateChunk chunk) throws IOException {
+        for (int row = 0; row < chunk.keys().size(); row++) {
+            ValueName name = ValueName.ofKey(chunk.keys().get(row));
+            byte[] value = chunk.values().get(row);
+            if (wanted.remove(name) && name.names(value)) {
+                positions.put(name, file.position());
+                Channels.newOutputStream(file).write(value);
+            }
+        }
+    }
+
+    /** Once all chunks are taken. */
+    byte @Nullable [] dataOf(ZnodePath path, Znode znode) throws IOException {
+        ValueName name = znode.valueName();
+        if (name == null) {
+            return znode.data();
+        }
+        Long position = positions.get(name);
+        if (position == null) {
+            throw new IOException("the output ends before " + path + ", whose data was lost before the backup");
+        }
+        return Channels.newInputStream(file.position(position)).readNBytes(name.length());
+    }
+
+    @Override
+    public void close() throws IOException {
+        file.close();
+    }
+}
