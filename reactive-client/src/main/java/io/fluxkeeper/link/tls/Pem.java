@@ -3,6 +3,7 @@ package io.fluxkeeper.link.tls;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -127,6 +128,8 @@ final class Pem {
             bytes = Files.readAllBytes(file);
         } catch (NoSuchFileException absent) {
             throw new TlsFileException(file, "does not exist", absent);
+        } catch (AccessDeniedException denied) {
+            throw new TlsFileException(file, "cannot be read: permission denied", denied);
         } catch (IOException unreadable) {
             throw new TlsFileException(file, "cannot be read: " + unreadable.getMessage(), unreadable);
         }
