@@ -85,6 +85,11 @@ final class ServerProcess {
         current.addAll(program);
     }
 
+    /** What it is started with. */
+    List<String> flags() {
+        return List.copyOf(command.subList(command.indexOf(ID), command.size()));
+    }
+
     void start() {
         try {
             outputBefore = Files.exists(output) ? Files.size(output) : 0;

@@ -1,0 +1,109 @@
+package io.fluxkeeper.server.fault;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.znode.Stat;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Queue;
+import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+
+/** Creates, sets and deletes znodes at a steady pace, and can tell from the answers alone what the tree was at any zxid. */
+final class PacedWrites implements AutoCloseable {
+    static final String TOP = "/load";
+    static final int ZNODES = 50_000;
+
+    private static final int UNDER_WAY_MAX = 800;
+    private static final int WRITES_MAX = 1_500_000;
+    private static final long PAUSE_NANOS = 2_000_000;
+
+    /** What a znode has. */
+    record Content(Stat stat, int dataHash) {}
+
+    /** @param content null for a deletion */
+    private record Done(Zxid zxid, int znode, @Nullable Content content) {}
+
+    private final FluxkeeperClient client;
+    private final SplittableRandom random;
+    private final BitSet exists = new BitSet();
+    private final Queue<Done> done = new LinkedBlockingQueue<>();
+    private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
+    private final Semaphore room = new Semaphore(UNDER_WAY_MAX);
+    private final Thread thread;
+    private volatile boolean stopped;
+
+    PacedWrites(FluxkeeperClient client, int perSecond, long seed) {
+        this.client = client;
+        this.random = new SplittableRandom(seed);
+        thread = new Thread(() -> run(perSecond), "paced-writes");
+        thread.start();
+    }
+
+    private void run(int perSecond) {
+        long start = System.nanoTime();
+        for (int n = 0; n < WRITES_MAX && !stopped && failures.isEmpty(); n++) {
+            while (System.nanoTime() - start < TimeUnit.SECONDS.toNanos(n) / perSecond) {
+                LockSupport.parkNanos(PAUSE_NANOS);
+            }
+            room.acquireUninterruptibly();
+            write(n < ZNODES ? n : random.nextInt(ZNODES))
+                    .doFinally(how -> room.release())
+                    .subscribe(done::add, failures::add);
+        }
+        room.acquireUninterruptibly(UNDER_WAY_MAX);
+    }
+
+    /** A tenth of the values have more than 512 bytes, one in 5,000 has 100,000. */
+    private Mono<Done> write(int znode) {
+        String path = TOP + "/" + znode;
+        int kind = random.nextInt(5_000);
+        byte[] value = new byte[kind == 0 ? 100_000 : kind < 500 ? random.nextInt(513, 4_000) : random.nextInt(200)];
+        random.nextBytes(value);
+        int hash = Arrays.hashCode(value);
+        if (!exists.get(znode)) {
+            exists.set(znode);
+            return client.create(path, value)
+                    .map(reply -> new Done(reply.zxid(), znode, new Content(reply.stat(), hash)));
+        }
+        if (random.nextInt(10) == 0) {
+            exists.clear(znode);
+            return client.delete(path).map(reply -> new Done(reply.zxid(), znode, null));
+        }
+        return client.set(path, value).map(reply -> new Done(reply.zxid(), znode, new Content(reply.stat(), hash)));
+    }
+
+    int acknowledged() {
+        assertThat(failures).isEmpty();
+        return done.size();
+    }
+
+    /** Once it is closed. */
+    Map<String, Content> treeAt(Zxid zxid) {
+        Map<String, Content> tree = new HashMap<>();
+        done.stream()
+                .filter(write -> !write.zxid.isAfter(zxid))
+                .sorted(Comparator.comparing(Done::zxid))
+                .forEachOrdered(write -> tree.compute(TOP + "/" + write.znode, (path, before) -> write.content));
+        return tree;
+    }
+
+    /** Waits for the last answers. */
+    @Override
+    public void close() throws InterruptedException {
+        stopped = true;
+        thread.join();
+        assertThat(failures).isEmpty();
+    }
+}
