@@ -51,6 +51,9 @@ public final class SemanticsVersion {
     /** From it on large values stay in the journal, and the state has their names. */
     public static final int VALUES_IN_JOURNAL = 5;
 
+    /** From it on a state file may have blocks of the change log that are newer than its state. */
+    public static final int BLOCKS_AHEAD = 5;
+
     /** The setting that says which one is in force; it rises and never falls. */
     public static final String SETTING = "semanticsVersion";
 

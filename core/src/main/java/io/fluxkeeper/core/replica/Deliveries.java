@@ -6,9 +6,7 @@ import io.fluxkeeper.core.consensus.Entry;
 import io.fluxkeeper.core.protocol.WriteStamp;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.state.Applied;
-import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.state.Transaction;
-import io.fluxkeeper.core.store.StateDelta;
 import io.fluxkeeper.core.watch.Watches;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,13 +17,6 @@ import java.util.List;
  * peer executes.
  */
 final class Deliveries {
-    /** Time between two times that the store is told of what has changed; a tick, if that is longer. */
-    static final int FOLD_MILLIS = 500;
-
-    /** With so many changes, or so many bytes of values, it is told before. */
-    static final int FOLD_CHANGES_MAX = 8_192;
-
-    static final long FOLD_BYTES_MAX = 4 << 20;
 
     private final ReplicaContext context;
     private final LeaderDesk leaderDesk;
@@ -36,6 +27,7 @@ final class Deliveries {
     private final LineDesk lines;
     private final DigestDesk digests;
     private final ValueDesk values;
+    private final Folds folds;
 
     /** Of this drain. */
     private List<Entry> delivered = new ArrayList<>();
@@ -43,19 +35,8 @@ final class Deliveries {
     /** Of the drain before. */
     private List<Entry> due = new ArrayList<>();
 
-    /** The chain at the last entry executed. */
-    private long chain;
-
     /** The last transaction of which the host has been told that it is applied. */
     private Zxid told;
-
-    /** The last one of which the store has got what it changed. */
-    private Zxid folded;
-
-    private long foldDueTick;
-
-    /** Of the entries since then. */
-    private long loggedBytes;
 
     Deliveries(
             ReplicaContext context,
@@ -66,7 +47,8 @@ final class Deliveries {
             Watches watches,
             LineDesk lines,
             DigestDesk digests,
-            ValueDesk values) {
+            ValueDesk values,
+            Folds folds) {
         this.context = context;
         this.leaderDesk = leaderDesk;
         this.writes = writes;
@@ -77,7 +59,7 @@ final class Deliveries {
         this.digests = digests;
         this.values = values;
         this.told = context.state.applied();
-        this.folded = told;
+        this.folds = folds;
     }
 
     void add(Entry entry) {
@@ -100,14 +82,6 @@ final class Deliveries {
         execute(delivered, effects);
     }
 
-    /**
-     * The state is another from now on: what executing changed in the one before is in it, and in the store. The host is
-     * told of its position with the end of the drain.
-     */
-    void stateReplaced() {
-        folded = context.state.applied();
-    }
-
     /** Says what was executed, and leaves what was delivered to the next drain. */
     void endOfDrain(List<ReplicaEffect> effects) {
         Zxid applied = context.state.applied();
@@ -115,37 +89,10 @@ final class Deliveries {
             told = applied;
             effects.add(new ReplicaEffect.AppliedUpTo(applied));
         }
-        if (isFoldDue()) {
-            fold(effects);
-        }
+        folds.endOfDrain(effects);
         List<Entry> executed = due;
         due = delivered;
         delivered = executed;
-    }
-
-    /** Tells the store of all that was executed, if it does not know of it. */
-    void fold(List<ReplicaEffect> effects) {
-        StateMachine state = context.state;
-        if (state.applied().equals(folded)) {
-            return;
-        }
-        folded = state.applied();
-        foldDueTick = context.tick + Math.max(1, FOLD_MILLIS / context.config.tickMillis());
-        effects.add(new ReplicaEffect.Fold(
-                new StateDelta(folded, chain, state.digest(), state.takeChanges(), loggedBytes)));
-        loggedBytes = 0;
-    }
-
-    /**
-     * The store commits every few seconds, and is told a few times in between: what comes and goes meanwhile costs it
-     * nothing. A peer that is about to stop keeps nothing back.
-     */
-    private boolean isFoldDue() {
-        return context.tick >= foldDueTick
-                || context.shuttingDown
-                || loggedBytes >= FOLD_BYTES_MAX
-                || context.state.untoldChanges() >= FOLD_CHANGES_MAX
-                || context.state.untoldBytes() >= FOLD_BYTES_MAX;
     }
 
     private void execute(List<Entry> entries, List<ReplicaEffect> effects) {
@@ -162,8 +109,7 @@ final class Deliveries {
                 entry.zxid(),
                 context.state.applied());
         Applied applied = context.state.apply(entry.zxid(), entry.payload());
-        chain = entry.chain();
-        loggedBytes += entry.payload().length;
+        folds.executed(entry);
         values.applied(applied.changes());
         digests.executed(entry.zxid());
         if (applied.defect() != null) {

@@ -50,6 +50,7 @@ public final class Replica {
     private final Watches watches;
     private final DigestDesk digests;
     private final MembersDesk members;
+    private final Folds folds;
     private final Deliveries deliveries;
 
     /** In the order in which they are told what concerns all. */
@@ -107,7 +108,9 @@ public final class Replica {
         watches.enforcesAcls(state.enforcesAcls());
         peer.count(watches, lines::watchesOf);
         digests = new DigestDesk(context, effect -> effects.add(effect));
-        deliveries = new Deliveries(context, leaderDesk, writes, reads, sessions, watches, lines, digests, values);
+        folds = new Folds(context);
+        deliveries =
+                new Deliveries(context, leaderDesk, writes, reads, sessions, watches, lines, digests, values, folds);
         mail = new PeerMail(context, forwards, writes, reads, sessions, digests);
         desks = List.of(
                 values,
@@ -369,12 +372,12 @@ public final class Replica {
                 state.applied(),
                 install.zxid());
         if (install.keepOld()) {
-            deliveries.fold(effects); // the state that is kept is to have its last changes too
+            folds.tellAll(effects); // the state that is kept is to have its last changes too
         }
         context.state = state;
         versions.stateReplaced(gate, effects);
         transfer(install); // before what shows the new state
-        deliveries.stateReplaced();
+        folds.stateReplaced();
         watches.stateReplaced(state.changes(), state.tree(), state.applied());
         watches.enforcesAcls(state.enforcesAcls());
         desks.forEach(Desk::stateReplaced);
@@ -441,6 +444,13 @@ public final class Replica {
         @Override
         public void onChangesRead(ReplicaInput.ChangesRead input) {
             watches.changesRead(input.rows());
+        }
+
+        @Override
+        public void onStoredAhead(ReplicaInput.StoredAhead input) {
+            context.state
+                    .changes()
+                    .storedAhead(input.upTo(), context.config.bounds().changeLogMemoryBytes());
         }
 
         @Override

@@ -20,6 +20,7 @@ import io.fluxkeeper.core.session.SessionTable;
 import io.fluxkeeper.core.store.DamagedStateException;
 import io.fluxkeeper.core.store.OtherVersionException;
 import io.fluxkeeper.core.store.StateChange;
+import io.fluxkeeper.core.store.StateDelta;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateVisitor;
 import io.fluxkeeper.core.tree.EntryValues;
@@ -342,6 +343,16 @@ public final class StateMachine {
         tree.tellRows(rows);
         sessions.tellReplyRows(rows);
         return rows.takeChanges();
+    }
+
+    /** How many of {@link #untoldBytes} are in full blocks of the change log, which can go ahead of the rest. */
+    public long bytesAhead() {
+        return rows.bytesAhead();
+    }
+
+    /** Those blocks. @param told the state as it was when its changes were last taken */
+    public StateDelta takeAhead(StateMeta told) {
+        return rows.takeAhead(told);
     }
 
     /** Of all rows, whatever their order: equal states have equal digests. */

@@ -1,6 +1,7 @@
 package io.fluxkeeper.core.state;
 
 import io.fluxkeeper.core.SessionId;
+import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.binary.MalformedBytesException;
@@ -8,6 +9,8 @@ import io.fluxkeeper.core.session.EndedSession;
 import io.fluxkeeper.core.session.Session;
 import io.fluxkeeper.core.session.SessionTable;
 import io.fluxkeeper.core.store.StateChange;
+import io.fluxkeeper.core.store.StateDelta;
+import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateTable;
 import io.fluxkeeper.core.store.StateValue;
 import io.fluxkeeper.core.tree.Znode;
@@ -46,6 +49,13 @@ final class StateRows implements ZnodeTree.Sink, SessionTable.Sink, ChangeLog.Si
 
     private boolean growingIsNew;
 
+    /** Blocks that were begun and filled since the store was told; they are not among {@link #changes}. */
+    private final List<FullBlock> full = new ArrayList<>();
+
+    private long fullBytes;
+
+    private record FullBlock(ChangeBlock block, StateChange change) {}
+
     StateRows(long digest) {
         this.digest = digest;
     }
@@ -56,18 +66,41 @@ final class StateRows implements ZnodeTree.Sink, SessionTable.Sink, ChangeLog.Si
 
     /** How many changes have gathered, without those of a block that grows. */
     int count() {
-        return changes.size();
+        return changes.size() + full.size();
     }
 
     /** Of the values in those changes. */
     long bytes() {
-        return bytes;
+        return bytes + fullBytes;
+    }
+
+    /** Of what {@link #takeAhead} would give. */
+    long bytesAhead() {
+        return fullBytes;
+    }
+
+    /** The full blocks alone. @param told the state of which the store was told last */
+    StateDelta takeAhead(StateMeta told) {
+        Zxid last = told.applied();
+        for (FullBlock each : full) {
+            last = each.block.goAhead();
+        }
+        return new StateDelta(told.applied(), told.chain(), told.digest(), takeFull(), 0, last);
+    }
+
+    private List<StateChange> takeFull() {
+        List<StateChange> taken = full.stream().map(FullBlock::change).toList();
+        full.clear();
+        fullBytes = 0;
+        return taken;
     }
 
     /** What changed since it was last taken, in order. */
     List<StateChange> takeChanges() {
         blockGrown();
         List<StateChange> taken = changes;
+        taken.addAll(0, takeFull()); // some may have left again
+
         changes = new ArrayList<>(taken.size() + taken.size() / 8 + 8); // the next ones are about as many
         bytes = 0;
         return taken;
@@ -167,7 +200,13 @@ final class StateRows implements ZnodeTree.Sink, SessionTable.Sink, ChangeLog.Si
         byte[] written = Objects.requireNonNull(block.bytes(), "the store has not got them yet");
         int length = block.length();
         StateValue value = out -> out.writeRaw(written, 0, length);
-        changed(new StateChange(StateTable.CHANGES, block.key(), value, length, growingIsNew));
+        StateChange change = new StateChange(StateTable.CHANGES, block.key(), value, length, growingIsNew);
+        if (growingIsNew && block.isSealed()) {
+            full.add(new FullBlock(block, change));
+            fullBytes += length;
+        } else {
+            changed(change);
+        }
     }
 
     @Override

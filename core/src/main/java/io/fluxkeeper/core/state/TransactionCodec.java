@@ -60,7 +60,7 @@ public final class TransactionCodec {
     /** Behind time, format, kind, and the peer and the incarnation of the origin. */
     private static final int NUMBER_AT = Long.BYTES + 1 + 1 + 1 + Long.BYTES;
 
-    private static final int SCRATCH_BYTES_MAX = 1 << 16;
+    private static final int SCRATCH_BYTES_MAX = 256 << 10;
 
     private static final SeenWriters WRITERS = new SeenWriters();
 

@@ -17,8 +17,13 @@ final class MvRows implements ChunkIterator.Rows {
 
     /** @param fromKey the first key that may be shown; null from the beginning */
     MvRows(StateTable table, MVMap<String, byte[]> map, @Nullable String fromKey) {
+        this(table, map, fromKey, null);
+    }
+
+    /** @param toKey the last key that may be shown; null to the end */
+    MvRows(StateTable table, MVMap<String, byte[]> map, @Nullable String fromKey, @Nullable String toKey) {
         this.table = table;
-        this.cursor = guarded(() -> map.cursor(fromKey));
+        this.cursor = guarded(() -> map.cursor(fromKey, toKey, false));
     }
 
     @Override

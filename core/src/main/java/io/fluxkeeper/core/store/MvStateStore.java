@@ -72,10 +72,20 @@ final class MvStateStore implements StateStore {
         MvStateStore opened = start(files, name, peer);
         try {
             opened.meta = opened.readMeta(formatOf(knows));
+            opened.dropBlocksAhead();
             return opened;
         } catch (IOException | RuntimeException unusable) {
             opened.close();
             throw readError(path(files, name), unusable);
+        }
+    }
+
+    /** Executing the journal makes them anew; or others, if that has lost its end. */
+    private void dropBlocksAhead() {
+        MVMap<String, byte[]> blocks = table(StateTable.CHANGES);
+        MvRows ahead = new MvRows(StateTable.CHANGES, blocks, meta.firstKeyAhead());
+        while (ahead.hasNext()) {
+            blocks.remove(ahead.nextKey());
         }
     }
 
@@ -366,7 +376,7 @@ final class MvStateStore implements StateStore {
                 if (version == null || closed) {
                     throw new IllegalStateException("the pin is closed");
                 }
-                return new MvRows(table, version, null);
+                return new MvRows(table, version, null, table == StateTable.CHANGES ? pinned.lastKeyOfChanges() : null);
             });
         }
 

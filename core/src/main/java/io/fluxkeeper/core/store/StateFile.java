@@ -42,6 +42,9 @@ final class StateFile extends RandomAccessStore {
     /** Half of MVStore's default for random updates of a million rows costs half as much. */
     private static final int PAGE_SPLIT_BYTES = 4096;
 
+    /** For inner pages. No read of a client comes here, and a larger cache would fill with blocks that nobody reads again. */
+    private static final int CACHE_MIB = 4;
+
     /** MVStore removes it from the header with the first chunk that it writes, and writes the header therefore. */
     private static final String CLEAN_MARK = "clean";
 
@@ -58,7 +61,7 @@ final class StateFile extends RandomAccessStore {
     /** @param file closed with this */
     StateFile(String name, FileSystemPort.OpenFile file) throws IOException {
         // Here and not with MVStore's builder, which says it only to files of its own making.
-        super(new HashMap<>(Map.of("pageSplitSize", PAGE_SPLIT_BYTES)));
+        super(new HashMap<>(Map.of("pageSplitSize", PAGE_SPLIT_BYTES, "cacheSize", CACHE_MIB)));
         this.file = file;
         init(name, false);
         setSize(file.size());

@@ -23,6 +23,13 @@ public final class VersionedStateFiles implements StateDirectory {
         TreeMap<String, byte[]> table(StateTable table) {
             return rows.getOrDefault(table, new TreeMap<>());
         }
+
+        Version withoutBlocksAhead() {
+            Map<StateTable, TreeMap<String, byte[]>> cut = new EnumMap<>(StateTable.class);
+            cut.putAll(rows);
+            cut.put(StateTable.CHANGES, new TreeMap<>(table(StateTable.CHANGES).headMap(meta.firstKeyAhead())));
+            return new Version(meta, cut);
+        }
     }
 
     private static final class StateFile {
@@ -139,6 +146,7 @@ public final class VersionedStateFiles implements StateDirectory {
         if (file.unreadable) {
             throw new DamagedStateException(fileName + " cannot be read");
         }
+        file.versions.set(file.versions.size() - 1, file.last().withoutBlocksAhead());
         return new Store(fileName, file);
     }
 
@@ -273,7 +281,7 @@ public final class VersionedStateFiles implements StateDirectory {
 
         @Override
         public Pin pin() {
-            Version pinned = file.last();
+            Version pinned = file.last().withoutBlocksAhead();
             return new Pin() {
                 @Override
                 public StateMeta meta() {

@@ -52,6 +52,9 @@ public final class ChangeBlock {
 
     private boolean wasRead;
 
+    /** Whether the store was given it before the other rows of its transactions. */
+    private boolean ahead;
+
     /** An empty one. @param previous the transaction before it in the log; zero for none @param room for its bytes */
     ChangeBlock(Zxid first, Zxid previous, int historyBefore, byte[] room) {
         this.key = keyOf(first);
@@ -122,7 +125,17 @@ public final class ChangeBlock {
         return count;
     }
 
-    boolean isSealed() {
+    /** The store is given it before the other rows of its transactions. @return the last of those */
+    public Zxid goAhead() {
+        ahead = true;
+        return last;
+    }
+
+    boolean isAhead() {
+        return ahead;
+    }
+
+    public boolean isSealed() {
         return sealed;
     }
 

@@ -10,6 +10,7 @@ import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.tree.Change;
 import java.util.ArrayDeque;
 import java.util.HexFormat;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -145,10 +146,26 @@ public final class ChangeLog {
         while (bytesInMemory() > bytesKept
                 && !inMemory.isEmpty()
                 && !inMemory.getFirst().last().isAfter(zxid)) {
-            byte[] written = forget(inMemory.removeFirst());
-            if (written != null) {
-                spare.giveBack(written);
+            recycle(inMemory.removeFirst());
+        }
+    }
+
+    /** Likewise for the blocks that went ahead, up to this transaction. */
+    public void storedAhead(Zxid zxid, long bytesKept) {
+        Iterator<ChangeBlock> oldest = inMemory.iterator();
+        while (bytesInMemory() > bytesKept && oldest.hasNext()) {
+            ChangeBlock block = oldest.next();
+            if (block.isAhead() && !block.last().isAfter(zxid)) {
+                oldest.remove();
+                recycle(block);
             }
+        }
+    }
+
+    private void recycle(ChangeBlock stored) {
+        byte[] written = forget(stored);
+        if (written != null) {
+            spare.giveBack(written);
         }
     }
 

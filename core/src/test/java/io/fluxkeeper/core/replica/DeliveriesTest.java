@@ -6,6 +6,7 @@ import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.replica.contract.FoldBounds;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.state.StateHarness;
@@ -93,7 +94,7 @@ class DeliveriesTest {
         assertThat(foldsOf(asks("a"))).as("nothing was told for long").isEqualTo(1);
         peer.ticks(1);
         assertThat(foldsOf(asks("b"), asks("c"))).isZero();
-        peer.ticks(Deliveries.FOLD_MILLIS / ReplicaHarness.TICK_MILLIS);
+        peer.ticks(Folds.FOLD_MILLIS / ReplicaHarness.TICK_MILLIS);
 
         List<ReplicaEffect.Fold> folds = peer.asked(ReplicaEffect.Fold.class);
         assertThat(folds).hasSize(2);
@@ -106,13 +107,16 @@ class DeliveriesTest {
     }
 
     @Test
-    void theStoreIsToldOfMuchBeforeThat() {
+    void manyRowsWaitLongerAndManyBytesDoNotWait() {
         assertThat(foldsOf(asks("first"))).isEqualTo(1);
-        ReplicaInput[] many = new ReplicaInput[Deliveries.FOLD_CHANGES_MAX];
+        ReplicaInput[] many = new ReplicaInput[FoldBounds.DEFAULT.fewRows() + 1];
         Arrays.setAll(many, i -> asks("many-" + i));
-        assertThat(foldsOf(many)).isEqualTo(1);
+        assertThat(foldsOf(many)).isZero();
+        peer.ticks(Folds.WAIT_MILLIS / ReplicaHarness.TICK_MILLIS - 1);
+        assertThat(peer.asked(ReplicaEffect.Fold.class)).hasSize(1);
+        assertThat(foldsOf(tick())).isEqualTo(1);
         assertThat(foldsOf(asks("few"))).isZero();
-        ReplicaInput[] large = new ReplicaInput[(int) (Deliveries.FOLD_BYTES_MAX >> 20) - 1];
+        ReplicaInput[] large = new ReplicaInput[(int) (FoldBounds.DEFAULT.bytesMax() >> 20) - 1];
         Arrays.setAll(large, i -> asksWith("large-" + i, new byte[1 << 20]));
         assertThat(foldsOf(large)).as("in their rows and in the change log").isEqualTo(1);
     }

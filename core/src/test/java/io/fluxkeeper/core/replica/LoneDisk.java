@@ -17,12 +17,14 @@ import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.replica.contract.FoldBounds;
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.state.PeerRecovery;
 import io.fluxkeeper.core.store.MvStateStores;
+import io.fluxkeeper.core.store.StateDelta;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.io.IOException;
@@ -49,6 +51,8 @@ final class LoneDisk {
 
     final ArrayDeque<ReplicaEffect.ReadValue> unread = new ArrayDeque<>();
 
+    final List<StateDelta> folded = new ArrayList<>();
+
     private final Replica replica;
     private final ArrayDeque<ReplicaInput> inputs = new ArrayDeque<>();
 
@@ -58,6 +62,10 @@ final class LoneDisk {
 
     /** @param knows the semantics version of its program, with which it also founds */
     LoneDisk(FaultyFiles files, boolean acceptLoss, int knows, long cacheBytes) throws IOException {
+        this(files, acceptLoss, knows, cacheBytes, FoldBounds.DEFAULT);
+    }
+
+    LoneDisk(FaultyFiles files, boolean acceptLoss, int knows, long cacheBytes, FoldBounds folds) throws IOException {
         this.files = files;
         Map<String, Long> settings = new TreeMap<>(EnsembleSettings.DEFAULT.byName());
         settings.put("changeLogCountMax", 16L);
@@ -79,9 +87,11 @@ final class LoneDisk {
                 new ReplicaConfig(
                         ensemble,
                         recovered.lastBatch(),
-                        Deliveries.FOLD_MILLIS,
+                        Folds.FOLD_MILLIS,
                         ReplicaConfig.Bounds.DEFAULT.withValueCache(cacheBytes),
-                        "test"),
+                        "test",
+                        false,
+                        folds),
                 new Zab(ensemble, ZabTiming.DEFAULT, recovered.log(), ZabLimits.DEFAULT.withHistory(0, 0, 1 << 20), 77),
                 recovered.state(),
                 recovered.lastBatch(),
@@ -119,6 +129,7 @@ final class LoneDisk {
                     new Input.Persisted(persist.batch().number())));
         } else if (effect instanceof ReplicaEffect.Fold fold) {
             recovered.store().fold(fold.delta());
+            folded.add(fold.delta());
         } else if (effect instanceof ReplicaEffect.TrimJournal trim) {
             recovered.journal().trim(trim.zxid());
         } else if (effect instanceof ReplicaEffect.EntriesForgotten forgotten) {

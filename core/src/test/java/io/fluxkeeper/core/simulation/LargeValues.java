@@ -1,6 +1,7 @@
 package io.fluxkeeper.core.simulation;
 
 import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.replica.contract.FoldBounds;
 import io.fluxkeeper.core.value.ValueName;
 import java.nio.ByteBuffer;
 import java.util.SplittableRandom;
@@ -11,6 +12,9 @@ import java.util.SplittableRandom;
  */
 final class LargeValues {
     static final long FIRST_SEED = 10_000_000;
+
+    /** Rows wait, and the change log goes ahead of them, at the pace of a simulation. */
+    static final FoldBounds FOLDS = new FoldBounds(20, 1_000, 3_000, 30_000);
 
     private LargeValues() {}
 

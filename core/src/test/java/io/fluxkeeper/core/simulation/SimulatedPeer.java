@@ -12,6 +12,7 @@ import io.fluxkeeper.core.consensus.PeerMessage;
 import io.fluxkeeper.core.journal.DataDirectoryException;
 import io.fluxkeeper.core.journal.JournalBatch;
 import io.fluxkeeper.core.replica.Replica;
+import io.fluxkeeper.core.replica.contract.FoldBounds;
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
@@ -178,7 +179,14 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         line = ensemble.peers();
         places = new TreeMap<>();
         replica = new Replica(
-                new ReplicaConfig(ensemble, simulation.nextIncarnation(), Simulation.TICK, bounds, "simulated"),
+                new ReplicaConfig(
+                        ensemble,
+                        simulation.nextIncarnation(),
+                        Simulation.TICK,
+                        bounds,
+                        "simulated",
+                        false,
+                        simulation.hasBusyStores() ? LargeValues.FOLDS : FoldBounds.DEFAULT),
                 new ObservedBroadcast(
                         simulation.newBroadcast(ensemble, recovered.log()),
                         entry -> simulation.checkers().delivered(id, entry),
@@ -411,6 +419,9 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
             simulation.checkers().digest(id, applied.zxid(), replica.view().digest());
         } else if (effect instanceof ReplicaEffect.Fold fold) {
             transfers.fold(store -> store.fold(fold.delta()));
+            if (fold.delta().ahead() != null) {
+                transfers.commitAhead(fold.delta().ahead());
+            }
         } else if (effect instanceof ReplicaEffect.ReadChanges read) {
             changeReads++;
             transfers.readChanges(read, changes -> {

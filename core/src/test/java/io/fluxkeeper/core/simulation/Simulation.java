@@ -534,6 +534,10 @@ final class Simulation {
         return seed >= OperationMix.RICH_SEED;
     }
 
+    boolean hasBusyStores() {
+        return large && seed % 2 == 1;
+    }
+
     boolean hasLargeValues() {
         return large;
     }

@@ -49,6 +49,11 @@ final class StateTransfers {
         }
     }
 
+    void commitAhead(Zxid upTo) throws IOException {
+        commit();
+        peer.later(random.nextInt(20), () -> peer.take(new ReplicaInput.StoredAhead(upTo)));
+    }
+
     /** So that leaders need not remember what is in the store. */
     void commitSoon() {
         if (!committing) {

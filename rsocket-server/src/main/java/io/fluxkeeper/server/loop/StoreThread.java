@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.loop;
 
+import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
@@ -187,6 +188,11 @@ public final class StoreThread implements StoreTasks, PlainThread.Work {
         if (!uncommitted) {
             uncommitted = true;
             commitAtNanos = System.nanoTime() + intervalNanos();
+        }
+        Zxid ahead = fold.delta().ahead();
+        if (ahead != null) {
+            commit();
+            mailbox.internal(new ReplicaInput.StoredAhead(ahead));
         }
         waitingChanges.addAndGet(-fold.changes());
         waitingBytes.addAndGet(-fold.bytes());

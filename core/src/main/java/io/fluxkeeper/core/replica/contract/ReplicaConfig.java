@@ -13,9 +13,21 @@ import io.fluxkeeper.core.consensus.Ensemble;
  * @param version of the program, for its status
  * @param raisesNew whether the first leader of a new ensemble raises the semantics version to what all its peers know: nobody
  *     has data yet that an older program should read
+ * @param folds when the store is told of changes
  */
 public record ReplicaConfig(
-        Ensemble ensemble, long incarnation, int tickMillis, Bounds bounds, String version, boolean raisesNew) {
+        Ensemble ensemble,
+        long incarnation,
+        int tickMillis,
+        Bounds bounds,
+        String version,
+        boolean raisesNew,
+        FoldBounds folds) {
+    public ReplicaConfig(
+            Ensemble ensemble, long incarnation, int tickMillis, Bounds bounds, String version, boolean raisesNew) {
+        this(ensemble, incarnation, tickMillis, bounds, version, raisesNew, FoldBounds.DEFAULT);
+    }
+
     public ReplicaConfig(Ensemble ensemble, long incarnation, int tickMillis, Bounds bounds, String version) {
         this(ensemble, incarnation, tickMillis, bounds, version, false);
     }

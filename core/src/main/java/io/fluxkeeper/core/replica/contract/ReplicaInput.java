@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.replica.contract;
 
+import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.DiskRoom;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.protocol.ClientRequest;
@@ -42,6 +43,8 @@ public sealed interface ReplicaInput {
         void onAnswersTaken(AnswersTaken input);
 
         void onChangesRead(ChangesRead input);
+
+        void onStoredAhead(StoredAhead input);
 
         void onValuesRead(ValuesRead input);
 
@@ -177,6 +180,14 @@ public sealed interface ReplicaInput {
                 rows.put(chunk.keys().get(i), chunk.values().get(i));
             }
             return new ChangesRead(rows);
+        }
+    }
+
+    /** The blocks of the change log that went ahead of their state are committed, up to there. */
+    record StoredAhead(Zxid upTo) implements ReplicaInput {
+        @Override
+        public void handledBy(Handler handler) {
+            handler.onStoredAhead(this);
         }
     }
 

@@ -1,0 +1,72 @@
+package io.fluxkeeper.core.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.journal.FaultyFiles;
+import io.fluxkeeper.core.replica.contract.FoldBounds;
+import io.fluxkeeper.core.state.StateDigest;
+import io.fluxkeeper.core.store.StateStore;
+import io.fluxkeeper.core.store.StateTable;
+import java.io.IOException;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Blocks of the change log go into the real state file ahead of the rows. */
+class FoldsTest {
+    private static final FoldBounds FEW_BYTES = new FoldBounds(1_000, 1_000, 2_000, 1 << 20);
+    private static final int WRITES = 40;
+
+    private final FaultyFiles files = new FaultyFiles();
+
+    /** What it wrote last is committed as far as the store was told. */
+    private LoneDisk busyPeer(int version, FoldBounds bounds) throws IOException {
+        LoneDisk peer = new LoneDisk(files, false, version, 0, bounds);
+        peer.put("/hot", new byte[0]);
+        peer.commit();
+        peer.folded.clear();
+        for (int i = 1; i <= WRITES; i++) {
+            peer.put("/hot", LoneDisk.value(i, 100));
+        }
+        peer.recovered.store().commit();
+        return peer;
+    }
+
+    @Test
+    void theyCanBeReadButAreNoPartOfAStateThatIsSentOrLoaded() throws IOException {
+        LoneDisk peer = busyPeer(SemanticsVersion.known(), FEW_BYTES);
+        StateStore store = peer.recovered.store();
+        assertThat(peer.folded).isNotEmpty().allMatch(delta -> delta.ahead() != null);
+        assertThat(store.read(StateTable.CHANGES, store.meta().firstKeyAhead(), 1 << 20)
+                        .keys())
+                .hasSizeGreaterThan(WRITES / 2);
+
+        StateDigest sent = new StateDigest();
+        store.pin().chunks(1_000).forEachRemaining(sent::accept);
+        assertThat(sent.value()).isEqualTo(store.meta().digest());
+
+        for (int start = 0; start < 2; start++) { // the second one finds what the first has made of them
+            files.crash(new SplittableRandom(start));
+            LoneDisk again = new LoneDisk(files, false);
+            assertThat(again.recovered.log().note()).isEmpty();
+            assertThat(again.get("/hot")).isEqualTo(LoneDisk.value(WRITES, 100));
+            again.commit();
+        }
+    }
+
+    @Test
+    void noneGoAheadWhileOlderProgramsMayReadTheFile() throws IOException {
+        assertThat(busyPeer(SemanticsVersion.BLOCKS_AHEAD - 1, FEW_BYTES).folded)
+                .isNotEmpty()
+                .allMatch(delta -> delta.ahead() == null);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"20, 1000000", "1000, 2000"})
+    void rowsWaitForNoMoreRowsAndNoMoreJournalThanTheyMay(int rowsMax, long loggedBytesMax) throws IOException {
+        assertThat(busyPeer(SemanticsVersion.known(), new FoldBounds(0, rowsMax, 1 << 20, loggedBytesMax)).folded)
+                .hasSizeBetween(2, 4);
+    }
+}
