@@ -17,6 +17,10 @@
       <fileMode>0755</fileMode>
     </file>
     <file>
+      <source>src/package/bin/server.options</source>
+      <outputDirectory>bin</outputDirectory>
+    </file>
+    <file>
       <source>src/package/bin/fluxkeeper.cmd</source>
       <outputDirectory>bin</outputDirectory>
       <lineEnding>dos</lineEnding>

@@ -18,5 +18,5 @@ exit /b %ERRORLEVEL%
 rem Everything behind the first word: "shift" leaves %* as it is, and for %2 an argument ends at "=" and ",".
 set ARGS=%*
 set ARGS=%ARGS:*server=%
-"%JAVA%" %QUIET% %FLUXKEEPER_SERVER_OPTS% -jar "%LIB%\fluxkeeper-server.jar" %ARGS%
+"%JAVA%" %QUIET% "@%LIB%\..\bin\server.options" %FLUXKEEPER_SERVER_OPTS% -jar "%LIB%\fluxkeeper-server.jar" %ARGS%
 exit /b %ERRORLEVEL%

@@ -80,8 +80,8 @@ public final class Mutants {
             Mutant.of(
                     "state and log not of one zxid",
                     "equal digests, delivered prefix, replica invariant, defect, durable is kept",
-                    "replica/Deliveries",
-                    "new StateDelta(applied,",
+                    "replica/Folds",
+                    "new StateDelta(folded,",
                     "new StateDelta(context.broadcast.lastCommitted(),"));
 
     private static final List<Mutant> AGREEMENT = List.of(

@@ -99,11 +99,11 @@ final class Comparison {
         String own = ownFile().toString();
         String zooKeeper = JavaProgram.jarsOf(jars);
         String zooKeeperClient = zooKeeper + File.pathSeparator + own;
-        Ensembles fluxkeeper = new Ensembles(own, false, true, Encryption.NONE);
+        Ensembles fluxkeeper = new Ensembles(own, false, true, Encryption.NONE, shippedWith(ownBuild()));
         return List.of(
                 new Competitor(
                         "ZooKeeper",
-                        new Ensembles(zooKeeper, true, true, Encryption.NONE),
+                        new Ensembles(zooKeeper, true, true, Encryption.NONE, List.of()),
                         Client.ZOOKEEPER,
                         zooKeeperClient),
                 new Competitor("Fluxkeeper, by ZooKeeper's client", fluxkeeper, Client.ZOOKEEPER, zooKeeperClient),
@@ -117,7 +117,8 @@ final class Comparison {
 
     private static Competitor with(String name, Encryption encryption) throws IOException {
         String own = ownFile().toString();
-        return new Competitor(name, new Ensembles(own, false, false, encryption), Client.FLUXKEEPER, own);
+        return new Competitor(
+                name, new Ensembles(own, false, false, encryption, shippedWith(ownBuild())), Client.FLUXKEEPER, own);
     }
 
     /** Each with its own server and client; the load is this one's, which uses what every version has. */
@@ -132,17 +133,31 @@ final class Comparison {
             }
         }
         Path load = LoadClasses.beside(ownFile());
-        Path here = ownFile().resolve("../../../..").normalize();
+
         return List.of(
                 of("other", other.toAbsolutePath(), load), //
-                of("this", here, load));
+                of("this", ownBuild(), load));
     }
 
     private static Competitor of(String name, Path build, Path load) {
         String server =
                 build.resolve("rsocket-server/target/fluxkeeper-server.jar").toString();
         String client = load + File.pathSeparator + build.resolve("samples/benchmark/target/benchmark.jar");
-        return new Competitor(name, new Ensembles(server, false, false, Encryption.NONE), Client.FLUXKEEPER, client);
+        return new Competitor(
+                name,
+                new Ensembles(server, false, false, Encryption.NONE, shippedWith(build)),
+                Client.FLUXKEEPER,
+                client);
+    }
+
+    /** What the launcher of a build tells a peer's JVM; earlier ones say nothing that matters here, nor does ZooKeeper's. */
+    private static List<String> shippedWith(Path build) {
+        Path file = build.resolve("rsocket-server/src/package/bin/server.options");
+        return Files.exists(file) ? List.of("@" + file) : List.of();
+    }
+
+    private static Path ownBuild() throws IOException {
+        return ownFile().resolve("../../../..").normalize();
     }
 
     /** {@code samples/benchmark/target/benchmark.jar}. */

@@ -19,8 +19,10 @@ import org.jspecify.annotations.Nullable;
  * @param classPath of its servers
  * @param isZooKeeper whether it is ZooKeeper, and not Fluxkeeper
  * @param servesZooKeeper whether a Fluxkeeper also takes ZooKeeper's clients: its first release cannot
+ * @param shipped what its launcher tells the JVM
  */
-record Ensembles(String classPath, boolean isZooKeeper, boolean servesZooKeeper, Encryption encryption) {
+record Ensembles(
+        String classPath, boolean isZooKeeper, boolean servesZooKeeper, Encryption encryption, List<String> shipped) {
     private static final int PEERS = 3;
     private static final Duration READY_TIME = Duration.ofSeconds(60);
 
@@ -46,7 +48,8 @@ record Ensembles(String classPath, boolean isZooKeeper, boolean servesZooKeeper,
         for (int id = 1; id <= PEERS; id++) {
             GcLog log = new GcLog(group.directory().resolve("gc-" + id + ".log"));
             pauses.add(log);
-            List<String> jvmOptions = List.of("-Xmx" + options.serverHeap, Benchmark.EVENT_LOOPS, log.jvmOption());
+            List<String> jvmOptions = new ArrayList<>(shipped);
+            jvmOptions.addAll(List.of("-Xmx" + options.serverHeap, Benchmark.EVENT_LOOPS, log.jvmOption()));
             peers.add(
                     isZooKeeper
                             ? zooKeeper(group, id, ports, jvmOptions)
