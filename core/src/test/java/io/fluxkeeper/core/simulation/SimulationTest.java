@@ -114,7 +114,9 @@ class SimulationTest {
         "multi-paxos, 1136",
         "multi-paxos, 1471",
         "multi-paxos, 5400",
-        "multi-paxos, 13000148"
+        "multi-paxos, 13000148",
+        "multi-paxos, 13000320",
+        "multi-paxos, 13000359"
     })
     void whatASeedFoundStaysMended(String consensus, long seed) throws InterruptedException {
         new SimulationRun(consensus, false, totals -> {}).run(seed, seed);

@@ -32,6 +32,11 @@ final class Learner {
         }
         peer.log.decide(last, ballot);
         OptionalLong ours = peer.log.history().chainAt(last);
+        if (ours.isPresent() && ours.getAsLong() != chain && !peer.founding.isVoter()) {
+            // A loss was accepted, and this peer joined before the leader had decided enough to see it. Next time it
+            // does.
+            return "this peer has another history than the leader up to " + last;
+        }
         Invariant.check(
                 ours.isEmpty() || ours.getAsLong() == chain,
                 "another value than the leader's is decided up to %s",

@@ -34,6 +34,10 @@ public final class Histories implements Checker {
     @Override
     public void installed(PeerId peer, Zxid zxid) {
         last.remove(peer);
+        Set<Place> possible = places.getOrDefault(zxid, Set.of());
+        if (possible.size() == 1) {
+            last.put(peer, possible.iterator().next());
+        }
     }
 
     @Override
@@ -44,7 +48,7 @@ public final class Histories implements Checker {
         last.put(peer, place);
     }
 
-    /** What that peer handed over last; null when it has done so with nothing since its state was replaced, or it started. */
+    /** Where that peer is; null when nothing has told that since its state was replaced, or it started. */
     public @Nullable Place last(PeerId peer) {
         return last.get(peer);
     }
