@@ -75,6 +75,13 @@ final class Folds {
                 || loggedBytes >= bounds.loggedBytesMax();
     }
 
+    /** Another peer is to get the state: an old one would leave it much to catch up with, or be no newer than its own. */
+    void stopWaiting(List<ReplicaEffect> effects) {
+        if (context.state.untoldChanges() > bounds.fewRows()) {
+            tellAll(effects);
+        }
+    }
+
     /** Of all that was executed, if it does not know of it. */
     void tellAll(List<ReplicaEffect> effects) {
         StateMachine state = context.state;

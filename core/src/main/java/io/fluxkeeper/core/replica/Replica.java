@@ -552,6 +552,7 @@ public final class Replica {
 
         @Override
         public void onOfferState(Effect.OfferState offer) {
+            folds.stopWaiting(effects);
             transfer(offer);
         }
 

@@ -71,6 +71,7 @@ final class StateGiver {
     /** Pins the state and reports StatePinned; StateReleased follows later, in any case. */
     void offer(Effect.OfferState wanted) {
         storeThread.execute((inUse, files) -> {
+            inUse.commit(); // the last version may be ten seconds old
             Offer offer = new Offer(wanted, inUse.pin());
             offers.put(wanted.transfer(), offer);
             if (!links.isUp(wanted.to(), wanted.link())) {

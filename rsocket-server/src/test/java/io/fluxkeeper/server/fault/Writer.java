@@ -18,6 +18,9 @@ import java.util.concurrent.atomic.AtomicLong;
 final class Writer {
     private static final int IN_FLIGHT = 4;
 
+    /** Behind the number in each value; {@code -Dfault.padding=1000} makes values that stay in the journal. */
+    static final String PADDING = ".".repeat(Integer.getInteger("fault.padding", 0));
+
     final String path;
     final FluxkeeperClient client;
     final List<Throwable> errors = new CopyOnWriteArrayList<>();
@@ -97,6 +100,6 @@ final class Writer {
     }
 
     private static byte[] bytes(int value) {
-        return Integer.toString(value).getBytes(StandardCharsets.US_ASCII);
+        return (value + PADDING).getBytes(StandardCharsets.US_ASCII);
     }
 }

@@ -96,7 +96,7 @@ final class Writers {
                 ServerReply.Data data = client.get(writer.path).block(PATIENCE);
                 assertThat((long) data.stat().version()).as(writer.path).isEqualTo(writer.acknowledged());
                 assertThat(new String(data.data(), StandardCharsets.US_ASCII))
-                        .isEqualTo(Long.toString(writer.acknowledged()));
+                        .isEqualTo(writer.acknowledged() + Writer.PADDING);
             }
             client.close().block(PATIENCE);
         }
