@@ -43,6 +43,10 @@ class LargeValuesIT {
     private static final Duration PATIENCE = Duration.ofMinutes(10);
     private static final int VALUE_BYTES = 100_000;
     private static final int WRITERS = 8;
+    private static final int WRITES_A_ROUND = 400;
+
+    /** So late that the victim does not need the whole state, and goes on with its own files. */
+    private static final int KILLED_AT = 375;
 
     @TempDir
     Path directory;
@@ -129,8 +133,10 @@ class LargeValuesIT {
             assertThat(follower.outputSinceStart()).contains("are damaged or missing on the disk");
 
             follower.start();
+            await().atMost(PATIENCE)
+                    .until(() -> follower.outputSinceStart().contains(" by SNAP of ") || !follower.isAlive());
             ensemble.awaitServing(follower);
-            assertThat(follower.outputSinceStart()).contains("they lack the data of /v", " by SNAP of ");
+            assertThat(follower.outputSinceStart()).contains("they lack the data of /v");
             checkAll(follower, versions);
         }
     }
@@ -153,7 +159,7 @@ class LargeValuesIT {
                         .doOnNext(read -> done.incrementAndGet())
                         .then()
                         .toFuture();
-                await().atMost(PATIENCE).until(() -> done.get() > 300 * WRITERS || load.isDone());
+                await().atMost(PATIENCE).until(() -> done.get() > KILLED_AT * WRITERS || load.isDone());
                 ServerProcess victim = round % 2 == 0 ? ensemble.awaitLeader() : ensemble.peer(1 + round % 3);
                 victim.kill();
                 for (Path file : victim.output().contains(" by SNAP of ") ? List.<Path>of() : valueFiles(victim)) {
@@ -183,7 +189,7 @@ class LargeValuesIT {
     private static Flux<ServerReply.Data> writeAndRead(
             FluxkeeperClient client, int writer, int[] versions, SplittableRandom random) {
         int own = versions.length / WRITERS;
-        return Flux.range(0, 400).concatMap(i -> {
+        return Flux.range(0, WRITES_A_ROUND).concatMap(i -> {
             int written = writer * own + (random.nextInt(20) == 0 ? random.nextInt(own) : 0);
             int read = writer * own + random.nextInt(own);
             int version = ++versions[written];
