@@ -42,7 +42,7 @@ final class ZooCfg {
     private static Map<String, String> instead() {
         Map<String, String> instead = new LinkedHashMap<>();
         instead.put("autopurge.", "old files are deleted without it");
-        instead.put("snap", "the state is saved once a second");
+        instead.put("snap", "the state is saved every ten seconds");
         instead.put("preAllocSize", "the journal chooses it");
         instead.put("initLimit", "timing.initTicks has its own default");
         instead.put("syncLimit", "timing.syncTicks has its own default");
