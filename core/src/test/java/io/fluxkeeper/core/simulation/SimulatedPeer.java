@@ -56,6 +56,10 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
     private final TreeMap<PeerId, Long> links = new TreeMap<>();
     private final ArrayDeque<ReplicaInput> mailbox = new ArrayDeque<>();
     private final ReplicaConfig.Bounds bounds;
+
+    /** Connections by which clients have subscribed, and that they may have left without a word. */
+    private final SortedSet<Long> watching = new TreeSet<>();
+
     private @Nullable Replica replica;
     private @Nullable StateTransfers transfers;
     private @Nullable ValueReads values;
@@ -336,8 +340,25 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         if (replica == null) {
             return;
         }
+        if (input instanceof ReplicaInput.Subscribed subscribed && hasClient(subscribed.connection())) {
+            watching.add(subscribed.connection());
+        }
         mailbox.add(input);
         wakeUp();
+    }
+
+    private boolean hasClient(long connection) {
+        return simulation.clients().stream().anyMatch(client -> client.owns(connection));
+    }
+
+    /** As a real host does when their keep-alive runs out; until then, their watches take the room of others. */
+    void closeSilentConnections() {
+        for (long connection : List.copyOf(watching)) {
+            if (!hasClient(connection)) {
+                watching.remove(connection);
+                take(new ReplicaInput.ConnectionClosed(connection));
+            }
+        }
     }
 
     private void wakeUp() {

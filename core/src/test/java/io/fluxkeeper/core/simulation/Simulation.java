@@ -10,6 +10,7 @@ import io.fluxkeeper.core.consensus.Entry;
 import io.fluxkeeper.core.consensus.Members;
 import io.fluxkeeper.core.consensus.RecoveredLog;
 import io.fluxkeeper.core.protocol.ClientRequest;
+import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
@@ -401,6 +402,9 @@ final class Simulation {
                 withWatch(emit.subscription(), (client, watch) -> client.items(watch, emit.items()));
             }
         } else if (effect instanceof ReplicaEffect.EndSubscription end) {
+            if (healing && end.why().code() == ErrorCode.LIMIT_REACHED) {
+                peer.closeSilentConnections();
+            }
             survivors.ended(end.subscription(), end.why());
             withWatch(end.subscription(), (client, watch) -> watch.lost());
         } else if (effect instanceof ReplicaEffect.CloseConnection close) {

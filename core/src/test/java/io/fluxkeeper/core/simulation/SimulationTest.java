@@ -112,6 +112,7 @@ class SimulationTest {
         "zab, 3000060",
         "zab, 3000239",
         "multi-paxos, 1136",
+        "multi-paxos, 1304",
         "multi-paxos, 1471",
         "multi-paxos, 5400",
         "multi-paxos, 13000148",

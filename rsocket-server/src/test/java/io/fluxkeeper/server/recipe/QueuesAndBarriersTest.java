@@ -33,14 +33,17 @@ class QueuesAndBarriersTest {
     void takesByPriorityThenInOrderAndWhatIsDelayedWhenItIsTime() {
         FluxkeeperClient client = fluxkeeper.client();
         SharedQueue<String> queue = SharedQueue.of("/queues/order", String.class);
-        queue.put(client, "late", 0, Duration.ofMillis(1_500)).block(SOON);
+        queue.put(client, "never", 2, Duration.ofDays(1)).block(SOON);
         queue.put(client, "a").block(SOON);
         queue.put(client, "b").block(SOON);
         queue.put(client, "urgent", 1, Duration.ZERO).block(SOON);
-        assertThat(queue.size(client).block(SOON)).isEqualTo(4);
+        long before = System.currentTimeMillis();
+        queue.put(client, "late", 0, Duration.ofMillis(1_500)).block(SOON);
+        assertThat(queue.size(client).block(SOON)).isEqualTo(5);
 
         assertThat(queue.consume(client, 1, Mono::just).take(4).collectList().block(SOON))
                 .containsExactly("urgent", "a", "b", "late");
+        assertThat(System.currentTimeMillis() - before).isGreaterThanOrEqualTo(1_400);
     }
 
     @Test
