@@ -244,7 +244,7 @@ class SessionTest {
     @Test
     void aSubscriberThatThrowsAtARefusalDoesNotStopTheCallsBehindIt() {
         FluxkeeperClient client = scene.connect();
-        client.set("/a", new byte[5 << 20]).subscribe(set -> {}, SessionTest::thrown);
+        client.set("/a", new byte[16 << 20]).subscribe(set -> {}, SessionTest::thrown);
         CompletableFuture<?> behindIt = call(client.get("/a"));
         server.expect(GetData.class).reply(Scene.data(2));
         get(behindIt);

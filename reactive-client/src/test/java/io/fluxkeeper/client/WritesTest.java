@@ -400,9 +400,9 @@ class WritesTest {
     @Test
     void whatIsTooLongToBeSentIsRefusedAndItsNumberIsTheNextOnes() {
         FluxkeeperClient client = scene.connect();
-        String longPath = "/" + "a".repeat(4 << 20);
+        String longPath = "/" + "a".repeat(15 << 20);
 
-        assertTooLong("znode.set", client.set("/a", new byte[4 << 20]));
+        assertTooLong("znode.set", client.set("/a", new byte[15 << 20]));
         assertTooLong("znode.get", client.get(longPath));
         assertTooLong("watch", client.watch(longPath).next());
 
@@ -413,7 +413,7 @@ class WritesTest {
     private static void assertTooLong(String route, Mono<?> call) {
         assertThatThrownBy(() -> get(call(call)))
                 .isInstanceOf(BadRequestException.class)
-                .hasMessageMatching(
-                        "TOO_LARGE: a " + route + " of 419[0-9]{4} bytes is not sent: no peer takes more than 4193280");
+                .hasMessageMatching("TOO_LARGE: a " + route
+                        + " of 1572[0-9]{4} bytes is not sent: no peer takes more than 15727616");
     }
 }
