@@ -229,7 +229,7 @@ final class TestStores implements StoreTasks, StateStores, AutoCloseable {
 
         @Override
         public void commit() {
-            throw new UnsupportedOperationException();
+            // Nothing is ever folded into it.
         }
 
         @Override

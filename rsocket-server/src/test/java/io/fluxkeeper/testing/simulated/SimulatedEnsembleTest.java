@@ -72,7 +72,8 @@ class SimulatedEnsembleTest {
             ensemble.await(Flux.range(0, 1_500)
                     .flatMap(n -> client.create("/n" + n, null))
                     .then());
-            ensemble.runFor(ofSeconds(10));
+            ensemble.runFor(ofSeconds(15)); // so many rows wait for ten before they are committed
+
             for (int start = 0; start < 2; start++) {
                 ensemble.restart(behind);
                 String address = ensemble.addresses().split(",")[behind.value() - 1];
