@@ -124,6 +124,7 @@ class PackageIT {
         String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor(30, TimeUnit.SECONDS)).isTrue();
         assertThat(process.exitValue()).as(printed).isZero();
-        return printed;
+        // A slow machine makes the command line say that it waits.
+        return printed.replaceAll("(?m)^fluxkeeper: waiting for .*\n", "");
     }
 }
