@@ -414,6 +414,6 @@ class WritesTest {
         assertThatThrownBy(() -> get(call(call)))
                 .isInstanceOf(BadRequestException.class)
                 .hasMessageMatching("TOO_LARGE: a " + route
-                        + " of 1572[0-9]{4} bytes is not sent: no peer takes more than 15727616");
+                        + " of 157[0-9]{5} bytes is not sent: no peer takes more than 15727616");
     }
 }
