@@ -25,13 +25,16 @@ public final class Electorate {
 
     /** What it wants done. */
     interface Port {
+        /** The highest epoch, or ballot, that this peer has promised. */
+        long promised();
+
         /** Put it on the disk, and tell every peer then. */
         void remember(EnsembleMemory memory);
 
         /** Somebody knows a later start of this peer. */
         void wasSetBack(PeerId by);
 
-        /** This peer had gone on alone, and that one is of a leadership that a majority has, or went on alone later. */
+        /** This peer had gone on alone, or followed one that had, and what that one says has ended it. */
         void gaveWay(PeerId to);
     }
 
@@ -68,8 +71,8 @@ public final class Electorate {
     }
 
     /**
-     * Whether that peer may lead others, as far as this one knows: not if it went on alone and this one did not join it. Null
-     * while it has not said so.
+     * Whether that peer may lead others, as far as this one knows: not if only one of the two goes by a peer that went on
+     * alone. Null while it has not said so.
      */
     @Nullable Boolean mayLead(PeerId peer) {
         Greeting greeting = heard.get(peer);
@@ -80,7 +83,7 @@ public final class Electorate {
         Members ours = memory.members();
         return theirs == null
                 || ours == null
-                || !theirs.settled().isForced()
+                || !theirs.settled().isForced() && !ours.settled().isForced()
                 || theirs.settled().equals(ours.settled());
     }
 
@@ -154,43 +157,21 @@ public final class Electorate {
         }
         EnsembleMemory next = memory;
         Members theirs = greeting.members();
-        if (theirs != null) {
-            Members known = together(theirs, greeting.serves(), serves);
-            if (isGivenUp(known)) {
+        Members ours = memory.members();
+        if (theirs != null && ours != null) {
+            Generations generations = new Generations(ensemble.self(), ours, serves, port.promised());
+            Members known = generations.after(from, greeting, theirs);
+            if (generations.givesWayTo(known)) {
                 port.gaveWay(from);
             }
             next = next.with(known);
+        } else if (theirs != null) {
+            next = next.with(theirs);
         }
         if (greeting.votes()) {
             next = next.met(from, greeting.starts().last());
         }
         change(next, port);
-    }
-
-    /** What a peer alone went on with gives way to what a majority does. */
-    private Members together(Members theirs, boolean theyServe, boolean weServe) {
-        Members ours = memory.members();
-        if (ours == null) {
-            return theirs;
-        }
-        boolean oursForced = ours.settled().isForced();
-        boolean theirsForced = theirs.settled().isForced();
-        if (oursForced && !theirsForced && theyServe) {
-            return theirs;
-        }
-        return theirsForced && !oursForced && weServe ? ours : ours.with(theirs);
-    }
-
-    /** Whether this peer went on alone, and somebody else is right. */
-    private boolean isGivenUp(Members next) {
-        Members ours = memory.members();
-        if (ours == null
-                || !ours.settled().isForced()
-                || !ours.settled().peers().contains(ensemble.self())) {
-            return false;
-        }
-        MemberSet settled = next.settled();
-        return !settled.equals(ours.settled()) && (settled.isForced() || !settled.isNewerThan(ours.settled()));
     }
 
     void linkDown(PeerId peer) {

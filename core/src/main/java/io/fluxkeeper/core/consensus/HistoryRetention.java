@@ -2,7 +2,10 @@ package io.fluxkeeper.core.consensus;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
+import java.util.List;
 import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How far a history must reach back: to what the state store has, to what state transfers under way begin from, and to
@@ -12,15 +15,21 @@ public final class HistoryRetention {
     private final History history;
     private final int entriesKept;
     private final long bytesKept;
-    /** For each state transfer given: the position after which history is kept for it. */
-    private final TreeMap<Long, Zxid> pins = new TreeMap<>();
+    /** For each state transfer given. */
+    private final TreeMap<Long, Need> pins = new TreeMap<>();
 
-    /** For each follower that took a state: what it was sent last. It may lack more than is kept by itself. */
-    private final TreeMap<PeerId, Zxid> catchingUp = new TreeMap<>();
+    /** For each follower that took a state, from what it was sent last. It may lack more than is kept by itself. */
+    private final TreeMap<PeerId, Need> catchingUp = new TreeMap<>();
 
     private final TransferPace pace;
 
     private Zxid stateCommitted;
+
+    /**
+     * @param after history is kept from there on
+     * @param slowsWrites whether writes may have to wait for it: not for an observer
+     */
+    private record Need(Zxid after, boolean slowsWrites) {}
 
     /**
      * @param stateCommitted what the state store has
@@ -42,16 +51,18 @@ public final class HistoryRetention {
 
     /** Lets go of followers that lack too much by now, and says anew how much may be written until the next tick. */
     public void tick(long now) {
-        long bytes = bytesPinned();
-        pace.tick(now, bytes);
-        if (catchingUp.values().removeIf(sent -> pace.isOutrun(history.bytesKeptAfter(sent)))) {
-            ended(bytes);
+        pace.tick(now, bytesAwaited());
+        for (PeerId follower : List.copyOf(catchingUp.keySet())) {
+            Need need = catchingUp.get(follower);
+            if (need != null && pace.isOutrun(history.bytesKeptAfter(need.after()))) {
+                forget(follower);
+            }
         }
     }
 
     /** Whether a leader may take more at once than it must, in view of the state transfers under way. */
     public boolean hasTransferRoom() {
-        return pace.hasRoom(bytesPinned());
+        return pace.hasRoom(bytesAwaited());
     }
 
     /** Whether writes have outrun the state transfers: they are to be given up. */
@@ -61,6 +72,15 @@ public final class HistoryRetention {
 
     private long bytesPinned() {
         return pins.isEmpty() && catchingUp.isEmpty() ? 0 : history.bytes();
+    }
+
+    private long bytesAwaited() {
+        long bytes = bytesPinned();
+        return bytes > 0 && needs().anyMatch(Need::slowsWrites) ? bytes : 0;
+    }
+
+    private Stream<Need> needs() {
+        return Stream.concat(pins.values().stream(), catchingUp.values().stream());
     }
 
     /**
@@ -78,14 +98,7 @@ public final class HistoryRetention {
     }
 
     private void trim() {
-        Zxid end = stateCommitted;
-        for (Zxid pinned : pins.values()) {
-            end = Zxid.min(end, pinned);
-        }
-        for (Zxid sent : catchingUp.values()) {
-            end = Zxid.min(end, sent);
-        }
-        history.trim(end, entriesKept, bytesKept);
+        history.trim(needs().map(Need::after).reduce(stateCommitted, Zxid::min), entriesKept, bytesKept);
     }
 
     /** The state is another one, and durable. */
@@ -95,46 +108,53 @@ public final class HistoryRetention {
 
     // ---- for other peers
 
-    /** Keeps the history after {@code position} until {@link #taken} or {@link #unpin}. */
-    public void pin(long transfer, Zxid position) {
-        pins.put(transfer, position);
+    /**
+     * Keeps the history after {@code position} until {@link #taken} or {@link #unpin}.
+     *
+     * @param slowsWrites whether writes wait for this transfer if they have outrun earlier ones
+     */
+    public void pin(long transfer, Zxid position, boolean slowsWrites) {
+        pins.put(transfer, new Need(position, slowsWrites));
     }
 
     /** A follower has that state, and what it was sent after it. What it lacks is kept until it has caught up, or is outrun. */
     public void taken(long transfer, PeerId by, Zxid sent) {
-        if (pins.remove(transfer) != null) {
-            catchingUp.put(by, sent);
+        Need pinned = pins.remove(transfer);
+        if (pinned != null) {
+            catchingUp.put(by, new Need(sent, pinned.slowsWrites()));
         }
     }
 
     /** What a follower was sent last. It has caught up once it lacks no more than is kept for a while without this. */
     public void sent(PeerId to, Zxid position) {
-        if (catchingUp.replace(to, position) != null
-                && history.bytesKeptAfter(position) <= bytesKept / 2
-                && history.countAfter(position) <= entriesKept / 2) {
+        Need need = catchingUp.get(to);
+        if (need == null) {
+            return;
+        }
+        catchingUp.put(to, new Need(position, need.slowsWrites()));
+        if (history.bytesKeptAfter(position) <= bytesKept / 2 && history.countAfter(position) <= entriesKept / 2) {
             forget(to);
         }
     }
 
     /** That follower needs nothing any more, is gone, or begins anew. */
     public void forget(PeerId follower) {
-        long bytes = bytesPinned();
-        if (catchingUp.remove(follower) != null) {
-            ended(bytes);
-        }
+        ended(catchingUp.remove(follower));
     }
 
     /** That transfer is over before its end. */
     public void unpin(long transfer) {
-        long bytes = bytesPinned();
-        if (pins.remove(transfer) != null) {
-            ended(bytes);
-        }
+        ended(pins.remove(transfer));
     }
 
     /** Trims at once, or the next transfer would begin with what this one left. */
-    private void ended(long bytesBefore) {
-        pace.ended(bytesBefore);
+    private void ended(@Nullable Need need) {
+        if (need == null) {
+            return;
+        }
+        if (need.slowsWrites()) {
+            pace.ended(history.bytes());
+        }
         trim();
     }
 }

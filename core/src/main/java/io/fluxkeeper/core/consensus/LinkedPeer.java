@@ -164,6 +164,11 @@ public abstract class LinkedPeer implements Founding.Port, Electorate.Port {
         return founding.isVoter() && !second.isKnown(now) && electorate.counts(self());
     }
 
+    /** Whether that peer has a vote or is to get one; an observer has not. */
+    public final boolean votesOrWill(PeerId peer) {
+        return electorate.counts(peer) || ensemble.voters().contains(peer);
+    }
+
     final void membersWritten(Input.MembersWritten written) {
         ensemble.follow(written.voters(), written.everybody());
         electorate.membersWritten(this);
@@ -171,8 +176,8 @@ public abstract class LinkedPeer implements Founding.Port, Electorate.Port {
     }
 
     private void greet(PeerId peer) {
-        Greeting greeting = electorate.greetingTo(
-                peer, founding.isVoter(), log().promisedNumber(), serves, position(), rescue.isAccepted());
+        Greeting greeting =
+                electorate.greetingTo(peer, founding.isVoter(), promised(), serves, position(), rescue.isAccepted());
         send(peer, greeting, Effect.When.DURABLE);
     }
 
@@ -247,6 +252,11 @@ public abstract class LinkedPeer implements Founding.Port, Electorate.Port {
     }
 
     @Override
+    public final long promised() {
+        return log().promisedNumber();
+    }
+
+    @Override
     public final void remember(EnsembleMemory memory) {
         memoryBatch = log().remember(memory);
         Members members = memory.members();
@@ -260,7 +270,7 @@ public abstract class LinkedPeer implements Founding.Port, Electorate.Port {
     @Override
     public final void gaveWay(PeerId to) {
         founding.loseVote(this);
-        look("gives way to peer " + to + ": this peer had gone on alone, and others serve");
+        look("gives way to peer " + to + ": this peer had gone on alone, or followed one that had, and others serve");
     }
 
     @Override

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
@@ -565,6 +566,36 @@ public abstract class AtomicBroadcastContract {
         assertThat(fetches(away)).as("what it lacked after the state was sent").isEqualTo(2);
         cluster.ticks(1);
         assertThat(leader.broadcast().hasTransferRoom()).isTrue();
+    }
+
+    @Test
+    void writesNeverWaitForTheStateTransferOfAnObserver() {
+        BroadcastCluster cluster = cluster(3, 2, 1000);
+        cluster.greets = true;
+        cluster.serve();
+        BroadcastHost leader = cluster.leader();
+        BroadcastHost observer = cluster.follower();
+        TreeSet<PeerId> voters = new TreeSet<>(cluster.ids);
+        voters.remove(observer.id());
+        TreeMap<PeerId, String> places = new TreeMap<>();
+        cluster.ids.forEach(peer -> places.put(peer, "peer" + peer + ":1:2"));
+        cluster.hosts().forEach(host -> host.handle(new Input.MembersWritten(voters, places)));
+        cluster.runUntil(
+                "two vote", () -> leader.broadcast().members().quorum().voters().equals(voters));
+        leftBehindTheHistory(cluster).fetchHeld = true;
+        cluster.healAll();
+
+        String value = "v".repeat(10_000);
+        for (int i = 0; i < 2_000 && fetches(observer) < 3; i++) {
+            assertThat(leader.broadcast().hasTransferRoom()).isTrue();
+            cluster.commit(value);
+            leader.checkpoint();
+            cluster.ticks(1);
+        }
+
+        assertThat(fetches(observer)).as("writes outran two transfers").isEqualTo(3);
+        observer.fetchHeld = false;
+        cluster.runUntil("all serve", () -> cluster.allServe() && cluster.allDelivered());
     }
 
     private static int fetches(BroadcastHost host) {

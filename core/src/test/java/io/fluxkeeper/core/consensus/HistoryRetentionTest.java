@@ -32,7 +32,7 @@ class HistoryRetentionTest {
     @Test
     void historyIsKeptFromThePinnedStateUntilItIsTakenOrGivenUp() {
         write(10);
-        retention.pin(1, at(10));
+        retention.pin(1, at(10), true);
         write(20);
         assertThat(history.base()).isEqualTo(at(10));
 
@@ -44,7 +44,7 @@ class HistoryRetentionTest {
     @Test
     void whoTookAStateIsKeptWhatItLacksAndNothingElse() {
         write(10);
-        retention.pin(1, at(10));
+        retention.pin(1, at(10), true);
         write(20);
 
         retention.taken(1, TWO, at(15));
@@ -66,7 +66,7 @@ class HistoryRetentionTest {
     @Test
     void whoFallsFurtherAndFurtherBehindIsLost() {
         write(10);
-        retention.pin(1, at(10));
+        retention.pin(1, at(10), true);
         retention.taken(1, TWO, at(10));
 
         write(200);
@@ -79,8 +79,8 @@ class HistoryRetentionTest {
     @Test
     void ofSeveralOnlyThoseAreLostThatLackTooMuch() {
         write(10);
-        retention.pin(1, at(10));
-        retention.pin(2, at(10));
+        retention.pin(1, at(10), true);
+        retention.pin(2, at(10), true);
         retention.taken(1, TWO, at(10));
         write(40);
         retention.sent(TWO, at(40));
@@ -97,7 +97,7 @@ class HistoryRetentionTest {
     @Test
     void whoIsGoneIsKeptNothing() {
         write(10);
-        retention.pin(1, at(10));
+        retention.pin(1, at(10), true);
         retention.taken(1, TWO, at(10));
         write(20);
 

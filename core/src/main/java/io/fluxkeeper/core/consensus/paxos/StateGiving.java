@@ -38,7 +38,7 @@ final class StateGiving {
         long transfer =
                 (bond.ballot().round() & 0x7fffff) << 40 | (long) peer.self().value() << 32 | ++transfers;
         gifts.put(to, new Gift(transfer, bond, peer.now(), null));
-        peer.log.retention().pin(transfer, peer.log.history().base());
+        peer.log.retention().pin(transfer, peer.log.history().base(), peer.votesOrWill(to));
         peer.emit(new Effect.OfferState(to, peer.linkTo(to), transfer));
     }
 
@@ -54,7 +54,7 @@ final class StateGiving {
             drop(to, "the state pinned at " + pinned.zxid() + " does not meet the history");
             return;
         }
-        peer.log.retention().pin(pinned.transfer(), pinned.zxid());
+        peer.log.retention().pin(pinned.transfer(), pinned.zxid(), peer.votesOrWill(to));
         gifts.put(to, new Gift(gift.transfer(), gift.bond(), gift.since(), pinned.zxid()));
         peer.send(
                 to,

@@ -100,7 +100,7 @@ final class Synchronization {
         follower.transfer = Zxid.of(leading.epoch(), ++transfers).value();
         follower.transferSince = peer.now();
         follower.phase = Phase.STATE_ORDERED;
-        peer.log.retention().pin(follower.transfer, history().base());
+        peer.log.retention().pin(follower.transfer, history().base(), peer.votesOrWill(follower.id()));
         peer.emit(new Effect.OfferState(follower.id(), peer.linkTo(follower.id()), follower.transfer));
     }
 
@@ -114,7 +114,7 @@ final class Synchronization {
             leading.drop(follower, "the state pinned at " + pinned.zxid() + " does not meet the history");
             return;
         }
-        peer.log.retention().pin(follower.transfer, pinned.zxid());
+        peer.log.retention().pin(follower.transfer, pinned.zxid(), peer.votesOrWill(follower.id()));
         peer.sendNow(
                 follower.id(),
                 new ZabMessage.Snap(

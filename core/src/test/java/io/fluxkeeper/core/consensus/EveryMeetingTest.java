@@ -1,0 +1,198 @@
+package io.fluxkeeper.core.consensus;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.consensus.Meetings.Peer;
+import io.fluxkeeper.core.consensus.Meetings.Term;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * In whatever order peers go on alone, elect, follow, stop and meet: a generation that has given way never decides again, and
+ * once all have met, no two decide. One can, unless somebody gave way to peers that had just lost their majority: then an
+ * operator has to say which history is wanted. {@code -Dorders.full=true} allows one more election.
+ */
+@Timeout(value = 30, unit = TimeUnit.MINUTES)
+class EveryMeetingTest {
+    private static final boolean FULL = Boolean.getBoolean("orders.full");
+    private static final long LEAP = 1_000;
+
+    /** How a state was reached first. */
+    private record Way(@Nullable Meetings before, String step) {}
+
+    private final Map<Meetings, Way> seen = new HashMap<>();
+    private final ArrayDeque<Meetings> open = new ArrayDeque<>();
+
+    @ParameterizedTest
+    @CsvSource({"3, 0, 2, 1", "3, 1, 1, 1"})
+    void oneGenerationGoesOn(int voters, int observers, int aloneMax, int electionsMax) {
+        meet(Meetings.first(voters, observers), null, "");
+        while (!open.isEmpty()) {
+            Meetings state = open.remove();
+            check(state);
+            state.all().forEach(self -> {
+                greetings(state, self);
+                serving(state, self);
+                if (self <= aloneMax && state.wentAlone() < aloneMax) { // which ones makes no difference
+                    goOnAlone(state, self);
+                }
+                if (state.elections() < electionsMax + (FULL ? 1 : 0)) {
+                    elections(state, self);
+                }
+            });
+        }
+        if (FULL) {
+            System.out.printf("%d voters, %d observers: %,d states%n", voters, observers, seen.size());
+        }
+        assertThat(seen.keySet())
+                .as("somebody gives way")
+                .anyMatch(state -> !state.givenUp().isEmpty());
+    }
+
+    private void meet(Meetings state, @Nullable Meetings before, String step) {
+        if (seen.putIfAbsent(state, new Way(before, step)) == null) {
+            open.add(state);
+        }
+    }
+
+    // ---- what can happen
+
+    private void greetings(Meetings state, int self) {
+        state.all()
+                .filter(from -> from != self && !state.hasHeard(self, from))
+                .forEach(from -> meet(state.hears(self, from), state, self + " hears " + from));
+    }
+
+    /** It takes half a minute without a leader, in which all notice that have lost their quorum. */
+    private void goOnAlone(Meetings state, int self) {
+        Peer peer = state.peer(self);
+        boolean allNoticed = state.peers().stream()
+                .allMatch(each ->
+                        each.serves() == null || state.decides(each.serves().leader()));
+        if (peer.serves() == null && allNoticed && !state.isQuorum(self, id -> id == self)) {
+            long epoch = peer.promised() + LEAP;
+            MemberSet alone = MemberSet.alone(new PeerId(self), epoch);
+            Peer next = new Peer(new Members(alone, List.of()), true, epoch, new Term(self, epoch), alone);
+            meet(state.with(self, next).counting(0, 1), state, self + " goes on alone");
+        }
+    }
+
+    private void elections(Meetings state, int leader) {
+        for (int bits = 0; bits < 1 << state.voters(); bits++) {
+            int some = bits;
+            IntPredicate chosen = each -> (some >> each - 1 & 1) != 0;
+            if (chosen.test(leader) && canElect(state, leader, chosen)) {
+                long promised = state.all()
+                        .filter(chosen)
+                        .mapToLong(each -> state.peer(each).promised())
+                        .max()
+                        .orElseThrow();
+                Term term = new Term(leader, promised + 1);
+                Meetings next = state.counting(1, 0);
+                for (int each : state.all().filter(chosen).toArray()) {
+                    require(
+                            !state.hasGivenUpWrites(each),
+                            state,
+                            each + " elects " + leader + " with the writes of a generation that has given way");
+                    next = next.with(each, state.peer(each).serving(term, true));
+                }
+                meet(next, state, state.all().filter(chosen).boxed().toList() + " elect " + leader);
+            }
+        }
+    }
+
+    private static boolean canElect(Meetings state, int leader, IntPredicate chosen) {
+        return state.all().filter(chosen).allMatch(each -> mayElect(state, each, leader))
+                && state.isQuorum(leader, chosen);
+    }
+
+    private static boolean mayElect(Meetings state, int self, int leader) {
+        Peer peer = state.peer(self);
+        return peer.serves() == null
+                && peer.votes()
+                && peer.members().quorum().voters().contains(new PeerId(self))
+                && (self == leader || state.mayFollow(self, leader));
+    }
+
+    private void serving(Meetings state, int self) {
+        Term term = state.peer(self).serves();
+        if (term != null) {
+            meet(state.with(self, state.peer(self).stopped()), state, self + " stops serving");
+        }
+        if (term != null && state.decides(self)) {
+            change(state, self, term);
+            state.all()
+                    .filter(each -> state.peer(each).serves() == null && state.mayFollow(each, self))
+                    .forEach(each -> meet(
+                            state.with(each, state.peer(each).serving(term, true)), state, each + " joins " + self));
+        }
+    }
+
+    /** A peer that went on alone gives the others their votes again. */
+    private void change(Meetings state, int leader, Term term) {
+        Peer peer = state.peer(leader);
+        Members members = peer.members();
+        if (!members.begun().isEmpty()) {
+            MemberSet begun = members.begun().get(members.begun().size() - 1);
+            if (state.isQuorum(
+                    leader,
+                    each -> state.follows(each, term)
+                            && state.peer(each).members().begun().contains(begun))) {
+                meet(
+                        state.with(leader, peer.knowing(members.settle(begun))),
+                        state,
+                        leader + " settles all as members");
+            }
+        } else if (members.settled().isForced()
+                && new Quorum(state.wanted()).isReachedWhere(id -> state.follows(id.value(), term))) {
+            MemberSet all = new MemberSet(term.epoch(), 1, state.wanted());
+            meet(state.with(leader, peer.knowing(members.begin(all))), state, leader + " begins with all as members");
+        }
+    }
+
+    // ---- what must hold
+
+    private void check(Meetings state) {
+        state.all()
+                .filter(state::decides)
+                .forEach(leader -> require(
+                        !state.givenUp().contains(state.peer(leader).members().settled()),
+                        state,
+                        leader + " decides for a generation that has given way"));
+        boolean allHaveMet =
+                state.all().allMatch(self -> state.all().allMatch(from -> from == self || state.hasHeard(self, from)));
+        if (!allHaveMet) {
+            return;
+        }
+        require(state.all().filter(state::decides).count() <= 1, state, "all have met, and two decide");
+        if (!state.misled() && state.peers().stream().allMatch(peer -> peer.serves() == null)) {
+            require(
+                    state.all().anyMatch(leader -> canBeElected(state, leader)),
+                    state,
+                    "all have met, and nobody can be elected");
+        }
+    }
+
+    private static boolean canBeElected(Meetings state, int leader) {
+        return mayElect(state, leader, leader) && state.isQuorum(leader, each -> mayElect(state, each, leader));
+    }
+
+    private void require(boolean holds, Meetings state, String otherwise) {
+        if (!holds) {
+            ArrayDeque<String> steps = new ArrayDeque<>(List.of(otherwise));
+            for (Way way = seen.get(state); way.before() != null; way = seen.get(way.before())) {
+                steps.addFirst(way.step());
+            }
+            throw new AssertionError(String.join("\n", steps));
+        }
+    }
+}
