@@ -10,6 +10,7 @@ import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.replica.contract.ReplyHandle;
 import io.fluxkeeper.core.simulation.check.Majorities;
+import io.fluxkeeper.core.simulation.check.Violation;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.MemberList;
@@ -17,7 +18,9 @@ import io.fluxkeeper.core.znode.MemberList.Member;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -48,6 +51,12 @@ final class WrittenMembers {
     /** Voters that peers may begin with at any moment, since those lists were written lately. */
     private final ArrayDeque<MemberSet> comeUp = new ArrayDeque<>();
 
+    /** The most that each peer has promised, on any of its disks. */
+    private final TreeMap<PeerId, Long> promised = new TreeMap<>();
+
+    /** The sets that were begun. */
+    private final Set<MemberSet> seen = new HashSet<>();
+
     private boolean founded;
     private int moves;
 
@@ -73,15 +82,34 @@ final class WrittenMembers {
     /** A peer counts the majorities of these from now on: it often dies in that moment. */
     void knows(PeerId peer, Members members) {
         told.put(peer, members);
+        if (atWork) {
+            members.begun().stream().filter(seen::add).forEach(begun -> requireNear(begun, members.settled()));
+        }
         if (atWork && !members.begun().isEmpty() && !simulation.isHealing() && random.nextInt(4) == 0) {
             simulation.faults().loseDuringChange(peer, random);
         }
+    }
+
+    /** A newcomer that counts before it follows the leader makes a majority harder to get, and adds nothing to it. */
+    private void requireNear(MemberSet begun, MemberSet settled) {
+        notePromises();
+        for (PeerId peer : begun.peers()) {
+            if (!settled.peers().contains(peer) && promised.get(peer) < begun.leadership()) {
+                throw new Violation(
+                        "newcomers are near", "%s counts in %s, whose leader it never followed", peer, begun);
+            }
+        }
+    }
+
+    private void notePromises() {
+        simulation.peers().forEach(peer -> promised.merge(peer.id, peer.disk().acceptedEpoch(), Math::max));
     }
 
     void tick() {
         if (!atWork) {
             return;
         }
+        notePromises();
         founded = founded
                 || simulation.peers().stream().allMatch(peer -> peer.disk().membership() == Membership.FOUNDED);
         if (founded && !simulation.isHealing() && random.nextInt(60) == 0) {

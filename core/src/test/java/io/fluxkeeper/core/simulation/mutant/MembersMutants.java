@@ -89,6 +89,48 @@ final class MembersMutants {
                             "")
                     .whereMembersAreWritten(),
             Mutant.of(
+                            "majorities are those of --ensemble",
+                            DISAGREEMENT + ", liveness",
+                            "consensus/Electorate",
+                            "return members == null ? ensemble.quorum() : members.quorum();",
+                            "return ensemble.quorum();")
+                    .overMistakes(1),
+            Mutant.of(
+                            "members in a state file or a transfer are overlooked",
+                            "liveness, newcomers are near",
+                            "replica/MembersDesk",
+                            "if (!znode.mzxid().equals(read)) {",
+                            "if (!znode.mzxid().equals(read) && znode.mzxid().equals(context.state.applied())) {")
+                    .whereMembersAreWritten(),
+            Mutant.of(
+                            "a newcomer counts before it is near",
+                            "newcomers are near",
+                            "consensus/lead/MembersChange",
+                            "\n                && areReady(wanted, present)",
+                            "")
+                    .whereMembersAreWritten(),
+            Mutant.of(
+                            "a peer that missed getting its vote hears of it from a leader only",
+                            DISAGREEMENT + ", liveness",
+                            "consensus/Electorate",
+                            "        Members theirs = greeting.members();\n        Members ours = memory.members();\n        if",
+                            "        Members theirs = greeting.serves() ? greeting.members() : null;\n        Members ours = memory.members();\n        if")
+                    .whereMembersAreWritten(),
+            Mutant.of(
+                            "a voter that is back with its disk must wait for its vote",
+                            "liveness",
+                            "consensus/Founding",
+                            "this.membership = membership;",
+                            "this.membership = membership == Membership.FOUNDED ? Membership.LEARNER : membership;")
+                    .whereMembersAreWritten(),
+            Mutant.of(
+                            "the lower generation wins",
+                            "one history serves",
+                            "consensus/Generations",
+                            "counts && other.isNewerThan(ours.settled())",
+                            "counts && !other.isNewerThan(ours.settled())")
+                    .whereLossIsAccepted(),
+            Mutant.of(
                             "a full tree takes no other members",
                             "liveness",
                             "replica/TreeRoom",

@@ -8,6 +8,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Looks for the first seed that catches each mutant. */
@@ -28,7 +29,7 @@ public final class MutantRun {
     private MutantRun() {}
 
     /**
-     * @param wanted a part of the names, or {@code all}
+     * @param wanted parts of names with {@code ;} between them, or {@code all}
      * @param progress is told each outcome at once
      */
     public static List<Outcome> run(String consensus, String wanted, long seeds, Consumer<Outcome> progress)
@@ -38,7 +39,7 @@ public final class MutantRun {
         try {
             List<Future<List<Outcome>>> running = new ArrayList<>();
             for (Mutant mutant : consensus.equals("zab") ? Mutants.ALL : PaxosMutants.ALL) {
-                if (wanted.equals("all") || mutant.name().contains(wanted)) {
+                if (wanted.equals("all") || Stream.of(wanted.split(";")).anyMatch(mutant.name()::contains)) {
                     running.add(threads.submit(() -> runAlsoUnmasked(consensus, mutant, seeds)));
                 }
             }
