@@ -4,7 +4,9 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.MemberList;
 import io.fluxkeeper.core.znode.MemberList.Member;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +20,9 @@ import reactor.util.retry.Retry;
 public final class EnsembleMembers {
     /** What a member is to become that is to go. */
     public static final String NONE = "none";
+
+    private static final String VOTER = "voter";
+    private static final String OBSERVER = "observer";
 
     /** How often somebody else may change the members at the same time. */
     private static final int RETRIES_MAX = 10;
@@ -36,8 +41,8 @@ public final class EnsembleMembers {
     /**
      * Changes some members, all at once; others stay as they are.
      *
-     * @param changes by id: {@code HOST:PEERPORT:CLIENTPORT}, with {@code :observer} behind it for one that does not vote, or
-     *     {@link #NONE}. The host is where the other peers and clients reach it
+     * @param changes by id: {@code HOST:PEERPORT:CLIENTPORT}, or {@link #NONE}. The host is where the other peers and clients
+     *     reach it. A member keeps its role, and a new one votes, unless {@code :observer} or {@code :voter} is appended
      * @return complete once it is written down; {@link #list} says how far it has come
      */
     public Mono<Void> change(Map<Integer, String> changes) {
@@ -65,7 +70,11 @@ public final class EnsembleMembers {
 
     private static MemberList changed(ServerReply.Members present, Map<Integer, String> changes, boolean all) {
         SortedMap<PeerId, Member> wanted = new TreeMap<>();
+        Set<PeerId> observers = new HashSet<>();
         for (ServerReply.Member member : present.members()) {
+            if (member.wanted().equals(OBSERVER)) {
+                observers.add(member.peer());
+            }
             if (!all
                     && !member.wanted().equals(NONE)
                     && !changes.containsKey(member.peer().value())) {
@@ -75,10 +84,19 @@ public final class EnsembleMembers {
         changes.forEach((id, place) -> {
             PeerId peer = new PeerId(id);
             if (!place.equals(NONE)) {
-                wanted.put(peer, MemberList.member(peer, place));
+                wanted.put(peer, member(peer, place, observers.contains(peer)));
             }
         });
         return new MemberList(wanted);
+    }
+
+    /** @param observes whether it is an observer now: a move must not give it a vote */
+    private static Member member(PeerId peer, String place, boolean observes) {
+        if (place.endsWith(":" + VOTER)) {
+            return MemberList.member(peer, place.substring(0, place.lastIndexOf(':')));
+        }
+        Member named = MemberList.member(peer, place);
+        return observes && named.votes() ? MemberList.member(peer, place + ":" + OBSERVER) : named;
     }
 
     private static Member known(ServerReply.Member member) {
@@ -87,8 +105,7 @@ public final class EnsembleMembers {
             throw new IllegalArgumentException("peer " + member.peer() + " runs alone: restart it with --ensemble "
                     + member.peer() + "=HOST:PEERPORT:CLIENTPORT first");
         }
-        boolean votes = !member.wanted().equals("observer");
-        return MemberList.member(member.peer(), votes ? address : address + ":observer");
+        return member(member.peer(), address, member.wanted().equals(OBSERVER));
     }
 
     /** Whether it was started without an ensemble, and listens for no peers. */

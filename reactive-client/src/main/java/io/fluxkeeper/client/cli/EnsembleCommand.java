@@ -39,8 +39,8 @@ final class EnsembleCommand extends ServiceCommand {
             paramLabel = "ID=MEMBER",
             hideParamSyntax = true,
             description =
-                    "HOST:PEERPORT:CLIENTPORT, where others reach that peer; the same with :observer behind it for one that"
-                            + " follows and does not vote; or none, and it goes.")
+                    "HOST:PEERPORT:CLIENTPORT, where others reach that peer; or none, and it goes. A member keeps its"
+                            + " role, and a new one votes, unless you append :observer or :voter.")
     private List<String> wanted = new ArrayList<>();
 
     @Option(names = "--all", description = "Whoever is not named goes.")
@@ -58,7 +58,11 @@ final class EnsembleCommand extends ServiceCommand {
         FluxkeeperClient client = changes.isEmpty() ? service.forReads() : service.forWrites();
         if (!changes.isEmpty()) {
             EnsembleMembers members = client.members();
-            service.awaitWrite((all ? members.replace(changes) : members.change(changes)).thenReturn(true));
+            try {
+                service.awaitWrite((all ? members.replace(changes) : members.change(changes)).thenReturn(true));
+            } catch (IllegalArgumentException wrong) {
+                throw mistake(String.valueOf(wrong.getMessage()));
+            }
         }
         List<List<String>> shown = List.of();
         while (true) {

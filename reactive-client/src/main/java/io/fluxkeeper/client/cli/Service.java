@@ -317,8 +317,8 @@ final class Service implements AutoCloseable {
     private RuntimeException cause(ExecutionException failed) {
         unanswered = failed.getCause() instanceof NotReachableException
                 || failed.getCause() instanceof OutcomeUnknownException;
-        return failed.getCause() instanceof FluxkeeperException known
-                ? known
+        return failed.getCause() instanceof FluxkeeperException || failed.getCause() instanceof IllegalArgumentException
+                ? (RuntimeException) failed.getCause()
                 : new IllegalStateException(String.valueOf(failed.getCause()), failed);
     }
 

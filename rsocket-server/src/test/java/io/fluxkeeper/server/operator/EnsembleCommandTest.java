@@ -1,0 +1,78 @@
+package io.fluxkeeper.server.operator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxkeeper.server.EmbeddedEnsemble;
+import io.fluxkeeper.server.operator.CommandLines.Run;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What {@code fluxkeeper ensemble} prints, changes and refuses. */
+@Timeout(120)
+class EnsembleCommandTest {
+    private static final Duration SOON = Duration.ofSeconds(60);
+
+    private static EmbeddedEnsemble ensemble;
+    private static CommandLines commands;
+
+    @BeforeAll
+    static void start() {
+        ensemble = EmbeddedEnsemble.start(3).block(SOON);
+        ensemble.ready().block(SOON);
+        commands = new CommandLines(ensemble.addresses());
+        commands.awaitSettings();
+    }
+
+    @AfterAll
+    static void stop() {
+        ensemble.close().block(SOON);
+    }
+
+    /** The columns of a peer's last row. */
+    private static String[] row(Run run, int id) {
+        assertThat(run.code()).as(run.err()).isZero();
+        return run.lines().stream()
+                .filter(line -> line.startsWith(id + " "))
+                .reduce((earlier, later) -> later)
+                .orElseThrow()
+                .split("  +");
+    }
+
+    @Test
+    void aMemberKeepsItsRoleUntilAnotherIsNamed() {
+        String address = row(commands.run("ensemble"), 3)[1];
+        assertThat(row(commands.run("ensemble", "3=" + address + ":observer"), 3))
+                .containsSequence(address, "observer", "no");
+
+        String moved = address.replace("127.0.0.1", "localhost");
+        assertThat(row(commands.run("ensemble", "3=" + moved), 3)).containsSequence(moved, "observer", "no");
+
+        assertThat(row(commands.run("ensemble", "3=" + address + ":voter"), 3))
+                .containsSequence(address, "voter", "yes");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "1=none 2=none 3=none | no voter would be left",
+                "4=0.0.0.0:7501:7401 | 0.0.0.0 is where a peer listens: say where others reach peer 4",
+                "4=127.0.0.1:1:2 5=127.0.0.1:1:3 | peers 4 and 5 cannot both be at 127.0.0.1:1",
+                "4=127.0.0.1:7501 | ID=HOST:PEERPORT:CLIENTPORT",
+                "four | ID=HOST:PEERPORT:CLIENTPORT or ID=none",
+                "0=none | not 0",
+                "--all | --all needs the members"
+            })
+    void whatCannotBeIsRefusedInWords(String arguments, String words) {
+        Run refused = commands.run(("ensemble " + arguments).split(" "));
+
+        assertThat(refused.code()).isNotZero();
+        assertThat(refused.err()).contains(words).doesNotContain("Exception");
+        assertThat(commands.run("ensemble").lines()).hasSize(4);
+    }
+}
