@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param proofs who the client is, told to each peer that it connects to
  * @param tls null for none
  * @param observer null for none
+ * @param learnsPeers whether it also tries the addresses that the ensemble names
  */
 public record ClientOptions(
         List<Address> addresses,
@@ -33,7 +34,8 @@ public record ClientOptions(
         boolean lasting,
         List<ClientRequest.Authenticate> proofs,
         @Nullable ClientTls tls,
-        @Nullable CallObserver observer) {
+        @Nullable CallObserver observer,
+        boolean learnsPeers) {
     /** A year: far from what nanoseconds can count. */
     private static final Duration DURATION_MAX = Duration.ofDays(365);
 
@@ -92,7 +94,8 @@ public record ClientOptions(
                 false,
                 List.of(),
                 null,
-                null);
+                null,
+                true);
     }
 
     /** @throws IllegalArgumentException if that is no time to wait for something */

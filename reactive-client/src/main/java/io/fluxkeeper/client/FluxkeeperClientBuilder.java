@@ -30,6 +30,7 @@ public final class FluxkeeperClientBuilder {
     private boolean session = true;
     private boolean closeOnExit;
     private boolean lasting;
+    private boolean learnsPeers = true;
     private Duration sessionTimeout = Duration.ofSeconds(10);
     private Duration connectTimeout = Duration.ofSeconds(3);
     private Duration requestTimeout = Duration.ofSeconds(30);
@@ -169,6 +170,15 @@ public final class FluxkeeperClientBuilder {
             ready = known;
         }
         return known;
+    }
+
+    /**
+     * The client connects to its {@link #addresses} only, as it must if a proxy is not to be bypassed. Otherwise it learns
+     * where the peers are once the members have been changed, and tries those addresses too.
+     */
+    public FluxkeeperClientBuilder givenAddressesOnly() {
+        learnsPeers = false;
+        return this;
     }
 
     /** No session: the client can read, and write persistent znodes, at most once. */
@@ -349,6 +359,7 @@ public final class FluxkeeperClientBuilder {
                 lasting,
                 proofs,
                 tls(),
-                observer);
+                observer,
+                learnsPeers);
     }
 }

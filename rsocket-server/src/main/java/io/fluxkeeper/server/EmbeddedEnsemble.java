@@ -84,7 +84,9 @@ public final class EmbeddedEnsemble {
 
     /** Removes a peer from the running ensemble, and then stops it; its data directory is deleted with the ensemble. */
     public Mono<Void> remove(PeerId peer) {
-        return Mono.defer(() -> change(peer, EnsembleMembers.NONE, false))
+        return Mono.defer(() -> members.containsKey(peer)
+                        ? change(peer, EnsembleMembers.NONE, false)
+                        : Mono.error(new IllegalArgumentException("there is no peer " + peer + ", only " + peers())))
                 .then(stop(peer))
                 .then(Mono.fromRunnable(() -> members.remove(peer)));
     }

@@ -174,10 +174,11 @@ public final class FluxkeeperExtension
     /** A new lasting client, with a session timeout of 1 to 60 seconds. */
     public FluxkeeperClient client(Duration sessionTimeout) {
         requireMajority();
-        Route route = new Route(ensemble().addresses(), PATIENCE);
+        Route route = new Route(ensemble()::addresses, PATIENCE);
         try {
             FluxkeeperClient client = FluxkeeperClient.builder()
                     .addresses(route.addresses())
+                    .givenAddressesOnly()
                     .sessionTimeout(sessionTimeout)
                     .requestTimeout(PATIENCE)
                     .lasting()
@@ -195,13 +196,14 @@ public final class FluxkeeperExtension
     /** Without it a client would wait in vain. */
     private void requireMajority() {
         if (!hasMajority()) {
-            throw new IllegalStateException((peers - running()) + " of " + peers
+            int all = ensemble().peers().size();
+            throw new IllegalStateException((all - running()) + " of " + all
                     + " peers are killed, and without a majority no client can connect: call restartKilled() first");
         }
     }
 
     private boolean hasMajority() {
-        return running() > peers / 2;
+        return running() > ensemble().peers().size() / 2;
     }
 
     private long running() {
@@ -237,6 +239,19 @@ public final class FluxkeeperExtension
                 .repeatWhenEmpty(times -> times.delayElements(LOOK))
                 .blockOptional(PATIENCE)
                 .orElseThrow();
+    }
+
+    /** Adds a peer, which stays for the later tests of the class, and returns when it votes. */
+    public PeerId addPeer() {
+        requireMajority();
+        return ensemble().add().blockOptional(PATIENCE).orElseThrow();
+    }
+
+    /** Removes a peer for good, whether it runs or was killed, and returns when the others decide without it. */
+    public void removePeer(PeerId peer) {
+        requireMajority();
+        ensemble().remove(peer).block(PATIENCE);
+        killers.remove(peer);
     }
 
     /** Starts the peers that were killed, with the data they had, and returns when they serve. */

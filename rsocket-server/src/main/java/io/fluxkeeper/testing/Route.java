@@ -5,6 +5,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -15,23 +18,34 @@ import reactor.netty.NettyOutbound;
 import reactor.netty.tcp.TcpClient;
 import reactor.netty.tcp.TcpServer;
 
-/** The way of one client to the peers: a port of 127.0.0.1 for each of them, which forwards until it is cut. */
+/**
+ * The way of one client to the peers: a port of 127.0.0.1 for each of them, which forwards until it is cut. When peers come
+ * and go, the ports lead to those that are there.
+ */
 final class Route {
     private static final String HERE = "127.0.0.1";
 
     private final List<DisposableServer> doors;
     private final Set<Connection> open = ConcurrentHashMap.newKeySet();
+    private final AtomicInteger turns = new AtomicInteger();
     private volatile boolean cut;
 
-    Route(List<HostPort> peers, Duration patience) {
-        doors = peers.stream()
-                .map(peer -> TcpServer.create()
+    Route(Supplier<List<HostPort>> peers, Duration patience) {
+        int count = peers.get().size();
+        doors = IntStream.range(0, count)
+                .mapToObj(door -> TcpServer.create()
                         .host(HERE)
                         .port(0)
                         .doOnConnection(this::opened)
-                        .handle((in, out) -> forward(peer, in, out))
+                        .handle((in, out) -> forward(behind(door, count, peers.get()), in, out))
                         .bindNow(patience))
                 .toList();
+    }
+
+    /** With more peers than doors, each door leads to several of them in turn. */
+    private HostPort behind(int door, int doorCount, List<HostPort> peers) {
+        boolean hasOwn = peers.size() <= doorCount;
+        return peers.get((hasOwn ? door : turns.getAndIncrement() & Integer.MAX_VALUE) % peers.size());
     }
 
     String[] addresses() {

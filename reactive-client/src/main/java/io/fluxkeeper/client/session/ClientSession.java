@@ -114,7 +114,7 @@ public final class ClientSession implements CallHost, Attaching.Listener {
         this.states = new SessionStates(loop, () -> heartbeats.leaseLeft(null));
         this.addresses = new Addresses(options.addresses(), random);
         this.homecoming = new Homecoming(loop, options, addresses.home(), random, this::goHome);
-        this.learnedPeers = new LearnedPeers(loop, addresses);
+        this.learnedPeers = new LearnedPeers(loop, addresses, options.learnsPeers());
         this.attaching = new Attaching(loop, connector, addresses, options, newBackoff(), this);
     }
 

@@ -27,10 +27,13 @@ final class LearnedPeers implements ReplyHandler<ServerReply.Members> {
 
     private final ClientLoop loop;
     private final Addresses addresses;
+    private final boolean asks;
     private @Nullable Link link;
     private @Nullable Disposable next;
 
-    LearnedPeers(ClientLoop loop, Addresses addresses) {
+    /** @param asks whether the application wants it to */
+    LearnedPeers(ClientLoop loop, Addresses addresses, boolean asks) {
+        this.asks = asks;
         this.loop = loop;
         this.addresses = addresses;
     }
@@ -38,8 +41,10 @@ final class LearnedPeers implements ReplyHandler<ServerReply.Members> {
     void attached(Link attached) {
         stop();
         addresses.reached();
-        link = attached;
-        next = loop.after(FIRST, this::ask);
+        if (asks) {
+            link = attached;
+            next = loop.after(FIRST, this::ask);
+        }
     }
 
     /** Until the next connection, or for good. */

@@ -43,7 +43,27 @@ class FluxkeeperExtensionTest {
     }
 
     @Test
+    void replacesAPeerAndStillCutsClientsOff() {
+        FluxkeeperClient client = fluxkeeper.client();
+        PeerId first = fluxkeeper.ensemble().peers().get(0);
+        PeerId added = fluxkeeper.addPeer();
+        fluxkeeper.killLeader(); // three of four are left
+        fluxkeeper.restartKilled();
+        fluxkeeper.removePeer(first);
+
+        assertThat(fluxkeeper.ensemble().peers()).hasSize(3).contains(added).doesNotContain(first);
+        client.create("/with-other-peers", null, CreateMode.EPHEMERAL).block(SOON);
+        FluxkeeperClient later = fluxkeeper.client();
+        later.create("/of-a-later-client", null, CreateMode.EPHEMERAL).block(SOON);
+        fluxkeeper.expireSession(later);
+        fluxkeeper.expireSession(client); // by now it could have learned the peers' own addresses
+        assertThat(client.exists("/with-other-peers").block(SOON)).isNull();
+    }
+
+    @Test
     void saysWhatIsWrong() {
+        assertThatThrownBy(() -> fluxkeeper.removePeer(new PeerId(9)))
+                .hasMessageStartingWith("there is no peer 9, only [");
         assertThatThrownBy(() -> FluxkeeperExtension.peers(0)).hasMessage("an ensemble has 1 peer or more, not 0");
         FluxkeeperClient client = fluxkeeper.client();
         fluxkeeper.close(client);
