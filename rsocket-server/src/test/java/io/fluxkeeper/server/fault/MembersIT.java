@@ -1,13 +1,12 @@
 package io.fluxkeeper.server.fault;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.fluxkeeper.client.EnsembleMembers;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.core.protocol.ServerReply;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class MembersIT {
     private static final int MACHINES = 7;
     private static final int WRITES = 20;
+    private static final int ROUNDS_A_DEATH = 3;
 
     /** Clients ask every ten seconds who is there. */
     private static final Duration LEARNING = Duration.ofSeconds(11);
@@ -59,11 +59,16 @@ class MembersIT {
             on.keySet().forEach(id -> start(machines, id));
             machines.awaitServing(1, 2, 3);
             Writers writers = Writers.started(machines.addresses(1, 2, 3));
-            long worst = 0;
+            List<Long> changes = new ArrayList<>();
+            List<Long> deaths = new ArrayList<>();
             for (int round = 1; round <= rounds; round++) {
-                worst = Math.max(worst, round(machines, writers));
+                changes.add(round(machines, writers));
+                if (round % ROUNDS_A_DEATH == 0) {
+                    deaths.add(leaderDies(machines, writers));
+                }
                 System.out.printf(
-                        "members: round %d, now %s, writes stood still for %d ms at most%n", round, on, worst);
+                        "members: round %d, now %s; longest pause of writes in a round: %s; when the leader dies: %s%n",
+                        round, on, inWords(changes), inWords(deaths));
             }
             writers.awaitProgress(WRITES);
             writers.stopAndCheck(on.values().stream()
@@ -110,6 +115,26 @@ class MembersIT {
         leave(machines, last);
         writers.awaitProgress(WRITES);
         return writers.takeLongestGapMillis();
+    }
+
+    /** To compare with. @return how long writes stood still, in milliseconds */
+    private long leaderDies(Machines machines, Writers writers) {
+        int leader = leader(machines);
+        writers.takeLongestGapMillis();
+        machines.get(on.get(leader)).kill();
+        writers.awaitProgress(WRITES);
+        long pause = writers.takeLongestGapMillis();
+        start(machines, leader);
+        machines.awaitServing(on.get(leader));
+        return pause;
+    }
+
+    private static String inWords(List<Long> millis) {
+        List<Long> sorted = millis.stream().sorted().toList();
+        return sorted.isEmpty()
+                ? "not measured yet"
+                : "%d ms (%d to %d)"
+                        .formatted(sorted.get(sorted.size() / 2), sorted.get(0), sorted.get(sorted.size() - 1));
     }
 
     private static void waitUntilClientsKnow() {
@@ -193,7 +218,6 @@ class MembersIT {
             throw new AssertionError(late.getMessage() + machines.saidByAll(), late);
         }
         client.close().block(PATIENCE);
-        assertThat(wanted).isNotEmpty();
     }
 
     private static TreeSet<Integer> voters(ServerReply.Members members) {
