@@ -104,7 +104,7 @@ public final class Benchmark {
 
     private void ofOwnEnsemble() throws IOException, InterruptedException {
         out.printf("Starting %d peers of %s with -Xmx%s each ...%n", PEERS, options.consensus, options.serverHeap);
-        List<String> jvmOptions = List.of("-Xmx" + options.serverHeap);
+        List<String> jvmOptions = Build.own().jvmOptions("-Xmx" + options.serverHeap);
         List<String> flags = List.of("--consensus", options.consensus);
         try (LocalEnsemble ensemble = LocalEnsemble.start("fluxkeeper-benchmark", PEERS, jvmOptions, flags)) {
             ofEnsemble(ensemble.addresses(), ensemble);

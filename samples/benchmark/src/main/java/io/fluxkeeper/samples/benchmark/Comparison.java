@@ -6,13 +6,13 @@ import io.fluxkeeper.samples.processes.JavaProgram;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /**
  * Compares services in alternating rounds of one run: a machine that is slower for a while is slower for all. One launch of
@@ -38,7 +38,7 @@ final class Comparison {
         List<Competitor> competitors = switch (against.toLowerCase(Locale.ROOT)) {
             case ZOOKEEPER -> withZooKeeper();
             case TLS -> withTls();
-            default -> withOther(Path.of(against));
+            default -> withOthers(against);
         };
         List<List<Launch>> launches = new ArrayList<>();
         competitors.forEach(competitor -> launches.add(new ArrayList<>()));
@@ -70,10 +70,10 @@ final class Comparison {
                 }
             }
             Thread.sleep(Trial.SETTLE_MILLIS);
+            contenders.forEach(Contender::beginCounting);
             List<Contender> turns = new ArrayList<>(contenders);
             for (int i = 0; i < options.seconds; i++) {
                 for (Contender contender : turns) {
-
                     contender.round(ROUND_MILLIS);
                 }
                 Collections.reverse(turns);
@@ -89,17 +89,18 @@ final class Comparison {
     }
 
     private static List<Competitor> withZooKeeper() throws IOException {
-        Path jars = ownFile()
+        Path jars = Build.ownJar()
                 .resolve("../../../distributions/zookeeper/target/jars")
                 .normalize();
         if (!Files.isDirectory(jars)) {
             throw new IOException("ZooKeeper's jars are not in " + jars
                     + "; they come with: mvn -q -f samples/distributions -pl zookeeper package");
         }
-        String own = ownFile().toString();
+        String own = Build.ownJar().toString();
         String zooKeeper = JavaProgram.jarsOf(jars);
         String zooKeeperClient = zooKeeper + File.pathSeparator + own;
-        Ensembles fluxkeeper = new Ensembles(own, false, true, Encryption.NONE, shippedWith(ownBuild()));
+        Ensembles fluxkeeper =
+                new Ensembles(own, false, true, Encryption.NONE, Build.own().jvmOptions());
         return List.of(
                 new Competitor(
                         "ZooKeeper",
@@ -116,60 +117,38 @@ final class Comparison {
     }
 
     private static Competitor with(String name, Encryption encryption) throws IOException {
-        String own = ownFile().toString();
+        String own = Build.ownJar().toString();
         return new Competitor(
-                name, new Ensembles(own, false, false, encryption, shippedWith(ownBuild())), Client.FLUXKEEPER, own);
+                name, new Ensembles(own, false, false, encryption, Build.own().jvmOptions()), Client.FLUXKEEPER, own);
     }
 
     /** Each with its own server and client; the load is this one's, which uses what every version has. */
-    private static List<Competitor> withOther(Path other) throws IOException {
-        Path server = other.resolve("rsocket-server/target/fluxkeeper-server.jar");
-        Path client = other.resolve("samples/benchmark/target/benchmark.jar");
-        for (Path needed : List.of(server, client)) {
-            if (!Files.exists(needed)) {
-                throw new IOException(
-                        "--against is 'zookeeper', 'tls' or the directory of another build of Fluxkeeper; there is no "
-                                + needed);
+    private static List<Competitor> withOthers(String directories) throws IOException {
+        List<Build> others = Stream.of(directories.split(","))
+                .map(directory -> new Build(Path.of(directory).toAbsolutePath()))
+                .toList();
+        for (Build other : others) {
+            for (Path needed : List.of(other.server(), other.benchmark())) {
+                if (!Files.exists(needed)) {
+                    throw new IOException(
+                            "--against is 'zookeeper', 'tls' or the directory of another build of Fluxkeeper; there is no "
+                                    + needed);
+                }
             }
         }
-        Path load = LoadClasses.beside(ownFile());
-
-        return List.of(
-                of("other", other.toAbsolutePath(), load), //
-                of("this", ownBuild(), load));
+        Path load = LoadClasses.beside(Build.ownJar());
+        List<Competitor> all = new ArrayList<>();
+        others.forEach(other ->
+                all.add(of(others.size() == 1 ? "other" : other.directory().toString(), other, load)));
+        all.add(of("this", Build.own(), load));
+        return all;
     }
 
-    private static Competitor of(String name, Path build, Path load) {
-        String server =
-                build.resolve("rsocket-server/target/fluxkeeper-server.jar").toString();
-        String client = load + File.pathSeparator + build.resolve("samples/benchmark/target/benchmark.jar");
+    private static Competitor of(String name, Build build, Path load) {
         return new Competitor(
                 name,
-                new Ensembles(server, false, false, Encryption.NONE, shippedWith(build)),
+                new Ensembles(build.server().toString(), false, false, Encryption.NONE, build.jvmOptions()),
                 Client.FLUXKEEPER,
-                client);
-    }
-
-    /** What the launcher of a build tells a peer's JVM; earlier ones say nothing that matters here, nor does ZooKeeper's. */
-    private static List<String> shippedWith(Path build) {
-        Path file = build.resolve("rsocket-server/src/package/bin/server.options");
-        return Files.exists(file) ? List.of("@" + file) : List.of();
-    }
-
-    private static Path ownBuild() throws IOException {
-        return ownFile().resolve("../../../..").normalize();
-    }
-
-    /** {@code samples/benchmark/target/benchmark.jar}. */
-    private static Path ownFile() throws IOException {
-        try {
-            return Path.of(Comparison.class
-                    .getProtectionDomain()
-                    .getCodeSource()
-                    .getLocation()
-                    .toURI());
-        } catch (URISyntaxException impossible) {
-            throw new IOException("cannot tell where benchmark.jar is", impossible);
-        }
+                load + File.pathSeparator + build.benchmark());
     }
 }

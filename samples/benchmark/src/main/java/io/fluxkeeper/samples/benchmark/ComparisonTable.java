@@ -12,7 +12,8 @@ import org.HdrHistogram.Histogram;
 final class ComparisonTable {
     static final String HEADER =
             "| workload, bytes, connections / in flight | service | operations/s | launches | ratio | p50 ms"
-                    + " | p99 ms | server CPU µs/op | without compiler | client CPU µs/op | paused % | written bytes/op | memory of each server, MB |";
+                    + " | p99 ms | server CPU µs/op | without compiler | client CPU µs/op | paused % | written bytes/op | memory of each server, MB"
+                    + " | start, CPU s | CPU ratio |";
 
     private ComparisonTable() {}
 
@@ -36,8 +37,10 @@ final class ComparisonTable {
         List<Double> rates =
                 of.stream().map(launch -> Statistics.median(launch.rates())).toList();
         List<Double> ratios = new ArrayList<>();
+        List<Double> cpuRatios = new ArrayList<>();
         for (int i = 0; i < of.size(); i++) {
             ratios.add(ratio(of.get(i), first.get(i)));
+            cpuRatios.add(of.get(i).withoutCompilerMicros() / first.get(i).withoutCompilerMicros());
         }
         Histogram latencies = new Histogram(3);
         of.forEach(launch -> latencies.add(launch.latencies()));
@@ -48,7 +51,7 @@ final class ComparisonTable {
                         name,
                         text("%,.0f", Statistics.median(rates)),
                         spread("%,.0f", rates),
-                        text("%.2f", Statistics.median(ratios)) + " (" + spread("%.2f", ratios) + ")",
+                        withSpread(ratios),
                         text("%.2f", latencies.getValueAtPercentile(50) / 1e6),
                         text("%.2f", latencies.getValueAtPercentile(99) / 1e6),
                         median("%.1f", of, Launch::serverCpuMicros),
@@ -58,7 +61,9 @@ final class ComparisonTable {
                         of.get(0).writtenBytes() < 0 ? "-" : median("%,.0f", of, Launch::writtenBytes),
                         of.get(of.size() - 1).peakMegabytes().stream()
                                 .map(String::valueOf)
-                                .collect(Collectors.joining(" / ")))
+                                .collect(Collectors.joining(" / ")),
+                        of.get(0).startSeconds() < 0 ? "-" : median("%.1f", of, Launch::startSeconds),
+                        withSpread(cpuRatios))
                 + " |";
     }
 
@@ -69,6 +74,10 @@ final class ComparisonTable {
             ratios.add(launch.rates().get(i) / first.rates().get(i));
         }
         return Statistics.median(ratios);
+    }
+
+    private static String withSpread(List<Double> ratios) {
+        return text("%.2f", Statistics.median(ratios)) + " (" + spread("%.2f", ratios) + ")";
     }
 
     private static String spread(String format, List<Double> values) {

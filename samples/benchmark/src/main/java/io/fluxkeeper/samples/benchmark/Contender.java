@@ -16,14 +16,15 @@ final class Contender implements AutoCloseable {
     private final ProcessGroup group;
     private final List<ProcessHandle> servers;
     private final List<GcLog> pauses;
+    private final double startSeconds;
     private final Process load;
     private final BufferedReader answers;
 
     private final List<Double> rates = new ArrayList<>();
     private final Histogram latencies = new Histogram(3);
     private long nanos;
-    private long serverCpuMicros;
-    private long compilerMicros;
+    private long serverCpuBefore;
+    private long compilerBefore;
     private long clientCpuMicros;
     private long writtenBytes;
     private double pausedMillis;
@@ -38,6 +39,7 @@ final class Contender implements AutoCloseable {
      * @param pausedPercent of the time that a server's garbage collector stood in its way, in the mean
      * @param writtenBytes of all servers, for each operation; negative if not known
      * @param peakMegabytes of each server
+     * @param startSeconds of processor time that a server took until all served, in the mean; negative if not known
      */
     record Launch(
             List<Double> rates,
@@ -47,12 +49,14 @@ final class Contender implements AutoCloseable {
             double clientCpuMicros,
             double pausedPercent,
             double writtenBytes,
-            List<Long> peakMegabytes) {}
+            List<Long> peakMegabytes,
+            double startSeconds) {}
 
     private Contender(ProcessGroup group, Ensembles.Running ensemble, Process load) {
         this.group = group;
         this.servers = ensemble.peers().stream().map(ChildProcess::handle).toList();
         this.pauses = ensemble.pauses();
+        this.startSeconds = ensemble.startSeconds();
         this.load = load;
         this.answers = load.inputReader(StandardCharsets.UTF_8);
     }
@@ -113,17 +117,19 @@ final class Contender implements AutoCloseable {
         return Answer.parse(answer);
     }
 
+    /** All that its servers do from now on counts, also between its rounds: they may put work off for seconds. */
+    void beginCounting() {
+        serverCpuBefore = Usage.cpuMicros(servers);
+        compilerBefore = Usage.compilerMicros(servers);
+    }
+
     void round(long millis) throws IOException, InterruptedException {
-        long server = Usage.cpuMicros(servers);
-        long compiler = Usage.compilerMicros(servers);
         long client = Usage.cpuMicros(List.of(load.toHandle()));
         long written = DiskCounter.writtenBytes(group.directory());
         paused();
         Answer answer = run(millis);
         Thread.sleep(Trial.SETTLE_MILLIS); // what it leaves to be done is its own cost, not the next one's
 
-        serverCpuMicros += Usage.cpuMicros(servers) - server;
-        compilerMicros += Usage.compilerMicros(servers) - compiler;
         clientCpuMicros += Usage.cpuMicros(List.of(load.toHandle())) - client;
         writtenBytes += written < 0 ? -1 : DiskCounter.writtenBytes(group.directory()) - written;
         pausedMillis += paused();
@@ -143,6 +149,8 @@ final class Contender implements AutoCloseable {
 
     Launch measured() {
         double operations = Math.max(1, latencies.getTotalCount());
+        long serverCpuMicros = Usage.cpuMicros(servers) - serverCpuBefore;
+        long compilerMicros = Usage.compilerMicros(servers) - compilerBefore;
         return new Launch(
                 List.copyOf(rates),
                 latencies,
@@ -153,7 +161,8 @@ final class Contender implements AutoCloseable {
                 writtenBytes / operations,
                 servers.stream()
                         .map(server -> Usage.peakMegabytes(server.pid()))
-                        .toList());
+                        .toList(),
+                startSeconds);
     }
 
     @Override

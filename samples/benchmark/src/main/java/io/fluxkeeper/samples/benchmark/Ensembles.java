@@ -26,13 +26,19 @@ record Ensembles(
     private static final int PEERS = 3;
     private static final Duration READY_TIME = Duration.ofSeconds(60);
 
-    /** One that was started. @param certificate of its peers, with their authority; null without TLS */
+    /**
+     * One that was started.
+     *
+     * @param certificate of its peers, with their authority; null without TLS
+     * @param startSeconds as in {@link Contender.Launch}
+     */
     record Running(
             List<ChildProcess> peers,
             List<GcLog> pauses,
             List<String> addresses,
             List<String> zooKeeperAddresses,
-            @Nullable Path certificate) {
+            @Nullable Path certificate,
+            double startSeconds) {
         List<String> addresses(Client client) {
             return client == Client.ZOOKEEPER ? zooKeeperAddresses : addresses;
         }
@@ -55,12 +61,18 @@ record Ensembles(
                             ? zooKeeper(group, id, ports, jvmOptions)
                             : peer(group, id, ports, jvmOptions, options, certificate));
         }
-        if (!isZooKeeper) { // which says nothing: its clients wait for it
+        if (!isZooKeeper) { // which says nothing
             for (ChildProcess peer : peers) {
                 peer.awaitReady(READY_TIME);
             }
         }
-        return new Running(peers, pauses, addresses, zooKeeperAddresses, certificate);
+        double startSeconds = -1;
+        if (servesZooKeeper) {
+            Modes.awaitServing(zooKeeperAddresses, READY_TIME);
+            startSeconds =
+                    Usage.cpuMicros(peers.stream().map(ChildProcess::handle).toList()) / 1e6 / PEERS;
+        }
+        return new Running(peers, pauses, addresses, zooKeeperAddresses, certificate, startSeconds);
     }
 
     private static List<String> at(List<Integer> ports) {

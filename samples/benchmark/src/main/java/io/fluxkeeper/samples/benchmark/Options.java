@@ -82,7 +82,7 @@ final class Options {
             names = "--against",
             paramLabel = "WHAT",
             description = {
-                "Compares in alternating rounds: zookeeper, the directory of another build of Fluxkeeper,",
+                "Compares in alternating rounds: zookeeper, directories of other builds of Fluxkeeper (A,B),",
                 "or tls: this build with encrypted connections of clients and peers.",
                 "Starts an ensemble for each."
             })

@@ -3,7 +3,6 @@ package io.fluxkeeper.samples.benchmark;
 import io.fluxkeeper.samples.processes.LocalEnsemble;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +26,6 @@ import picocli.CommandLine.ParameterException;
                 "Kills the leader that all clients are connected to, and measures how long they take to come back.")
 public final class Reconnect {
     private static final int PEERS = 3;
-    private static final int WORD_MILLIS_MAX = 5_000;
     private static final Duration OPEN_TIME = Duration.ofSeconds(100);
     private static final Duration BACK_TIME = Duration.ofSeconds(60);
 
@@ -90,10 +88,10 @@ public final class Reconnect {
         try (LocalEnsemble ensemble = LocalEnsemble.start(
                 "fluxkeeper-reconnect",
                 PEERS,
-                List.of("-Xmx" + serverHeap),
+                Build.own().jvmOptions("-Xmx" + serverHeap),
                 List.of("--config", configuration.toString()))) {
             List<String> addresses = ensemble.zooKeeperAddresses();
-            int leader = leaderOf(addresses);
+            int leader = Modes.awaitLeader(addresses, BACK_TIME);
             try (Herd herd = new Herd(addresses, leader, clients)) {
                 long begin = System.nanoTime();
                 herd.awaitAll(OPEN_TIME);
@@ -123,28 +121,5 @@ public final class Reconnect {
 
     private static double seconds(long nanos) {
         return nanos / 1e9;
-    }
-
-    /** @return its index */
-    private static int leaderOf(List<String> addresses) throws IOException, InterruptedException {
-        long end = System.nanoTime() + BACK_TIME.toNanos();
-        while (System.nanoTime() < end) {
-            for (int i = 0; i < addresses.size(); i++) {
-                if (word(addresses.get(i), "srvr").contains("Mode: leader")) {
-                    return i;
-                }
-            }
-            Thread.sleep(100);
-        }
-        throw new IOException("there is no leader after " + BACK_TIME.toSeconds() + " s");
-    }
-
-    private static String word(String address, String word) throws IOException {
-        String[] parts = address.split(":");
-        try (Socket socket = new Socket(parts[0], Integer.parseInt(parts[1]))) {
-            socket.setSoTimeout(WORD_MILLIS_MAX);
-            socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
-            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        }
     }
 }

@@ -27,7 +27,7 @@ class ComparisonTest {
 
     private static Launch launch(double... rates) {
         List<Double> rounds = java.util.Arrays.stream(rates).boxed().toList();
-        return new Launch(rounds, latencies(2, 1_000), 20, 15, 3, 0.5, 900, List.of(300L, 310L, 320L));
+        return new Launch(rounds, latencies(2, 1_000), 20, 900 / rates[0], 3, 0.5, 900, List.of(300L, 310L, 320L), 2.5);
     }
 
     @Test
@@ -42,11 +42,11 @@ class ComparisonTest {
         assertThat(lines)
                 .last()
                 .isEqualTo(
-                        "| set, 100, 12 / 240 | Fluxkeeper | 60 | 10 to 110 | 2.00 (1.00 to 3.00) | 2.00 | 2.00 | 20.0 | 15.0"
-                                + " | 3.0 | 0.50 | 900 | 300 / 310 / 320 |");
+                        "| set, 100, 12 / 240 | Fluxkeeper | 60 | 10 to 110 | 2.00 (1.00 to 3.00) | 2.00 | 2.00 | 20.0 | 45.0"
+                                + " | 3.0 | 0.50 | 900 | 300 / 310 / 320 | 2.5 | 0.50 (0.33 to 1.00) |");
         assertThat(lines)
                 .extracting(line -> line.chars().filter(c -> c == '|').count())
-                .containsOnly(14L);
+                .containsOnly(16L);
     }
 
     @Test

@@ -1,0 +1,46 @@
+package io.fluxkeeper.samples.benchmark;
+
+import java.io.IOException;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A checkout of Fluxkeeper that has been packaged. */
+record Build(Path directory) {
+    /** The one that this program is of. */
+    static Build own() throws IOException {
+        return new Build(ownJar().resolve("../../../..").normalize());
+    }
+
+    /** {@code samples/benchmark/target/benchmark.jar}. */
+    static Path ownJar() throws IOException {
+        try {
+            return Path.of(Build.class
+                    .getProtectionDomain()
+                    .getCodeSource()
+                    .getLocation()
+                    .toURI());
+        } catch (URISyntaxException impossible) {
+            throw new IOException("cannot tell where benchmark.jar is", impossible);
+        }
+    }
+
+    Path server() {
+        return directory.resolve("rsocket-server/target/fluxkeeper-server.jar");
+    }
+
+    /** It has that build's client. */
+    Path benchmark() {
+        return directory.resolve("samples/benchmark/target/benchmark.jar");
+    }
+
+    /** What its launcher tells a peer's JVM, and then those; earlier launchers say nothing that matters here. */
+    List<String> jvmOptions(String... more) {
+        Path file = directory.resolve("rsocket-server/src/package/bin/server.options");
+        List<String> options = new ArrayList<>(Files.exists(file) ? List.of("@" + file) : List.of());
+        options.addAll(List.of(more));
+        return options;
+    }
+}

@@ -1,0 +1,54 @@
+package io.fluxkeeper.samples.benchmark;
+
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+
+/** Asks servers at ZooKeeper's port what they are. */
+final class Modes {
+    private static final int ANSWER_MILLIS_MAX = 5_000;
+    private static final long LOOK_MILLIS = 100;
+
+    private Modes() {}
+
+    /** @return its place among the addresses */
+    static int awaitLeader(List<String> addresses, Duration patience) throws IOException, InterruptedException {
+        return await(addresses, "Mode: leader", patience);
+    }
+
+    static void awaitServing(List<String> addresses, Duration patience) throws IOException, InterruptedException {
+        for (String address : addresses) {
+            await(List.of(address), "Mode: ", patience);
+        }
+    }
+
+    private static int await(List<String> addresses, String words, Duration patience)
+            throws IOException, InterruptedException {
+        long end = System.nanoTime() + patience.toNanos();
+        String last = "";
+        while (System.nanoTime() < end) {
+            for (int i = 0; i < addresses.size(); i++) {
+                last = answerOf(addresses.get(i));
+                if (last.contains(words)) {
+                    return i;
+                }
+            }
+            Thread.sleep(LOOK_MILLIS);
+        }
+        throw new IOException("none of " + addresses + " says '" + words + "' after " + patience.toSeconds()
+                + " s; the last answer was: " + last);
+    }
+
+    private static String answerOf(String address) {
+        String[] parts = address.split(":");
+        try (Socket socket = new Socket(parts[0], Integer.parseInt(parts[1]))) {
+            socket.setSoTimeout(ANSWER_MILLIS_MAX);
+            socket.getOutputStream().write("srvr".getBytes(StandardCharsets.US_ASCII));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException notYet) {
+            return notYet.toString();
+        }
+    }
+}
