@@ -65,7 +65,8 @@ final class InspectCommand extends Tool {
         FileSystemPort files = JournalApart.of(new DiskFiles(directory), journalDirectory);
         PeerId peer = JournalRecovery.writerOf(files);
         if (peer == null) {
-            throw new IOException(directory + " is no data directory of a peer: it has no journal");
+            throw new IOException(directory + " is no data directory of a peer: it has no journal."
+                    + " If that is elsewhere, name it with --journal");
         }
         try (Closeable lock = files.tryLock(LOCK)) {
             if (lock == null) {

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * makes a learner of the peer. Reads only; {@link FileJournal#start} then writes the outcome down.
  */
 public final class JournalRecovery {
+    private static final String BOTH_KEYS = "data and journal.directory name the directories of one peer";
+
     private final FileSystemPort files;
     private final PeerId self;
     private final boolean alone;
@@ -300,17 +302,21 @@ public final class JournalRecovery {
     /** @throws DataDirectoryException if it was the one of a founded peer, unless loss is accepted */
     public void refuseMissingStateFile() throws DataDirectoryException {
         if (state.membership() == Membership.FOUNDED && !acceptLoss) {
-            throw missing(state.stateFile());
+            throw missing(state.stateFile(), "");
         }
     }
 
     private void refuseMissingPart() throws IOException {
         boolean foundedBySlot = slots.stream().anyMatch(slot -> slot.state().membership() == Membership.FOUNDED);
         if (contents.isEmpty() && foundedBySlot) {
-            throw missing("the journal (" + Segment.PREFIX + "*" + Segment.SUFFIX + ")");
+            throw missing(
+                    "the journal (" + Segment.PREFIX + "*" + Segment.SUFFIX + ")",
+                    isJournalApart()
+                            ? "check that journal.directory is right and its disk is mounted"
+                            : "if it has a directory of its own, set journal.directory");
         }
         if (contents.state().membership() == Membership.FOUNDED && !Sidecar.exists(files)) {
-            throw missing(Sidecar.NAME);
+            throw missing(Sidecar.NAME, isJournalApart() ? "check that " + BOTH_KEYS + " and both disks are mounted" : "");
         }
     }
 
@@ -321,15 +327,22 @@ public final class JournalRecovery {
             if (ofJournal != 0 && ofSlot != 0 && ofJournal != ofSlot) {
                 throw new DataDirectoryException("The data directory " + files.location()
                         + " holds a journal of ensemble " + ofJournal + " and a " + Sidecar.NAME + " of ensemble "
-                        + ofSlot + ": restore the files that belong together.");
+                        + ofSlot + ": " + (isJournalApart() ? "check that " + BOTH_KEYS + ", or " : "")
+                        + "restore the files that belong together.");
             }
         }
     }
 
-    private DataDirectoryException missing(String part) {
+    private boolean isJournalApart() {
+        return files instanceof JournalApart;
+    }
+
+    /** @param harmless what to try before anything that gives up data; empty for nothing */
+    private DataDirectoryException missing(String part, String harmless) {
+        String directories = isJournalApart() ? "both directories" : "the directory";
         return new DataDirectoryException("The data directory " + files.location() + " of a founded peer lacks " + part
-                + ": restore it,"
-                + (alone ? "" : " or empty the directory so that the peer comes back as a learner,")
+                + (harmless.isEmpty() ? ": restore it," : ": " + harmless + ". Only if it is lost: restore it,")
+                + (alone ? "" : " or empty " + directories + " so that the peer comes back as a learner,")
                 + " or start once with --accept-loss.");
     }
 

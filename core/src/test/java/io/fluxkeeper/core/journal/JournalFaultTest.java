@@ -302,7 +302,8 @@ class JournalFaultTest {
         }
         assertThatThrownBy(() -> TestJournal.read(other))
                 .isInstanceOf(DataDirectoryException.class)
-                .hasMessageContaining("lacks the journal (journal-*.log): restore it");
+                .hasMessageContaining("lacks the journal (journal-*.log): if it has a directory of its own, set journal.directory."
+                        + " Only if it is lost: restore it");
     }
 
     @Test
