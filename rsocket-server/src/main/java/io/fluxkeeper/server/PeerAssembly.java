@@ -165,7 +165,9 @@ final class PeerAssembly implements PeerParts {
                     SemanticsVersion.known(),
                     new SecureRandom().nextInt());
             return PeerRecovery.start(
-                    JournalApart.of(files, config.journalDirectory()), new MvStateStores(files, config.id()), options);
+                    JournalApart.of(files, config.journalDirectory(), PeerAssembly::inBackground),
+                    new MvStateStores(files, config.id()),
+                    options);
         } catch (DataDirectoryException refused) {
             throw new StartException(String.valueOf(refused.getMessage()), refused);
         } catch (FileSystemException refused) {
@@ -174,6 +176,13 @@ final class PeerAssembly implements PeerParts {
                             + refused.getFile() + ")",
                     refused);
         }
+    }
+
+    /** Only when the journal falls idle, so a thread for each costs less than one that has to be stopped. */
+    private static void inBackground(Runnable fsync) {
+        Thread thread = new Thread(fsync, "fluxkeeper-sidecar");
+        thread.setDaemon(true);
+        thread.start();
     }
 
     private static String directories(ServerConfig config) {

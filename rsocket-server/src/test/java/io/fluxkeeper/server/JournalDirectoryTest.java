@@ -2,8 +2,10 @@ package io.fluxkeeper.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.server.config.ConfigKey;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -21,6 +23,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class JournalDirectoryTest {
     private static final Duration SOON = Duration.ofSeconds(30);
+    private static final String SEGMENTS = "journal-";
+    private static final String VALUES = "values-";
+    private static final String MOVE_THEM = "move the files journal-*.log and values-*.log there";
 
     @TempDir
     private Path directory;
@@ -28,6 +33,7 @@ class JournalDirectoryTest {
     private FluxkeeperServer start(String data, @Nullable String journal) {
         FluxkeeperServer.Builder peer = FluxkeeperServer.builder()
                 .dataDirectory(directory.resolve(data))
+                .set(ConfigKey.COMMIT_INTERVAL, "10ms")
                 .set(ConfigKey.CLIENT, "127.0.0.1:0");
         if (journal != null) {
             peer.set(ConfigKey.JOURNAL_DIRECTORY, directory.resolve(journal).toString());
@@ -44,70 +50,105 @@ class JournalDirectoryTest {
                 .block(SOON);
     }
 
+    /** So long that it stays in the journal. */
+    private static byte[] valueOf(String path) {
+        return path.repeat(1_000).getBytes(StandardCharsets.UTF_8);
+    }
+
     private static void write(FluxkeeperServer server, String path) {
         FluxkeeperClient client = clientOf(server);
-        client.create(path, path.getBytes(StandardCharsets.UTF_8)).block(SOON);
+        await().atMost(SOON)
+                .until(() -> client.settings().block(SOON).settings().stream()
+                        .anyMatch(setting -> setting.name().equals(SemanticsVersion.SETTING)
+                                && setting.value() >= SemanticsVersion.VALUES_IN_JOURNAL));
+        client.create(path, valueOf(path)).block(SOON);
         client.close().block(SOON);
     }
 
-    private static List<String> written(FluxkeeperServer server) {
+    private static void assertWritten(FluxkeeperServer server, String... paths) {
         FluxkeeperClient client = clientOf(server);
-        List<String> names = client.children("/").block(SOON).names();
+        for (String path : paths) {
+            assertThat(client.get(path).block(SOON).data()).isEqualTo(valueOf(path));
+        }
         client.close().block(SOON);
-        return names;
     }
 
-    private List<String> journalIn(String name) throws IOException {
+    /** Writes until the segment of the start before is trimmed, and stays for its value. */
+    private void awaitValueFile(FluxkeeperServer server, String in) {
+        FluxkeeperClient client = clientOf(server);
+        await().atMost(SOON).until(() -> {
+            client.at("/busy").put(null).block(SOON);
+            return !filesIn(in, VALUES).isEmpty();
+        });
+        client.close().block(SOON);
+    }
+
+    private List<String> filesIn(String name, String... prefixes) throws IOException {
         try (Stream<Path> files = Files.list(directory.resolve(name))) {
             return files.map(file -> file.getFileName().toString())
-                    .filter(file -> file.startsWith("journal-"))
+                    .filter(file -> Stream.of(prefixes).anyMatch(file::startsWith))
                     .toList();
         }
     }
 
-    private void move(String from, String to) throws IOException {
+    private void move(String from, String to, String... prefixes) throws IOException {
         Files.createDirectories(directory.resolve(to));
-        for (String name : journalIn(from)) {
-            Files.move(
-                    directory.resolve(from).resolve(name), directory.resolve(to).resolve(name));
+        for (String name : filesIn(from, prefixes)) {
+            Files.move(directory.resolve(from).resolve(name), directory.resolve(to).resolve(name));
         }
     }
 
     @Test
-    void theJournalMovesThereAndBack() throws IOException {
+    void theJournalAndItsValuesMoveThereAndBack() throws IOException {
         FluxkeeperServer before = start("data", null);
         write(before, "/one");
         before.stop().block(SOON);
-        assertThatThrownBy(() -> start("data", "journal"))
-                .hasMessageContaining("move the files journal-*.log and values-*.log there");
+        assertThatThrownBy(() -> start("data", "journal")).hasMessageContaining(MOVE_THEM);
 
-        move("data", "journal");
+        move("data", "journal", SEGMENTS);
         FluxkeeperServer apart = start("data", "journal");
+        awaitValueFile(apart, "journal");
         write(apart, "/two");
-        assertThat(journalIn("data")).isEmpty();
-        assertThat(journalIn("journal")).isNotEmpty();
+        assertThat(filesIn("data", SEGMENTS, VALUES)).isEmpty();
         assertThatThrownBy(() -> start("other", "journal")).hasMessageContaining("in use");
         apart.kill().block(SOON);
-        assertThatThrownBy(() -> start("data", null)).hasMessageContaining("lacks the journal");
 
-        move("journal", "data");
+        move("journal", "data", VALUES);
+        assertThatThrownBy(() -> start("data", "journal")).hasMessageContaining(MOVE_THEM);
+        move("journal", "data", SEGMENTS);
         FluxkeeperServer back = start("data", null);
-        assertThat(written(back)).contains("one", "two");
+        assertWritten(back, "/one", "/two");
         back.stop().block(SOON);
+
+        move("data", "journal", SEGMENTS, VALUES);
+        FluxkeeperServer again = start("data", "journal");
+        assertWritten(again, "/one", "/two");
+        again.stop().block(SOON);
     }
 
     @Test
-    void theJournalOfOtherDataIsRefused() {
+    void aWrongPairOfDirectoriesIsRefusedWithAdviceThatLosesNothing() throws IOException {
         for (String each : List.of("a", "b")) {
             FluxkeeperServer server = start(each, each + "-journal");
             write(server, "/" + each);
             server.stop().block(SOON);
         }
+        Files.createDirectory(directory.resolve("mount-point"));
 
+        assertThatThrownBy(() -> start("a", null))
+                .hasMessageContaining("if it has a directory of its own, set journal.directory. Only if it is lost:");
+        assertThatThrownBy(() -> start("a", "unmounted/journal"))
+                .hasMessageContaining("does not exist: mount its disk, or correct the key");
+        assertThat(directory.resolve("unmounted")).doesNotExist();
+        assertThatThrownBy(() -> start("a", "mount-point"))
+                .hasMessageContaining("check that journal.directory is right and its disk is mounted. Only if it is lost:");
+        assertThatThrownBy(() -> start("mount-point", "a-journal"))
+                .hasMessageContaining("and both disks are mounted. Only if it is lost:");
         assertThatThrownBy(() -> start("a", "b-journal"))
-                .hasMessageContaining("restore the files that belong together");
+                .hasMessageContaining("check that data and journal.directory name the directories of one peer");
+
         FluxkeeperServer right = start("a", "a-journal");
-        assertThat(written(right)).contains("a");
+        assertWritten(right, "/a");
         right.stop().block(SOON);
     }
 }

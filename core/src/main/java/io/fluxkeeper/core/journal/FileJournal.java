@@ -115,7 +115,7 @@ public final class FileJournal implements Journal {
             state = state.withCommitted(committed);
             sidecar.write(durable, state);
         }
-        sidecar.force();
+        sidecar.forceAside(files);
         writer.prepare();
         failed = false;
     }

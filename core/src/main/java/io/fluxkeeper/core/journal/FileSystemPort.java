@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * What the journal needs of a disk: one flat directory. Names are file names without a path. Small, so that a test can
  * put a disk behind it that loses, tears and flips what it was given.
  *
- * <p>Each file is used by one thread at a time, which nobody interrupts: an interrupted {@code FileChannel} closes.
+ * <p>Each file is used by one thread at a time, but for {@link #aside}. Nobody interrupts them: an interrupted
+ * {@code FileChannel} closes.
  */
 public interface FileSystemPort {
     /** Where the directory is, for messages. */
@@ -39,6 +40,11 @@ public interface FileSystemPort {
 
     /** Takes the file of that name, made if need be, until the result is closed; null when somebody has it. */
     @Nullable Closeable tryLock(String name) throws IOException;
+
+    /** Runs an fsync that nobody waits for: at once, or on another thread, while its file is written to. */
+    default void aside(Runnable fsync) {
+        fsync.run();
+    }
 
     /** An open file. */
     interface OpenFile extends Closeable {

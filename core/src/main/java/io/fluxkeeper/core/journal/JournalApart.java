@@ -2,31 +2,47 @@ package io.fluxkeeper.core.journal;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A data directory whose journal is in another one, on a disk that nothing else keeps busy. Whoever uses the files sees one
- * directory.
+ * directory. The {@link Sidecar} stays with the data, where it shows that the journal's disk was lost or set back.
  */
 public final class JournalApart implements FileSystemPort {
-    private final DiskFiles data;
-    private final DiskFiles journal;
+    private final FileSystemPort data;
+    private final FileSystemPort journal;
+    private final Consumer<Runnable> background;
 
-    private JournalApart(DiskFiles data, DiskFiles journal) {
+    /** Of the data directory's entries; the first stands for what an earlier process left. With this object as the lock. */
+    private long dataChanges = 1;
+
+    private long dataChangesSynced;
+
+    JournalApart(FileSystemPort data, FileSystemPort journal, Consumer<Runnable> background) {
         this.data = data;
         this.journal = journal;
+        this.background = background;
+    }
+
+    /** For a tool, which may wait for either disk. */
+    public static FileSystemPort of(DiskFiles data, @Nullable Path journal) throws IOException {
+        return of(data, journal, Runnable::run);
     }
 
     /**
-     * Makes the other directory when it is not there.
+     * Makes the other directory for a peer that has never had a journal.
      *
      * @param journal null for the same one
-     * @throws DataDirectoryException if there is a journal among the data too, so that nobody knows which one counts
+     * @param background runs fsyncs of the data's disk on another thread; at most two are under way
+     * @throws DataDirectoryException if the other directory is gone, or if there is a journal among the data too, so that nobody
+     *     knows which one counts
      */
-    public static FileSystemPort of(DiskFiles data, @Nullable Path journal) throws IOException {
+    public static FileSystemPort of(DiskFiles data, @Nullable Path journal, Consumer<Runnable> background) throws IOException {
         if (journal == null
                 || journal.toAbsolutePath()
                         .normalize()
@@ -39,15 +55,26 @@ public final class JournalApart implements FileSystemPort {
                     + Segment.PREFIX + "*" + Segment.SUFFIX + " and " + ValueFiles.PREFIX + "*" + Segment.SUFFIX
                     + " there, unless it has newer ones.");
         }
-        return new JournalApart(data, new DiskFiles(journal));
+        if (Files.notExists(journal) && Sidecar.exists(data)) {
+            throw new DataDirectoryException("The data directory " + data.location()
+                    + " has had a journal, but journal.directory " + journal
+                    + " does not exist: mount its disk, or correct the key. If the journal is lost, create the directory.");
+        }
+        return new JournalApart(data, new DiskFiles(journal), background);
     }
 
     private static boolean isOfJournal(String name) {
         return Segment.isName(name) || ValueFiles.isName(name);
     }
 
-    private DiskFiles placeOf(String name) {
+    private FileSystemPort placeOf(String name) {
         return isOfJournal(name) ? journal : data;
+    }
+
+    private synchronized void changed(String name) {
+        if (!isOfJournal(name)) {
+            dataChanges++;
+        }
     }
 
     @Override
@@ -69,7 +96,9 @@ public final class JournalApart implements FileSystemPort {
 
     @Override
     public OpenFile create(String name) throws IOException {
-        return placeOf(name).create(name);
+        OpenFile created = placeOf(name).create(name);
+        changed(name);
+        return created;
     }
 
     @Override
@@ -78,17 +107,35 @@ public final class JournalApart implements FileSystemPort {
             throw new IOException(from + " cannot become " + to + " on another disk");
         }
         placeOf(from).rename(from, to);
+        changed(from);
     }
 
     @Override
     public void delete(String name) throws IOException {
         placeOf(name).delete(name);
+        changed(name);
     }
 
+    /** A new or trimmed segment does not wait for the data's disk. */
     @Override
     public void syncDirectory() throws IOException {
         journal.syncDirectory();
+        long changes;
+        synchronized (this) {
+            changes = dataChanges;
+            if (changes == dataChangesSynced) {
+                return;
+            }
+        }
         data.syncDirectory();
+        synchronized (this) {
+            dataChangesSynced = Math.max(dataChangesSynced, changes);
+        }
+    }
+
+    @Override
+    public void aside(Runnable fsync) {
+        background.accept(fsync);
     }
 
     /** Of the disk that is fuller: the peer needs both. */

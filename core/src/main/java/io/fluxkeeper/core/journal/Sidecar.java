@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The small file that remembers, apart from the journal, how far the journal was fsynced: without it, damage at the
  * journal's end would look like a write that a crash cut short. Two slots; the one fsynced last is never written to,
- * so one of them is readable whatever a crash does to the other.
+ * so one of them is readable whatever a crash does to the other. For one thread, and the one that {@link #forceAside} uses.
  */
 final class Sidecar implements AutoCloseable {
     static final String NAME = "journal.state";
@@ -31,9 +31,18 @@ final class Sidecar implements AutoCloseable {
     private final PeerId self;
     private final BinaryWriter encoded = new BinaryWriter(SLOT_BYTES);
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(SLOT_BYTES);
+    /** Held during an fsync: of two at once, only one might learn of a failure. */
+    private final Object forcing = new Object();
+
+    /** This and all that follow have this object as their lock. */
     private int slotToWrite;
+
     private long sequence;
     private boolean dirty;
+    private boolean forceWaiting;
+
+    /** Of an fsync; thrown by whatever comes next. */
+    private @Nullable IOException failure;
 
     /**
      * What a slot says.
@@ -88,7 +97,8 @@ final class Sidecar implements AutoCloseable {
     }
 
     /** Durable with the next {@link #force}. */
-    void write(long lastBatch, HardState state) throws IOException {
+    synchronized void write(long lastBatch, HardState state) throws IOException {
+        throwFailure();
         sequence++;
         encoded.clear();
         encoded.writeInt(MAGIC)
@@ -109,16 +119,64 @@ final class Sidecar implements AutoCloseable {
     }
 
     void force() throws IOException {
-        if (dirty) {
-            file.force();
+        forceOrNoteFailure();
+        throwFailure();
+    }
+
+    /** Like {@link #force}, but does not wait for a disk that is not the journal's. */
+    void forceAside(FileSystemPort files) throws IOException {
+        if (needsAnotherForce()) {
+            files.aside(this::forceOrNoteFailure);
+        }
+        throwFailure();
+    }
+
+    private synchronized boolean needsAnotherForce() {
+        boolean needed = dirty && !forceWaiting;
+        forceWaiting |= needed;
+        return needed;
+    }
+
+    private void forceOrNoteFailure() {
+        synchronized (forcing) {
+            long written;
+            synchronized (this) {
+                forceWaiting = false;
+                written = sequence;
+                if (!dirty || failure != null) {
+                    return;
+                }
+            }
+            try {
+                file.force();
+                forced(written);
+            } catch (IOException failed) {
+                synchronized (this) {
+                    failure = failed;
+                }
+            }
+        }
+    }
+
+    /** A slot that was written again meanwhile may still be torn, so the other one must stay as it is. */
+    private synchronized void forced(long written) {
+        if (written == sequence) {
             slotToWrite = 1 - slotToWrite;
             dirty = false;
         }
     }
 
+    private synchronized void throwFailure() throws IOException {
+        if (failure != null) {
+            throw failure;
+        }
+    }
+
     @Override
     public void close() throws IOException {
-        file.close();
+        synchronized (forcing) {
+            file.close();
+        }
     }
 
     private static @Nullable Slot decode(FileSystemPort files, PeerId self, int index, byte[] bytes)
