@@ -122,6 +122,24 @@ class DeliveriesTest {
     }
 
     @Test
+    void rowsThatWaitReachTheStoreBeforeItsStateIsPinnedForAnotherPeer() {
+        foldsOf(asks("first"));
+        ReplicaInput[] many = new ReplicaInput[FoldBounds.DEFAULT.fewRows() + 1];
+        Arrays.setAll(many, i -> asks("many-" + i));
+        assertThat(foldsOf(many)).isZero();
+        peer.broadcastEmits(new Effect.OfferState(ReplicaHarness.OTHER, ReplicaHarness.LINK, 1));
+        List<ReplicaEffect> effects = new ArrayList<>();
+        peer.replica.handle(tick(), 0, effects);
+
+        assertThat(effects).hasExactlyElementsOfTypes(ReplicaEffect.Fold.class, ReplicaEffect.StateTransfer.class);
+        assertThat(effects.get(0)).isInstanceOfSatisfying(ReplicaEffect.Fold.class, fold -> {
+            assertThat(fold.delta().applied()).isEqualTo(peer.replica.view().applied());
+            assertThat(fold.delta().digest()).isEqualTo(peer.replica.view().digest());
+            assertThat(fold.delta().changes()).extracting(StateChange::key).contains("/many-0", "/many-" + (many.length - 1));
+        });
+    }
+
+    @Test
     void aPeerThatIsToStopKeepsNothingFromItsStore() {
         foldsOf(asks("a"));
         assertThat(foldsOf(asks("b"))).isZero();
