@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.FluxkeeperException;
+import io.fluxkeeper.client.Freshness;
+import io.fluxkeeper.client.NotFreshEnoughException;
 import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.core.SemanticsVersion;
@@ -36,6 +38,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.util.retry.Retry;
 
 /** Values that stay in the journal, with real processes; {@code core/docs/testing.md} has the sizes of the long run. */
 @Timeout(value = 1, unit = TimeUnit.HOURS)
@@ -48,6 +51,9 @@ class LargeValuesIT {
     /** So late that the victim does not need the whole state, and goes on with its own files. */
     private static final int KILLED_AT = 375;
 
+    /** How often a read asks again at a peer that has no leader. */
+    private static final int READ_RETRIES_MAX = 20;
+
     @TempDir
     Path directory;
 
@@ -59,7 +65,11 @@ class LargeValuesIT {
     }
 
     private static Mono<ServerReply.Data> check(FluxkeeperClient client, int znode, int version) {
-        return client.get("/v" + znode).doOnNext(read -> {
+        return check(client, znode, version, Freshness.local());
+    }
+
+    private static Mono<ServerReply.Data> check(FluxkeeperClient client, int znode, int version, Freshness freshness) {
+        return client.get("/v" + znode, freshness).doOnNext(read -> {
             assertThat(read.stat().version()).as("version of /v%d", znode).isEqualTo(version);
             assertThat(Arrays.mismatch(read.data(), value(znode, version, VALUE_BYTES)))
                     .as("first wrong byte of /v%d", znode)
@@ -109,7 +119,10 @@ class LargeValuesIT {
     void aTreeLargerThanTheHeapIsServedAndHealed() throws IOException {
         int[] versions = new int[Integer.getInteger("values.megabytes", 200) * (1_000_000 / VALUE_BYTES)];
         try (ProcessEnsemble ensemble = ProcessEnsemble.prepared(directory)
-                .started(peer -> peer.heap(System.getProperty("values.heap", "128m")))) {
+                .started(peer -> {
+                    peer.withShippedOptions();
+                    peer.heap(System.getProperty("values.heap", "128m"));
+                })) {
             ensemble.awaitServing();
             FluxkeeperClient client = connect(ensemble.addresses());
             create(client, versions.length);
@@ -146,16 +159,17 @@ class LargeValuesIT {
     @EnabledIfSystemProperty(named = "values.kills", matches = "\\d+")
     void everyReadIsTheNewestValueWhileValuesMoveAndPeersAreKilled() throws IOException {
         int[] versions = new int[100 * WRITERS];
-        try (ProcessEnsemble ensemble = new ProcessEnsemble(directory)) {
+        try (ProcessEnsemble ensemble = ProcessEnsemble.prepared(directory).started(ServerProcess::withShippedOptions)) {
             ensemble.awaitServing();
             FluxkeeperClient client = connect(ensemble.addresses());
             create(client, versions.length);
+            List<FluxkeeperClient> readers = ensemble.peers.stream().map(peer -> connect(peer.clientAddress)).toList();
             Set<Path> moved = new HashSet<>();
             for (int round = 0; round < Integer.getInteger("values.kills"); round++) {
                 long seed = (long) round * WRITERS;
                 AtomicInteger done = new AtomicInteger();
                 CompletableFuture<Void> load = Flux.range(0, WRITERS)
-                        .flatMap(writer -> writeAndRead(client, writer, versions, new SplittableRandom(seed + writer)))
+                        .flatMap(writer -> writeAndRead(client, readers, writer, versions, new SplittableRandom(seed + writer)))
                         .doOnNext(read -> done.incrementAndGet())
                         .then()
                         .toFuture();
@@ -172,8 +186,9 @@ class LargeValuesIT {
                 ensemble.awaitServing();
             }
             client.close().block(PATIENCE);
+            readers.forEach(reader -> reader.close().block(PATIENCE));
             ensemble.peers.forEach(peer -> checkAll(peer, versions));
-            System.out.println(Arrays.stream(versions).sum() + " writes and as many reads; " + moved.size()
+            System.out.println(Arrays.stream(versions).sum() + " writes and twice as many reads; " + moved.size()
                     + " files of moved values");
             assertThat(moved).as("files that the cleaner wrote").isNotEmpty();
         }
@@ -185,15 +200,19 @@ class LargeValuesIT {
         }
     }
 
-    /** Each writer has znodes of its own, so it knows what they hold. */
+    /** Each writer has znodes of its own, so it knows what they hold. It reads one itself, and has another session read one. */
     private static Flux<ServerReply.Data> writeAndRead(
-            FluxkeeperClient client, int writer, int[] versions, SplittableRandom random) {
+            FluxkeeperClient client, List<FluxkeeperClient> readers, int writer, int[] versions, SplittableRandom random) {
         int own = versions.length / WRITERS;
         return Flux.range(0, WRITES_A_ROUND).concatMap(i -> {
             int written = writer * own + (random.nextInt(20) == 0 ? random.nextInt(own) : 0);
             int read = writer * own + random.nextInt(own);
+            int elsewhere = random.nextBoolean() ? written : writer * own + random.nextInt(own);
+            FluxkeeperClient reader = readers.get(i % readers.size());
             int version = ++versions[written];
             return client.set("/v" + written, value(written, version, VALUE_BYTES), version - 1)
+                    .then(check(reader, elsewhere, versions[elsewhere], Freshness.linearizable())
+                            .retryWhen(Retry.max(READ_RETRIES_MAX).filter(NotFreshEnoughException.class::isInstance)))
                     .then(check(client, read, versions[read]));
         });
     }
@@ -209,6 +228,7 @@ class LargeValuesIT {
             assertThat(ensemble.peer(1).exitCode()).isEqualTo(2);
             assertThat(ensemble.peer(1).output()).contains("zookeeper.requestBytesMax", "a heap of more than 800 MiB");
             ensemble.started(peer -> {
+                        peer.withShippedOptions();
                         peer.heap("1g");
                         peer.with("--zookeeper-port", ports.get(peer.id - 1).toString());
                     })

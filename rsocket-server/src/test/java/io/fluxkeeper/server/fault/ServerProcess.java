@@ -27,6 +27,8 @@ final class ServerProcess {
 
     static final Path JAVA = Path.of(System.getProperty("java.home"), "bin", "java");
 
+    private static final Path SHIPPED_OPTIONS = Path.of("src", "package", "bin", "server.options").toAbsolutePath();
+
     private static final String ID = "--id";
     private static final String HEAP = "-Xmx";
 
@@ -76,6 +78,11 @@ final class ServerProcess {
     /** From its next start on, as {@code -Xmx} takes it. */
     void heap(String size) {
         command.replaceAll(argument -> argument.startsWith(HEAP) ? HEAP + size : argument);
+    }
+
+    /** From its next start on, with the JVM's options that the launchers give. Its {@link #heap} still counts. */
+    void withShippedOptions() {
+        command.add(1, "@" + SHIPPED_OPTIONS);
     }
 
     /** From its next start on another program, in the place of {@link #PROGRAM}. */
