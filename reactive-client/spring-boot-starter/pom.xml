@@ -19,6 +19,7 @@
     <spring-boot-4.version>4.2.0</spring-boot-4.version>
     <spring-cloud.version>4.3.0</spring-cloud.version>
     <shedlock.version>6.10.0</shedlock.version>
+    <shedlock-zookeeper.version>4.42.0</shedlock-zookeeper.version>
     <!-- Spring Cloud would ask a name server about the addresses of the machine. -->
     <test.unitArgLine>-XX:TieredStopAtLevel=1 -Dspring.cloud.inetutils.ignored-interfaces=.+</test.unitArgLine>
     <!-- The starter touches no buffer. -->
@@ -134,6 +135,18 @@
       <groupId>org.apache.curator</groupId>
       <artifactId>curator-x-discovery</artifactId>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-provider-zookeeper-curator</artifactId>
+      <version>${shedlock-zookeeper.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
   </dependencies>
 

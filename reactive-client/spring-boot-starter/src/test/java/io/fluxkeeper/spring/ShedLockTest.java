@@ -13,8 +13,10 @@ import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.core.SimpleLock;
+import net.javacrumbs.shedlock.provider.zookeeper.curator.ZookeeperCuratorLockProvider;
 import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
+import org.apache.curator.framework.CuratorFramework;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -22,7 +24,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
-/** ShedLock's contract, and the layout of its provider for ZooKeeper. Tests move ShedLock's clock. */
+/** ShedLock's contract, also next to its own provider for ZooKeeper. Tests move ShedLock's clock. */
 class ShedLockTest {
     @RegisterExtension
     static final Stage stage = new Stage();
@@ -99,6 +101,31 @@ class ShedLockTest {
         assertThat(provider.lock(forAnHour("long"))).isEmpty();
         minutesLater(125);
         assertThat(longer.extend(Duration.ofHours(1), Duration.ZERO)).isEmpty();
+    }
+
+    /** Both with their default path. */
+    @Test
+    void itAndShedLocksProviderForZooKeeperExcludeEachOther() {
+        LockProvider ours = stage.start().getBean(LockProvider.class);
+        try (CuratorFramework curator = stage.curator()) {
+            LockProvider theirs = new ZookeeperCuratorLockProvider(curator);
+
+            takeTurns("ours-first", ours, theirs);
+            takeTurns("theirs-first", theirs, ours);
+        }
+    }
+
+    private static void takeTurns(String name, LockProvider first, LockProvider second) {
+        minutesLater(0);
+        SimpleLock held = first.lock(forAnHour(name)).orElseThrow();
+        assertThat(second.lock(forAnHour(name))).as("while it is held").isEmpty();
+        held.unlock();
+        minutesLater(1);
+        assertThat(second.lock(forAnHour(name))).as("once it is given back").isPresent();
+        minutesLater(55);
+        assertThat(first.lock(forAnHour(name))).as("before its time is over").isEmpty();
+        minutesLater(65);
+        assertThat(first.lock(forAnHour(name))).as("after its time").isPresent();
     }
 
     @Test
