@@ -73,7 +73,12 @@ public final class MultiBuilder {
         return add(() -> new Operation.Check(ZnodePath.of(path), version));
     }
 
-    /** Applies all of them, or none. Cold. The results are in the order of the operations. */
+    /** Applies all of them, or none. Cold. */
+    public Mono<Outcome> run() {
+        return commit().map(done -> new Outcome(done.zxid(), true, done.results()));
+    }
+
+    /** Like {@link #run}, with the service's whole reply. The results are in the order of the operations. */
     public Mono<ServerReply.MultiDone> commit() {
         return wrong != null ? Mono.error(FluxkeeperClient.badArguments(wrong)) : client.multi(operations);
     }

@@ -46,10 +46,12 @@ public final class WhenBuilder {
         return this;
     }
 
-    /**
-     * Checks the conditions and applies all operations of one list, or none. Cold. The reply says whether the conditions
-     * held, and has a result for each operation.
-     */
+    /** Checks the conditions and applies all operations of one list, or none. Cold. */
+    public Mono<Outcome> run() {
+        return commit().map(chosen -> new Outcome(chosen.zxid(), chosen.held(), chosen.results()));
+    }
+
+    /** Like {@link #run}, with the service's whole reply, which has a result for each operation. */
     public Mono<ServerReply.Chosen> commit() {
         return wrong != null
                 ? Mono.error(FluxkeeperClient.badArguments(wrong))

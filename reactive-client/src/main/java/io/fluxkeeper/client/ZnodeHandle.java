@@ -3,9 +3,12 @@ package io.fluxkeeper.client;
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -126,6 +129,23 @@ public final class ZnodeHandle {
     /** Deletes it, and emits whether it existed. Fails with {@link NotEmptyException} if it has children. */
     public Mono<Boolean> delete() {
         return client.delete(path.value()).thenReturn(true).onErrorReturn(NoNodeException.class, false);
+    }
+
+    /** Who may do what with it; empty if it does not exist. Who may not change the list does not see the digests in it. */
+    public Mono<ZnodeAcl> acl() {
+        return client.acl(path.value())
+                .map(read -> new ZnodeAcl(Objects.requireNonNullElse(read.acl(), List.of(Acl.OPEN)), read.stat().aversion()))
+                .onErrorComplete(NoNodeException.class);
+    }
+
+    /** Replaces its access control list; fails with {@link NoNodeException}. */
+    public Mono<Stat> setAcl(List<Acl> acl) {
+        return setAcl(acl, Operation.ANY_VERSION);
+    }
+
+    /** Replaces the list if it has this {@link ZnodeAcl#version}; otherwise fails with {@link BadVersionException}. */
+    public Mono<Stat> setAcl(List<Acl> acl, int version) {
+        return client.setAcl(path.value(), acl, version).map(ServerReply.AclSet::stat);
     }
 
     @Override

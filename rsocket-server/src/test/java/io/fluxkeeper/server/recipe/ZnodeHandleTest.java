@@ -3,6 +3,7 @@ package io.fluxkeeper.server.recipe;
 import static io.fluxkeeper.server.recipe.RecipeScene.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.fluxkeeper.client.BadVersionException;
@@ -10,15 +11,23 @@ import io.fluxkeeper.client.ChildrenSpec;
 import io.fluxkeeper.client.ClientClosedException;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.ObserveSpec;
+import io.fluxkeeper.client.Outcome;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.client.Znode;
+import io.fluxkeeper.client.ZnodeAcl;
 import io.fluxkeeper.client.ZnodeHandle;
 import io.fluxkeeper.client.recipe.member.Group;
+import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.protocol.Condition;
+import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.znode.CreateMode;
+import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.ZnodeData;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +45,16 @@ class ZnodeHandleTest {
 
     private final FluxkeeperClient client = SCENE.client();
 
+    /** A new ensemble serves a moment before it knows ACLs and conditions. */
+    @BeforeAll
+    static void awaitTheNewestVersion() {
+        FluxkeeperClient client = SCENE.client();
+        await().atMost(SOON)
+                .until(() -> client.settings().block(SOON).settings().stream()
+                        .anyMatch(setting -> setting.name().equals(SemanticsVersion.SETTING)
+                                && setting.value() == SemanticsVersion.known()));
+    }
+
     @Test
     void putCreatesOrReplacesAndAMissingZnodeIsEmpty() {
         ZnodeHandle limits = client.at("/config/of").child("limits");
@@ -50,6 +69,58 @@ class ZnodeHandleTest {
         assertThat(limits.get().block(SOON).version()).isEqualTo(2);
         assertThatThrownBy(() -> limits.set(null, 1).block(SOON)).isInstanceOf(BadVersionException.class);
         assertThat(limits.delete().repeat(1).toIterable()).containsExactly(true, false);
+    }
+
+    @Test
+    void anAclIsReadAndReplacedByItsOwnVersion() {
+        ZnodeHandle guarded = client.at("/guarded");
+        List<Acl> readOnly = List.of(new Acl(Acl.READ | Acl.ADMIN, Identity.ANYONE));
+        assertThat(guarded.acl().blockOptional(SOON)).isEmpty();
+        guarded.create(null).then(guarded.set(null)).block(SOON);
+        assertThat(guarded.acl().block(SOON)).isEqualTo(new ZnodeAcl(List.of(Acl.OPEN), 0));
+
+        assertThat(guarded.setAcl(readOnly, 0).block(SOON).aversion()).isEqualTo(1);
+        assertThatThrownBy(() -> guarded.setAcl(List.of(Acl.OPEN), 0).block(SOON)).isInstanceOf(BadVersionException.class);
+        assertThat(guarded.acl().block(SOON)).isEqualTo(new ZnodeAcl(readOnly, 1));
+        assertThat(guarded.setAcl(List.of(Acl.OPEN)).then(guarded.acl()).block(SOON)).isEqualTo(new ZnodeAcl(List.of(Acl.OPEN), 2));
+    }
+
+    @Test
+    void anOutcomeSaysWhatEachOperationDid() {
+        Outcome outcome = client.multi()
+                .create("/jobs", ZnodeData.text("first"), CreateMode.PERSISTENT)
+                .create("/jobs/job-", null, CreateMode.PERSISTENT_SEQUENTIAL)
+                .getAndSet("/jobs", ZnodeData.text("second"), 0)
+                .setAcl("/jobs", null, 0)
+                .deleteSubtree("/jobs/job-0000000000", false)
+                .getAndDelete("/jobs", 1)
+                .run()
+                .block(SOON);
+
+        assertThat(outcome.held()).isTrue();
+        assertThat(outcome.stat(0).czxid()).isEqualTo(outcome.zxid());
+        assertThat(outcome.path(1)).isEqualTo(ZnodePath.of("/jobs/job-0000000000"));
+        assertThat(outcome.stat(2).version()).isEqualTo(1);
+        assertThat(outcome.previous(2).text()).isEqualTo("first");
+        assertThat(outcome.stat(3).aversion()).isEqualTo(1);
+        assertThat(outcome.more(4)).isFalse();
+        assertThat(outcome.previous(5).text()).isEqualTo("second");
+        assertThatThrownBy(() -> outcome.stat(5)).hasMessage("operation 5 is no create, set or setAcl");
+        assertThatThrownBy(() -> outcome.path(6)).hasMessage("there is no operation 6: 6 were applied, numbered from 0");
+    }
+
+    @Test
+    void anOutcomeIsOfTheBranchThatWasTaken() {
+        List<Outcome> outcomes = client.when(Condition.absent("/once"))
+                .then(multi -> multi.create("/once", null, CreateMode.PERSISTENT))
+                .otherwise(multi -> multi.set("/once", null, -1))
+                .run()
+                .repeat(1)
+                .collectList()
+                .block(SOON);
+
+        assertThat(outcomes).extracting(Outcome::held).containsExactly(true, false);
+        assertThat(outcomes).extracting(outcome -> outcome.stat(0).version()).containsExactly(0, 1);
     }
 
     @ParameterizedTest
