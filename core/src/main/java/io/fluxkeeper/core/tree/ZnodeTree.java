@@ -181,6 +181,11 @@ public final class ZnodeTree {
         return heapBytes;
     }
 
+    /** What one znode adds to {@link #heapBytes}. */
+    public static long heapBytesOf(String path, Znode znode) {
+        return ZnodeHeap.bytes(path, znode);
+    }
+
     /** Of all sessions. */
     public int ephemeralCount() {
         return ephemerals.values().stream().mapToInt(TreeSet::size).sum();

@@ -118,6 +118,16 @@ final class Conversion {
         return bytes;
     }
 
+    /** What the tree will take of a peer's heap, as {@code replica.treeBytesMax} counts it. */
+    long heapBytes() {
+        long sum = 0;
+        for (Map.Entry<String, OldZnode> each : kept.entrySet()) {
+            String path = StateTable.ZNODES.keyOf(each.getKey());
+            sum += ZnodeTree.heapBytesOf(path, znode(path, each.getValue()));
+        }
+        return sum;
+    }
+
     Zxid last() {
         return new Zxid(last);
     }

@@ -1,5 +1,9 @@
 package io.fluxkeeper.server.migration;
 
+import java.io.InputStream;
+import java.io.BufferedInputStream;
+import io.fluxkeeper.core.backup.BackupReader;
+import io.fluxkeeper.core.replica.contract.ReplicaConfig;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -74,6 +78,9 @@ public final class ImportCommand extends Tool {
         told.println(conversion.znodes() + " znodes with " + conversion.bytes() + " bytes, as of zxid 0x"
                 + Long.toHexString(conversion.last().value()));
         told.println(conversion.ephemerals + " ephemeral znodes stay behind, with their sessions");
+        long tree = conversion.heapBytes();
+        told.println("the tree takes " + mebibytes(tree) + " MiB of the heap: each peer needs -Xmx"
+                + mebibytes(ReplicaConfig.Bounds.heapFor(tree)) + "m, and more for the tree to grow");
         List<String> problems = conversion.problems;
         problems.stream().limit(SHOWN_MAX).forEach(problem -> told.println("cannot come along: " + problem));
         if (problems.size() > SHOWN_MAX) {
@@ -90,7 +97,14 @@ public final class ImportCommand extends Tool {
             try (OutputStream to = new BufferedOutputStream(Files.newOutputStream(unfinished), BUFFER_BYTES)) {
                 conversion.writeTo(to);
             }
+            try (InputStream written = new BufferedInputStream(Files.newInputStream(unfinished), BUFFER_BYTES)) {
+                new BackupReader(written).read(chunk -> {});
+            }
         });
-        told.println(file + " is written: restore it with fluxkeeper server restore " + file);
+        told.println(file + " is written and checked: restore it with fluxkeeper server restore " + file);
+    }
+
+    private static long mebibytes(long bytes) {
+        return (bytes + (1 << 20) - 1) >> 20;
     }
 }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads what ZooKeeper writes into its files: big-endian numbers, and texts, arrays and lists with their length before them. */
 final class RecordReader {
     /** Of one array. More is no length, but something else. */
-    private static final int BYTES_MAX = 256 << 20;
+    static final int BYTES_MAX = 256 << 20;
 
     private final DataInputStream in;
 

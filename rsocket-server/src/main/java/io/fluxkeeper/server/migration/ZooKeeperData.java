@@ -32,7 +32,6 @@ final class ZooKeeperData {
 
     private static final int OPEN_ACL = -1;
     private static final int BUFFER_BYTES = 1 << 20;
-    private static final int ENTRY_END = 'B';
 
     private final List<Path> snapshots;
     private final List<Path> logs;
@@ -178,18 +177,18 @@ final class ZooKeeperData {
             requireHeader(reader, LOG_MAGIC);
             while (log.available() > 0) {
                 long sum = reader.readLong();
-                byte[] entry = reader.readBytes();
-                if (entry == null || entry.length == 0) {
+                int length = reader.readInt();
+                if (length <= 0) {
                     requireOnlyZeros(log);
                     return true;
                 }
-                Adler32 computed = new Adler32();
-                computed.update(entry);
-                if (reader.readByte() != ENTRY_END || computed.getValue() != sum) {
+                LogEntry entry = LogEntry.read(log, sum, length);
+                if (!entry.isWhole()) {
+                    entry.requireTorn();
                     requireOnlyZeros(log);
                     return false;
                 }
-                apply(tree, new RecordReader(entry), snapshot);
+                apply(tree, entry.body(), snapshot);
             }
             return true;
         } catch (EOFException cut) {

@@ -67,6 +67,8 @@ public record ReplicaConfig(
             long valueCacheBytes) {
         private static final long VALUE_CACHE_BYTES_MAX = 64 << 20;
 
+        private static final long BUFFERS_BYTES = 64 << 20;
+
         public static final Bounds DEFAULT =
                 new Bounds(20_000, 10_000, 100, 200_000, 8L << 20, 1_000, 20, 12_000, 1 << 20, treeShare());
 
@@ -124,7 +126,12 @@ public record ReplicaConfig(
          */
         private static long treeShare() {
             long heap = Runtime.getRuntime().maxMemory();
-            return Math.max(heap / 8, heap / 8 * 3 - (64 << 20));
+            return Math.max(heap / 8, heap / 8 * 3 - BUFFERS_BYTES);
+        }
+
+        /** The least heap whose share is enough for such a tree, beside those buffers. */
+        public static long heapFor(long treeBytes) {
+            return (treeBytes + BUFFERS_BYTES + 2) / 3 * 8;
         }
     }
 }

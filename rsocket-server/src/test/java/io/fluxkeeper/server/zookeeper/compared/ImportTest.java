@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import java.nio.ByteBuffer;
 import io.fluxkeeper.server.FluxkeeperServer;
 import io.fluxkeeper.server.Main;
 import io.fluxkeeper.server.RestoredPeers;
@@ -140,7 +141,25 @@ class ImportTest {
         Files.write(log, damaged);
         assertThat(Main.execute("import-zookeeper", files.toString(), "--dry-run"))
                 .isEqualTo(1);
+        aWrongLengthIsNoTornEnd(log, whole, end);
         Files.write(log, whole);
+    }
+
+    /** It reaches into the zeros, or past the end of the file: alone in the last transaction, with a wrong checksum in the first. */
+    private static void aWrongLengthIsNoTornEnd(Path log, byte[] whole, int end) throws IOException {
+        int first = 16;
+        int last = first;
+        for (int next = first; next < end; next += 13 + ByteBuffer.wrap(whole).getInt(next + 8)) {
+            last = next;
+        }
+        for (int length : new int[] {end, whole.length}) {
+            for (int at : new int[] {first, last}) {
+                ByteBuffer damaged = ByteBuffer.wrap(whole.clone()).putInt(at + 8, length);
+                Files.write(log, (at == first ? damaged.putLong(at, 7) : damaged).array());
+                assertThatThrownBy(() -> importing(log.getParent(), "--dry-run"))
+                        .hasMessageContaining("the length of a transaction is wrong");
+            }
+        }
     }
 
     /** As a server does that has {@code snapshot.compression.method=snappy}. */
@@ -184,7 +203,7 @@ class ImportTest {
         Files.move(logs.resolve("log.3"), files.resolve("log.1"));
         assertThatThrownBy(() -> importing(files, "--out", backup)).hasMessageContaining("2 znodes cannot come along");
         assertThat(importing(files, "--out", backup, "--skip"))
-                .contains("/long: the identities of an ACL", "/long/child: its parent");
+                .contains("/long: the identities of an ACL", "/long/child: its parent", "takes 1 MiB of the heap: each peer needs -Xmx171m");
         try (RestoredPeers peers = new RestoredPeers(directory, "multi-paxos")) {
             peers.restore(1, backup);
             peers.start(1).ready().block(SOON);

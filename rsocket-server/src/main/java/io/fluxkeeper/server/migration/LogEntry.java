@@ -1,0 +1,85 @@
+package io.fluxkeeper.server.migration;
+
+import java.util.Arrays;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.zip.Adler32;
+
+/** As much of ZooKeeper's log as the head of an entry claims for it. The length in that head is under no checksum. */
+final class LogEntry {
+    private static final int END = 'B';
+
+    /** A checksum and a length. */
+    private static final int HEAD_BYTES = Long.BYTES + Integer.BYTES;
+
+    /** Session, cxid, zxid, time and type. */
+    private static final int BODY_BYTES_MIN = 32;
+
+    private final long sum;
+    private final int length;
+
+    /** With the mark at its end; fewer where the file ends. */
+    private final byte[] bytes;
+
+    private LogEntry(long sum, int length, byte[] bytes) {
+        this.sum = sum;
+        this.length = length;
+        this.bytes = bytes;
+    }
+
+    /** @param log behind the head, which has that checksum and length */
+    static LogEntry read(InputStream log, long sum, int length) throws IOException {
+        if (length > RecordReader.BYTES_MAX) {
+            throw new DamagedFileException("it has a transaction of " + length + " bytes");
+        }
+        return new LogEntry(sum, length, log.readNBytes(length + 1));
+    }
+
+    boolean isWhole() {
+        return isBody(0, length, sum);
+    }
+
+    RecordReader body() {
+        return new RecordReader(Arrays.copyOf(bytes, length));
+    }
+
+    /** A length that is too great reaches over whole transactions into the zeros or past the end, and so looks like a torn write. */
+    void requireTorn() throws DamagedFileException {
+        if (endsEarlier() || coversAnother()) {
+            throw new DamagedFileException("the length of a transaction is wrong");
+        }
+    }
+
+    private boolean endsEarlier() {
+        Adler32 computed = new Adler32();
+        for (byte next : bytes) {
+            if (next == END && computed.getValue() == sum) {
+                return true;
+            }
+            computed.update(next);
+        }
+        return false;
+    }
+
+    private boolean coversAnother() {
+        ByteBuffer all = ByteBuffer.wrap(bytes);
+        for (int at = 0; at + HEAD_BYTES < bytes.length; at++) {
+            int size = all.getInt(at + Long.BYTES);
+            boolean isSum = all.getInt(at) == 0; // it has 32 bits
+            if (isSum && size >= BODY_BYTES_MIN && isBody(at + HEAD_BYTES, size, all.getLong(at))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean isBody(int from, int size, long expected) {
+        if (size >= bytes.length - from || bytes[from + size] != END) {
+            return false;
+        }
+        Adler32 computed = new Adler32();
+        computed.update(bytes, from, size);
+        return computed.getValue() == expected;
+    }
+}
