@@ -1,5 +1,10 @@
 package io.fluxkeeper.client.cli;
 
+import io.fluxkeeper.client.MultiBuilder;
+import io.fluxkeeper.client.RefusedException;
+import io.fluxkeeper.core.protocol.Operation;
+import java.util.Map;
+import java.util.function.Predicate;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -40,13 +45,15 @@ import reactor.core.scheduler.Schedulers;
             ""
         })
 final class ImportCommand extends ServiceCommand {
-    /** Writes under way; a session applies them in order. */
-    private static final int WRITES_MAX = 64;
+    /** Of one transaction. The next one is sent when it is done, so that nothing is written behind a line that is refused. */
+    private static final int BATCH_LINES_MAX = 200;
+
+    private static final int BATCH_BYTES_MAX = 128 << 10;
 
     private static final ObjectMapper JSON = new ObjectMapper().enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
     private static final List<String> FIELDS = List.of("path", "data", "dataBase64", "acl");
 
-    @Option(names = "--overwrite", description = "Give znodes that are there already the data of the file.")
+    @Option(names = "--overwrite", description = "Give znodes that are there already the data of the file, and its ACL if a line has one.")
     private boolean overwrite;
 
     @Option(
@@ -68,9 +75,33 @@ final class ImportCommand extends ServiceCommand {
     /** The path of the first line, which {@link #into} takes the place of. */
     private @Nullable String first;
 
-    /** One line. */
-    private record Wanted(
-            String path, byte @Nullable [] data, @Nullable List<Acl> acl) {}
+    /** One line. @param acl null for open to all @param namesAcl if not, a znode that is there keeps its own */
+    private record Wanted(String path, byte @Nullable [] data, @Nullable List<Acl> acl, boolean namesAcl) {
+        boolean isRoot() {
+            return path.equals("/");
+        }
+
+        CreateSpec spec() {
+            return CreateSpec.of(path).data(data).acl(acl).withParents();
+        }
+    }
+
+    /** Says of each line whether it begins a new transaction. */
+    private static final class Batching implements Predicate<Wanted> {
+        private int lines;
+        private long bytes;
+        private boolean afterRoot;
+
+        @Override
+        public boolean test(Wanted next) {
+            long size = next.path.length() + (next.data == null ? 0L : next.data.length);
+            boolean begins = afterRoot || next.isRoot() || lines == BATCH_LINES_MAX || bytes + size > BATCH_BYTES_MAX;
+            lines = begins ? 1 : lines + 1;
+            bytes = begins ? size : bytes + size;
+            afterRoot = next.isRoot();
+            return begins;
+        }
+    }
 
     @Override
     int run(Service service) throws InterruptedException {
@@ -81,8 +112,8 @@ final class ImportCommand extends ServiceCommand {
 
             Flux<Wanted> wanted =
                     Flux.<Wanted>generate(sink -> next(lines, sink)).subscribeOn(Schedulers.boundedElastic());
-            service.awaitEnd(wanted.flatMapSequential(
-                            znode -> write(client, znode).doOnNext(done -> written.incrementAndGet()), WRITES_MAX)
+            service.awaitEnd(wanted.bufferUntil(new Batching(), true)
+                    .concatMap(batch -> write(client, batch).doOnNext(written::addAndGet))
                     .then(Mono.just(true)));
             if (unreadable != null) {
                 surroundings().console().complain(unreadable + "; " + written + " were written before");
@@ -97,6 +128,9 @@ final class ImportCommand extends ServiceCommand {
                     .console()
                     .complain(there.getMessage() + "; " + written + " were written before, and --overwrite goes on");
             return Cli.REFUSED;
+        } catch (RefusedException refused) {
+            surroundings().console().complain(written + " were written before the import was stopped");
+            throw refused;
         }
     }
 
@@ -161,7 +195,7 @@ final class ImportCommand extends ServiceCommand {
                 ? Objects.requireNonNull(new AclText.Converter().convert(acl.textValue()))
                         .unlessOpen()
                 : null;
-        return new Wanted(moved(new ZnodePath(path.textValue()).value()), data, who);
+        return new Wanted(moved(new ZnodePath(path.textValue()).value()), data, who, acl.isTextual());
     }
 
     private String moved(String path) {
@@ -179,22 +213,47 @@ final class ImportCommand extends ServiceCommand {
         return moved.isEmpty() ? "/" : moved;
     }
 
-    private Mono<Boolean> write(FluxkeeperClient client, Wanted znode) {
-        if (znode.path.equals("/")) { // it is always there
-            return znode.data == null || !overwrite
-                    ? Mono.just(true)
-                    : client.set("/", znode.data).thenReturn(true);
+    /** Tells how many lines are written, as they are. If all together are refused, one after the other finds the line to blame. */
+    private Flux<Integer> write(FluxkeeperClient client, List<Wanted> batch) {
+        Flux<Integer> oneByOne =
+                Flux.fromIterable(batch).concatMap(znode -> write(client, znode).thenReturn(1));
+        if (batch.size() == 1) {
+            return oneByOne;
         }
-        Mono<Boolean> created = client.create(CreateSpec.of(znode.path)
-                        .data(znode.data)
-                        .acl(znode.acl)
-                        .withParents())
-                .thenReturn(true);
-        return overwrite
-                ? created.onErrorResume(
-                        NodeExistsException.class,
-                        there -> client.set(znode.path, znode.data).thenReturn(true))
-                : created;
+        return Flux.fromIterable(batch)
+                .flatMapSequential(znode -> isToBeReplaced(client, znode).map(there -> Map.entry(znode, there)))
+                .reduceWith(client::multi, (multi, line) ->
+                        line.getValue() ? replace(multi, line.getKey()) : multi.create(line.getKey().spec()))
+                .flatMap(MultiBuilder::commit)
+                .thenReturn(batch.size())
+                .flux()
+                .onErrorResume(RefusedException.class, refused -> oneByOne);
+    }
+
+    private Mono<Boolean> isToBeReplaced(FluxkeeperClient client, Wanted znode) {
+        return overwrite ? client.exists(znode.path).hasElement() : Mono.just(false);
+    }
+
+    private Mono<Void> write(FluxkeeperClient client, Wanted znode) {
+        if (znode.isRoot()) { // it is always there
+            return overwrite ? replace(client, znode) : Mono.empty();
+        }
+        Mono<Void> created = client.create(znode.spec()).then();
+        return overwrite ? created.onErrorResume(NodeExistsException.class, there -> replace(client, znode)) : created;
+    }
+
+    private static Mono<Void> replace(FluxkeeperClient client, Wanted znode) {
+        if (znode.isRoot() && znode.data == null) {
+            return znode.namesAcl ? client.setAcl(znode.path, znode.acl).then() : Mono.empty();
+        }
+        return znode.namesAcl
+                ? replace(client.multi(), znode).commit().then()
+                : client.set(znode.path, znode.data).then();
+    }
+
+    private static MultiBuilder replace(MultiBuilder multi, Wanted znode) {
+        MultiBuilder set = multi.set(znode.path, znode.data, Operation.ANY_VERSION);
+        return znode.namesAcl ? set.setAcl(znode.path, znode.acl, Operation.ANY_VERSION) : set;
     }
 
     private ParameterException wrong(String message) {

@@ -2,6 +2,8 @@ package io.fluxkeeper.server.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.IntStream;
+import java.util.stream.Collectors;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.server.EmbeddedEnsemble;
 import java.nio.charset.StandardCharsets;
@@ -74,6 +76,37 @@ class ExportCommandTest {
                 .as("nobody may write to it")
                 .contains("NO_AUTH");
         assertThat(shell.run("get", "/app").out()).startsWith("ü");
+    }
+
+    @Test
+    void nothingIsWrittenBehindALineThatIsRefused() {
+        shell.run("create", "-p", "/stop/there");
+        String many = IntStream.range(0, 250).mapToObj(i -> "{\"path\":\"/stop/" + i + "\"}\n").collect(Collectors.joining());
+        String lines = many + "{\"path\":\"/stop/there\"}\n{\"path\":\"/stop/later\"}";
+        assertThat(shell.withInput(lines, "import", "-").err()).contains("/stop/there exists already; 250 were written");
+        assertThat(shell.run("get", "/stop/later").err()).contains("NO_NODE");
+        assertThat(shell.withInput(lines, "import", "--overwrite", "-").out()).isEqualTo("252 znodes\n");
+
+        CommandLines.Run refused = shell.withInput("""
+                {"path":"/refused","data":"x","acl":"auth::cdrwa"}
+                {"path":"/refused/child"}
+                """, "import", "-");
+        assertThat(refused.err()).contains("INVALID_ACL", "0 were written");
+        assertThat(shell.run("get", "/refused").err()).contains("NO_NODE");
+    }
+
+    @Test
+    void anAclIsOverwrittenIfALineHasOne() {
+        shell.run("create", "/acl", "--acl", "world:anyone:crwa");
+        shell.run("create", "/acl/kept", "--acl", "world:anyone:rwa");
+        shell.withInput("""
+                {"path":"/acl","data":"a","acl":"world:anyone:r"}
+                {"path":"/acl/kept","data":"b"}
+                """, "import", "--overwrite", "-");
+        assertThat(shell.run("export", "--acl", "/acl").out()).isEqualTo("""
+                {"path":"/acl","data":"a","acl":"world:anyone:r"}
+                {"path":"/acl/kept","data":"b","acl":"world:anyone:rwa"}
+                """);
     }
 
     @Test
