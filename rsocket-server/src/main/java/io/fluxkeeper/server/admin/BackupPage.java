@@ -104,6 +104,17 @@ public final class BackupPage implements Page {
                                 "the disk of this peer is behind; try another peer, or again later")));
     }
 
+    /** Fails when the time is over, which cuts the connection: an answer that ends in order would pass for a whole backup. */
+    static Flux<byte[]> within(Duration time, Flux<byte[]> parts) {
+        Mono<byte[]> late = Mono.error(() -> new IOException("the backup was not taken within " + time.toMinutes() + " minutes"));
+        return Flux.defer(() -> {
+            AtomicBoolean whole = new AtomicBoolean();
+            return parts.doOnComplete(() -> whole.set(true))
+                    .take(time)
+                    .concatWith(Mono.defer(() -> whole.get() ? Mono.empty() : late));
+        });
+    }
+
     /** One version of the state, from when it is taken until it is released. On the store's thread. */
     private final class Version {
         private final long sinceMillis = System.currentTimeMillis();
@@ -132,9 +143,7 @@ public final class BackupPage implements Page {
         }
 
         Flux<byte[]> parts() {
-            return Flux.generate(this::next)
-                    .subscribeOn(storeThread, true)
-                    .take(TIME_MAX)
+            return within(TIME_MAX, Flux.generate(this::next).subscribeOn(storeThread, true))
                     .doFinally(how -> release(how.toString()));
         }
 
