@@ -39,7 +39,7 @@ import java.util.TreeSet;
  * directories: so there is one copy of the past to go on with, whatever became of the ensemble that the backup is of.
  */
 public final class Restoration {
-    /** Further than an ensemble comes after a backup: its clients and watches insist on what they have seen there. */
+    /** Further than an ensemble comes after a backup: its clients insist on what they have seen there, and fences must grow. */
     private static final long EPOCHS_AHEAD = 1_000;
 
     /** Of Multi-Paxos; nobody else proposes in this ensemble yet. */
@@ -107,9 +107,19 @@ public final class Restoration {
                 receiver.abort();
                 throw failed;
             }
-            begin(peer, receiver.finish(meta), meta, state);
+            StateMeta base = options.consensus == Algorithm.ZAB ? meta : ahead(meta);
+            begin(peer, receiver.finish(base), base, state);
             return meta;
         }
+    }
+
+    /**
+     * The slots of Multi-Paxos have no gaps, so the state itself moves ahead, as if all slots up to there had been empty. Nobody asks
+     * for those: the log begins behind them, and whoever joins copies the state.
+     */
+    private static StateMeta ahead(StateMeta meta) {
+        Zxid slot = Zxid.of(meta.applied().epoch() + EPOCHS_AHEAD, 1);
+        return new StateMeta(slot, Entry.after(meta.applied(), meta.chain(), slot, new byte[0]).chain(), meta.digest());
     }
 
     private static StateMachine load(Source backup) throws IOException {
@@ -150,7 +160,6 @@ public final class Restoration {
         return records;
     }
 
-    /** Slots have no gaps, so nothing is skipped here. */
     private static List<DurableRecord> paxosLog(StateMeta meta, List<byte[]> transactions) {
         List<DurableRecord> records = new ArrayList<>(List.of(new DurableRecord.Promised(FIRST_BALLOT)));
         for (Entry entry : entries(meta, AcceptedTail.next(meta.applied()), transactions)) {
