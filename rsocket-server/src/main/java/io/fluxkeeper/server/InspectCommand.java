@@ -1,9 +1,17 @@
 package io.fluxkeeper.server;
 
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.store.MvStateStores;
+import io.fluxkeeper.core.store.StateStore;
+import io.fluxkeeper.server.Outcomes.Outcome;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.binary.MalformedBytesException;
 import io.fluxkeeper.core.consensus.EnsembleMemory;
-import io.fluxkeeper.core.consensus.Entry;
 import io.fluxkeeper.core.consensus.Members;
 import io.fluxkeeper.core.journal.DiskFiles;
 import io.fluxkeeper.core.journal.EnsembleFile;
@@ -36,7 +44,7 @@ import picocli.CommandLine.Parameters;
         usageHelpWidth = 120,
         description = {
             "Prints what the data directory of a stopped peer, or a copy of one, says of its ensemble,",
-            "and the last transactions in its journal: zxid, time, peer, who wrote, and what; never the data.",
+            "and the last transactions in its journal: zxid, time, peer, who asked for what, and the outcome; never the data.",
             ""
         })
 final class InspectCommand extends Tool {
@@ -44,6 +52,7 @@ final class InspectCommand extends Tool {
 
     private static final String LOCK = "peer.lock";
     private static final int TEXT_MAX = 200;
+    private static final int CHANGES_MAX = 10;
 
     @Parameters(index = "0", paramLabel = "DIR", description = "The data directory.")
     private Path directory = Path.of("");
@@ -62,29 +71,66 @@ final class InspectCommand extends Tool {
         if (!Files.isDirectory(directory)) {
             throw new IOException("there is no directory " + directory);
         }
-        FileSystemPort files = JournalApart.of(new DiskFiles(directory), journalDirectory);
+        if (journalDirectory != null && !Files.isDirectory(journalDirectory)) {
+            throw new IOException("there is no directory " + journalDirectory);
+        }
+        DiskFiles data = new DiskFiles(directory);
+        FileSystemPort files = JournalApart.of(data, journalDirectory);
         PeerId peer = JournalRecovery.writerOf(files);
         if (peer == null) {
             throw new IOException(directory + " is no data directory of a peer: it has no journal."
                     + " If that is elsewhere, name it with --journal");
         }
-        try (Closeable lock = files.tryLock(LOCK)) {
+        try (Closeable lock = Files.exists(data.path(LOCK)) ? data.tryLock(LOCK) : () -> {}) { // a peer would have made it
             if (lock == null) {
                 throw new IOException("a peer runs on " + directory + ": stop it, or copy the directory");
             }
-            JournalRecovery recovery = JournalRecovery.read(files, peer, false, false);
-            out.println("peer " + peer + " of ensemble " + Long.toHexString(recovery.ensembleId()) + ", "
-                    + recovery.membership());
+            JournalRecovery journal = JournalRecovery.read(files, peer, false, false);
+            out.println("peer " + peer + " of ensemble " + Long.toHexString(journal.ensembleId()) + ", "
+                    + journal.membership());
             out.println("members: " + members(files));
-            List<Entry> entries = recovery.entries();
-            out.println("journal: " + entries.size() + " transactions behind " + recovery.base() + ", committed up to "
-                    + recovery.committed());
-            List<String> lines = entries.stream()
-                    .map(entry -> line(entry))
-                    .filter(line -> line != null)
-                    .toList();
-            lines.subList(Math.max(0, lines.size() - last), lines.size()).forEach(out::println);
+            out.println("journal: " + (journal.entries().size() + journal.accepted().size()) + " transactions behind "
+                    + journal.base() + ", committed up to " + journal.committed());
+            List<String> lines = lines(journal, outcomes(new MvStateStores(files, peer), journal, out));
+            lines.subList(Math.max(0, lines.size() - Math.max(0, last)), lines.size()).forEach(out::println);
         }
+    }
+
+    /** Null if the state is of no use, which is said. */
+    private static @Nullable Outcomes outcomes(MvStateStores stores, JournalRecovery journal, PrintStream out) {
+        if (journal.base().equals(Zxid.ZERO)) {
+            return Outcomes.fromTheBeginning();
+        }
+        try (StateStore store = stores.open(journal.stateFile())) {
+            if (!journal.base().isAfter(store.meta().applied())) {
+                return Outcomes.around(store, journal.base());
+            }
+            out.println("state: older than the beginning of the journal");
+        } catch (IOException unusable) {
+            out.println("state: cannot be read: " + unusable.getMessage());
+        }
+        return null;
+    }
+
+    private List<String> lines(JournalRecovery journal, @Nullable Outcomes outcomes) {
+        Map<Zxid, byte[]> requests = new LinkedHashMap<>();
+        journal.entries().forEach(entry -> requests.put(entry.zxid(), entry.payload()));
+        journal.accepted().forEach(vote -> requests.put(vote.slot(), vote.payload()));
+        List<String> lines = new ArrayList<>();
+        Zxid previous = journal.base();
+        for (Map.Entry<Zxid, byte[]> request : requests.entrySet()) {
+            Zxid zxid = request.getKey();
+            Outcome outcome = null;
+            if (outcomes != null && zxid.follows(previous)) { // the last slots of Multi-Paxos may have gaps
+                outcome = outcomes.of(zxid, request.getValue());
+                previous = zxid;
+            }
+            String line = line(zxid, request.getValue(), outcome);
+            if (line != null) {
+                lines.add(zxid.isAfter(journal.committed()) ? line + " (if it was committed)" : line);
+            }
+        }
+        return lines;
     }
 
     private static String members(FileSystemPort files) throws IOException {
@@ -98,33 +144,55 @@ final class InspectCommand extends Tool {
     }
 
     /** Null for one that is not asked for. */
-    private @Nullable String line(Entry entry) {
-        if (entry.payload().length == 0) {
-            return path == null ? entry.zxid() + " nothing" : null;
+    private @Nullable String line(Zxid zxid, byte[] payload, @Nullable Outcome outcome) {
+        if (payload.length == 0) {
+            return path == null ? zxid + " nothing" : null;
         }
         Transaction transaction;
         try {
-            transaction = TransactionCodec.decode(entry.payload());
+            transaction = TransactionCodec.decode(payload);
         } catch (MalformedBytesException unreadable) {
-            return entry.zxid() + " cannot be read: " + unreadable.getMessage();
+            return zxid + " cannot be read: " + unreadable.getMessage();
         }
         List<Operation> operations = transaction.body().operations();
-        String wanted = path;
-        if (wanted != null && operations.stream().noneMatch(operation -> isWithin(operation.target(), wanted))) {
+        if (path != null
+                && operations.stream().noneMatch(operation -> isWanted(operation.target()))
+                && (outcome == null || outcome.changes().stream().noneMatch(change -> isWanted(change.path())))) {
             return null;
         }
-        return entry.zxid() + " " + Instant.ofEpochMilli(transaction.timeMillis()) + " by peer "
+        return zxid + " " + Instant.ofEpochMilli(transaction.timeMillis()) + " by peer "
                 + transaction.origin().peer() + " " + who(transaction.body().identities()) + " "
                 + (operations.isEmpty()
                         ? transaction.body().getClass().getSimpleName()
                         : operations.stream()
                                 .map(operation -> operation.getClass().getSimpleName() + " "
                                         + StrangersText.safe(operation.target(), TEXT_MAX))
-                                .collect(Collectors.joining(", ")));
+                                .collect(Collectors.joining(", ")))
+                + " => " + inWords(outcome);
     }
 
-    private static boolean isWithin(String target, String wanted) {
-        return target.equals(wanted) || target.startsWith(wanted.endsWith("/") ? wanted : wanted + "/");
+    private String inWords(@Nullable Outcome outcome) {
+        if (outcome == null) {
+            return "outcome unknown";
+        }
+        if (outcome.refusal() != null) {
+            return "refused: " + outcome.refusal();
+        }
+        if (outcome.changes().isEmpty()) {
+            return "no znode changed";
+        }
+        int more = outcome.changes().size() - CHANGES_MAX;
+        return outcome.changes().stream()
+                .sorted(Comparator.comparing(change -> !isWanted(change.path())))
+                .limit(CHANGES_MAX)
+                .map(change -> change.type().name().toLowerCase(Locale.ROOT).replace('_', ' ') + " "
+                        + StrangersText.safe(change.path(), TEXT_MAX))
+                .collect(Collectors.joining(", ", "", more > 0 ? ", and " + more + " more" : ""));
+    }
+
+    private boolean isWanted(String target) {
+        String wanted = path;
+        return wanted == null || target.equals(wanted) || target.startsWith(wanted.endsWith("/") ? wanted : wanted + "/");
     }
 
     private static String who(List<Identity> identities) {

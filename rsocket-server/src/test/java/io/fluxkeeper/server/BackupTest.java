@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.client.BadVersionException;
+import io.fluxkeeper.core.znode.CreateMode;
+import java.util.Arrays;
+import java.util.stream.Stream;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.TreeEvent;
@@ -101,6 +106,7 @@ class BackupTest {
         FluxkeeperServer old = start(consensus, directory.resolve("old"));
         Map<String, String> before;
         Path file;
+        Zxid lost;
         try {
             FluxkeeperClient client = connect(old);
             client.create("/a", "one".getBytes(StandardCharsets.UTF_8)).block(SOON);
@@ -109,17 +115,16 @@ class BackupTest {
             }
             before = tree(client);
             file = backUp(old);
-            client.set("/a", "later".getBytes(StandardCharsets.UTF_8)).block(SOON);
+            writeWhatRequestsDoNotTell(client);
+            lost = client.set("/a", "later".getBytes(StandardCharsets.UTF_8)).block(SOON).zxid();
             client.close().block(SOON);
         } finally {
             old.stop().block(SOON);
         }
 
-        ByteArrayOutputStream told = new ByteArrayOutputStream();
-        new Tools(new PrintStream(told, true, StandardCharsets.UTF_8))
-                .run(InspectCommand.NAME, old.dataDirectory().toString(), "--path", "/a", "--last", "1");
-        assertThat(told.toString(StandardCharsets.UTF_8))
-                .contains("peer 1 of ensemble ", "members: 1\n", " by peer 1 [ip:127.0.0.1] SetData /a\n");
+        assertThat(inspect(old.dataDirectory(), "--path", "/a", "--last", "1"))
+                .contains("peer 1 of ensemble ", "members: 1\n", " by peer 1 [ip:127.0.0.1] SetData /a => data changed /a");
+        assertThatOutcomesAreShown(old.dataDirectory(), "refused: BAD_VERSION");
 
         Path data = directory.resolve("new");
         assertThat(new RestoreCommand(config(consensus, data)).run(file)).contains("restored the state at ");
@@ -128,15 +133,52 @@ class BackupTest {
             restored.ready().block(SOON);
             FluxkeeperClient client = connect(restored);
             assertThat(tree(client)).isEqualTo(before).hasSize(501);
-            client.set("/a", "new".getBytes(StandardCharsets.UTF_8)).block(SOON);
+            assertThat(client.set("/a", "new".getBytes(StandardCharsets.UTF_8)).block(SOON).zxid())
+                    .as("the number of a fence, however far the old ensemble has come")
+                    .isGreaterThan(Zxid.of(lost.epoch(), Zxid.COUNTER_MAX));
+            writeWhatRequestsDoNotTell(client);
             assertThat(restored.status().epoch()).isGreaterThan(old.status().epoch());
             client.close().block(SOON);
         } finally {
             restored.stop().block(SOON);
         }
+        assertThatOutcomesAreShown(data, "no znode changed"); // which the change log of the stored state tells
         assertThatThrownBy(() -> new RestoreCommand(config(consensus, data)).run(file))
                 .isInstanceOf(StartException.class)
                 .hasMessageContaining("is not empty");
+    }
+
+    private static void writeWhatRequestsDoNotTell(FluxkeeperClient client) {
+        client.create("/b", null).block(SOON);
+        client.set("/b", null, 7).onErrorComplete(BadVersionException.class).block(SOON);
+        client.create("/b/n-", null, CreateMode.EPHEMERAL_SEQUENTIAL).block(SOON);
+    }
+
+    private static void assertThatOutcomesAreShown(Path data, String refusal) throws Exception {
+        Files.delete(data.resolve("peer.lock"));
+        Map<Path, Integer> files = contents(data);
+        assertThat(inspect(data, "--path", "/b")).contains("SetData /b => " + refusal);
+        assertThat(inspect(data, "--path", "/b/n-0000000000"))
+                .contains("Create /b/n- => created /b/n-0000000000", "CloseSession => deleted /b/n-0000000000")
+                .doesNotContain("SetData");
+        assertThat(contents(data)).isEqualTo(files);
+    }
+
+    private static Map<Path, Integer> contents(Path data) throws IOException {
+        Map<Path, Integer> hashes = new TreeMap<>();
+        try (Stream<Path> files = Files.list(data)) {
+            for (Path file : files.toList()) {
+                hashes.put(file, Arrays.hashCode(Files.readAllBytes(file)));
+            }
+        }
+        return hashes;
+    }
+
+    private static String inspect(Path data, String... options) throws Tools.FailedException {
+        ByteArrayOutputStream told = new ByteArrayOutputStream();
+        new Tools(new PrintStream(told, true, StandardCharsets.UTF_8))
+                .run(InspectCommand.NAME, Stream.concat(Stream.of(data.toString()), Stream.of(options)).toArray(String[]::new));
+        return told.toString(StandardCharsets.UTF_8);
     }
 
     /** Of writes that come one after the other it has the first ones, and all that were acknowledged before. */

@@ -1,5 +1,8 @@
 package io.fluxkeeper.core.watch;
 
+import java.nio.charset.StandardCharsets;
+import io.fluxkeeper.core.tree.ChangeType;
+import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.tree.Change;
@@ -96,6 +99,23 @@ public final class ChangeBlock {
     /** Tells the names of values in a stored block. */
     public static void forEachName(byte[] stored, Consumer<ValueName> names) {
         new BlockReader(stored, stored.length).forEachName(names);
+    }
+
+    /** Is told of one change. */
+    public interface Changes {
+        void accept(Zxid zxid, ChangeType type, String path);
+    }
+
+    /** Tells the changes in a stored block, in order. @return the last transaction with changes before it; zero for none */
+    public static Zxid forEachChange(byte[] stored, Changes changes) {
+        BlockReader reader = new BlockReader(stored, stored.length);
+        while (reader.nextTransaction()) {
+            while (reader.nextChange()) {
+                String path = new String(stored, reader.pathAt(), reader.pathLength(), StandardCharsets.UTF_8);
+                changes.accept(new Zxid(reader.zxid()), reader.type(), path);
+            }
+        }
+        return new Zxid(new BinaryReader(stored).readLong());
     }
 
     /** The sum of the hashes of its transactions, as {@link ChangeLog.Hash} makes them. */
