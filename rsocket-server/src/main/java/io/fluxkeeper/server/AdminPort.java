@@ -1,5 +1,8 @@
 package io.fluxkeeper.server;
 
+import io.fluxkeeper.server.admin.DisksPage;
+import io.fluxkeeper.server.admin.SettingsPage;
+import io.fluxkeeper.server.admin.HoldersPage;
 import io.fluxkeeper.link.Loops;
 import io.fluxkeeper.link.tls.TlsFiles;
 import io.fluxkeeper.server.admin.AdminListener;
@@ -90,7 +93,11 @@ final class AdminPort {
         TlsFiles files = settings != null && settings.clients() == TlsUse.REQUIRED ? settings.files() : null;
         Map<String, Page> pages = new HashMap<>();
         pages.put("/status", new StatusPage(inquiry, front.port(), clients.toString()));
-        pages.put("/ensemble", new EnsemblePage(new PeersByClient(clientAddresses(clients), files)));
+        PeersByClient all = new PeersByClient(clientAddresses(clients), files);
+        pages.put("/ensemble", new EnsemblePage(all));
+        pages.put("/disks", new DisksPage(all));
+        pages.put("/settings", new SettingsPage(inquiry));
+        pages.put("/holders", new HoldersPage(inquiry));
         pages.put("/connections", new ConnectionsPage(front.port()));
         pages.put("/znodes", new ZnodesPage(inquiry));
         pages.put("/znode", new ZnodePage(inquiry));

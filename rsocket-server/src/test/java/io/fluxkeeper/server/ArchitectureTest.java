@@ -27,7 +27,11 @@ class ArchitectureTest {
             .doNotHaveFullyQualifiedName(
                     "io.fluxkeeper.server.admin.PeersByClient") // asks other peers as a client does
             .and()
-            .doNotHaveFullyQualifiedName("io.fluxkeeper.server.admin.EnsemblePage") // and so does its user
+            .doNotHaveFullyQualifiedName("io.fluxkeeper.server.admin.EnsemblePage") // and so do its users
+            .and()
+            .doNotHaveFullyQualifiedName("io.fluxkeeper.server.admin.DisksPage")
+            .and()
+            .doNotHaveFullyQualifiedName("io.fluxkeeper.server.admin.HoldersPage") // reads locks as `holders` does
             .and()
             .doNotHaveFullyQualifiedName("io.fluxkeeper.server.admin.ChangesPage") // follows the tree as a client does
             .and()

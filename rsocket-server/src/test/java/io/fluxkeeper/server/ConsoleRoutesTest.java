@@ -2,6 +2,10 @@ package io.fluxkeeper.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.core.znode.CreateMode;
+import reactor.core.publisher.Flux;
+import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fluxkeeper.server.config.ConfigKey;
@@ -103,6 +107,34 @@ class ConsoleRoutesTest {
         refused(409, "version", "DELETE", "/znode?path=/one&version=0");
         done("DELETE", "/znode?path=/one&version=1", null);
         refused(404, "/one does not exist", "GET", "/znode?path=/one");
+    }
+
+    @Test
+    void aZnodeThatWasCreatedAgainIsAnotherOne() throws Exception {
+        await().atMost(SOON).until(() -> done("GET", "/settings", null).get("enforceAcls").asInt() == 1);
+        String first = "/znode?path=/again&version=0&czxid=" + done("POST", "/znode?path=/again", "").at("/stat/czxid").asText();
+        done("DELETE", first, null);
+        refused(404, "/again does not exist", "PUT", first);
+        done("POST", "/znode?path=/again", "");
+        refused(409, "created again", "PUT", first);
+        refused(409, "created again", "DELETE", first);
+        refused(400, "czxid is a zxid like 4:17", "PUT", "/znode?path=/again&czxid=17");
+    }
+
+    @Test
+    void theHoldersOfALongLineAreNamed() throws Exception {
+        FluxkeeperClient client = FluxkeeperClient.builder().addresses(server.clientAddress().toString()).connect().block(SOON);
+        client.create("/line", null).block(SOON);
+        client.create("/line/z-lock-", "first".getBytes(StandardCharsets.UTF_8), CreateMode.EPHEMERAL_SEQUENTIAL).block(SOON);
+        Flux.range(0, 1_100)
+                .flatMap(i -> client.create("/line/a-lock-", null, CreateMode.EPHEMERAL_SEQUENTIAL))
+                .blockLast(SOON);
+
+        JsonNode line = done("GET", "/holders?path=/line", null);
+        assertThat(line.at("/items/0/name").asText()).isEqualTo("first");
+        assertThat(line.findValuesAsText("holds")).hasSize(100).startsWith("true").containsOnlyOnce("true");
+        assertThat(line.get("more").asInt()).isEqualTo(1_001);
+        client.close().block(SOON);
     }
 
     @Test

@@ -337,8 +337,9 @@ public sealed interface ServerReply {
      * @param appends how many times are counted; 0 for a peer that has written nothing
      * @param appendMicros half of them took at most so long
      * @param appendMicrosMax the longest
+     * @param freeBytes on the journal's disk; null before the peer has looked
      */
-    record Measured(Zxid zxid, PeerId peer, int appends, long appendMicros, long appendMicrosMax)
+    record Measured(Zxid zxid, PeerId peer, int appends, long appendMicros, long appendMicrosMax, @Nullable Long freeBytes)
             implements ServerReply, Brief {}
 
     /** This peer leads no more. */

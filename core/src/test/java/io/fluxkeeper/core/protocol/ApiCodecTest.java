@@ -228,7 +228,7 @@ class ApiCodecTest {
                                         6),
                                 new ServerReply.ConnectedClient(8, "zookeeper", null, List.of(), 5, List.of(), 0, 0)),
                         true),
-                new ServerReply.Measured(ZXID, new PeerId(1), 256, 1_000, Long.MAX_VALUE),
+                new ServerReply.Measured(ZXID, new PeerId(1), 256, 1_000, Long.MAX_VALUE, 1L << 40),
                 new ServerReply.HandedOver(ZXID),
                 ServerReply.Refused.of(ZXID, ErrorCode.TOO_BUSY, "later"),
                 new ServerReply.Refused(ZXID, ErrorCode.BAD_VERSION, "/a", "no", 3, 1L, Long.MAX_VALUE, null),

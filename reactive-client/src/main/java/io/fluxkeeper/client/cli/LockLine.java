@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Those who hold a lock and those who wait, as their znodes say: ephemeral ones with a number, in the order of their creation. It
- * keeps the first ones, since nobody behind them changes what they are.
+ * keeps the first ones, since nobody behind them changes what they are. Public for the server's console, not for applications.
  */
-final class LockLine {
+public final class LockLine {
     /** Where Curator's semaphore has a znode for each permit that is given out. */
-    static final String LEASES = "leases";
+    public static final String LEASES = "leases";
 
     /** Where those stand who want one. */
-    static final String LOCKS = "locks";
+    public static final String LOCKS = "locks";
 
     /** Behind 2^31 - 1 numbers go on below zero. */
     private static final Pattern NUMBERED = Pattern.compile("(.*?)(?:(?<=-)-)?[0-9]{10}");
@@ -38,7 +38,7 @@ final class LockLine {
             Comparator.comparing((Ticket ticket) -> ticket.stat.czxid()).thenComparing(ticket -> ticket.name);
 
     /** @param since when it was taken, in milliseconds since 1970 @param name who it is for; empty if nobody has said */
-    record Place(boolean holds, long since, String name, SessionId owner) {}
+    public record Place(boolean holds, long since, String name, SessionId owner) {}
 
     /** @param kind what its name has before the number */
     private record Ticket(String name, String kind, byte @Nullable [] data, Stat stat) {
@@ -60,12 +60,12 @@ final class LockLine {
     private long size;
 
     /** @param max how many to keep */
-    LockLine(int max) {
+    public LockLine(int max) {
         first = new Biggest<>(max, Collections.reverseOrder(ORDER));
     }
 
     /** Takes a child, if it is a place. */
-    void add(ListedChild child) {
+    public void add(ListedChild child) {
         Stat stat = child.stat();
         var named = NUMBERED.matcher(child.name());
         if (stat != null
@@ -78,12 +78,12 @@ final class LockLine {
     }
 
     /** How many there are, kept or not. */
-    long size() {
+    public long size() {
         return size;
     }
 
     /** The first ones, in their order. */
-    List<Place> places() {
+    public List<Place> places() {
         List<Ticket> tickets = first.all();
         List<Place> places = new ArrayList<>();
         boolean exclusive = false;
@@ -109,7 +109,7 @@ final class LockLine {
      *
      * @param wanting those who stand in line for it
      */
-    List<Place> leases(LockLine wanting) {
+    public List<Place> leases(LockLine wanting) {
         List<Ticket> leases = first.all();
         List<Ticket> line = wanting.first.all();
         SessionId next = line.isEmpty() ? SessionId.NONE : line.get(0).stat.ephemeralOwner();

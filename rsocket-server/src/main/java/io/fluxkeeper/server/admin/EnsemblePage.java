@@ -1,6 +1,5 @@
 package io.fluxkeeper.server.admin;
 
-import io.fluxkeeper.client.FluxkeeperClientBuilder;
 import io.fluxkeeper.client.PeerStatus;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ServerReply;
@@ -22,7 +21,7 @@ public record EnsemblePage(PeersByClient peers) implements Page {
     @Override
     public Mono<Answer> answer(Query query) {
         query.allowOnly(Set.of());
-        return Flux.defer(() -> asking(query.token()).statusOfAllPeers(PATIENCE))
+        return Flux.defer(() -> peers.builder(query.token()).statusOfAllPeers(PATIENCE))
                 .subscribeOn(Schedulers.boundedElastic()) // which reads certificates
                 .collectList()
                 .map(peers -> {
@@ -34,12 +33,6 @@ public record EnsemblePage(PeersByClient peers) implements Page {
                     return Answer.json(
                             peers.stream().map(peer -> json(peer, foremost)).toList());
                 });
-    }
-
-    /** Where {@code access.required} is set, other peers answer users alone; a peer's own token is good for itself. */
-    private FluxkeeperClientBuilder asking(@Nullable String token) {
-        FluxkeeperClientBuilder client = peers.builder();
-        return token == null ? client : client.authenticate(token.indexOf(':') < 0 ? "super" : "user", token);
     }
 
     private static Map<String, @Nullable Object> json(PeerStatus peer, Zxid foremost) {

@@ -59,6 +59,7 @@ public final class Inquiry {
             case NO_NODE -> HttpResponseStatus.NOT_FOUND;
             case NODE_EXISTS, BAD_VERSION, NOT_EMPTY, NO_CHILDREN_FOR_EPHEMERALS -> HttpResponseStatus.CONFLICT;
             case NO_AUTH -> HttpResponseStatus.FORBIDDEN;
+            case UNIMPLEMENTED -> HttpResponseStatus.NOT_IMPLEMENTED;
             case OUTCOME_UNKNOWN -> HttpResponseStatus.GATEWAY_TIMEOUT;
             default -> code.passes() ? HttpResponseStatus.SERVICE_UNAVAILABLE : HttpResponseStatus.BAD_REQUEST;
         };

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.admin;
 
+import java.util.function.Predicate;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Duration;
 import java.util.Map;
@@ -73,6 +74,10 @@ public interface Page {
         BadQuery(HttpResponseStatus status, String message) {
             super(message, null, false, false);
             this.status = status;
+        }
+
+        static Predicate<Throwable> having(HttpResponseStatus status) {
+            return failed -> failed instanceof BadQuery refused && refused.status.equals(status);
         }
 
         HttpResponseStatus status() {

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.admin;
 
+import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.znode.ZnodePath;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.util.List;
@@ -71,6 +72,20 @@ public final class Query {
             return new ZnodePath(text == null ? "/" : text);
         } catch (IllegalArgumentException wrong) {
             throw new Page.BadQuery(String.valueOf(wrong.getMessage()));
+        }
+    }
+
+    /** As a stat shows it; null if none is given. */
+    @Nullable Zxid zxid(String name) {
+        String text = text(name);
+        if (text == null) {
+            return null;
+        }
+        int colon = text.indexOf(':');
+        try {
+            return Zxid.of(Long.parseLong(text.substring(0, Math.max(0, colon))), Long.parseLong(text.substring(colon + 1)));
+        } catch (IllegalArgumentException wrong) {
+            throw new Page.BadQuery(name + " is a zxid like 4:17, not \"" + text + "\"");
         }
     }
 

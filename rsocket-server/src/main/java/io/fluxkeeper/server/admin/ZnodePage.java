@@ -1,5 +1,9 @@
 package io.fluxkeeper.server.admin;
 
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.OperationResult;
+import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.ServerReply;
@@ -23,7 +27,7 @@ import reactor.core.publisher.Mono;
 
 /**
  * {@code /znode?path=/a}: one znode with its data and its access control list. POST creates it, PUT sets its data, DELETE deletes
- * it; both take the version that must be there.
+ * it; both take the version that must be there, and the czxid, since versions begin anew when a znode is created again.
  */
 public record ZnodePage(Inquiry inquiry) implements Page {
     /** Longer data are cut off here, for people. */
@@ -81,15 +85,42 @@ public record ZnodePage(Inquiry inquiry) implements Page {
             return create(path, change);
         }
         if (change.method().equals(HttpMethod.PUT)) {
-            return inquiry.ask(new ClientRequest.SetData(path, change.body(), version(change), null), change.who())
-                    .map(reply -> stat(path, ((ServerReply.DataSet) reply).stat()));
+            return write(path, new Operation.SetData(path, change.body(), version(change)), change)
+                    .map(result -> stat(path, ((OperationResult.DataSet) result).stat()));
         }
         if (change.method().equals(HttpMethod.DELETE)) {
-            return inquiry.ask(new ClientRequest.Delete(path, version(change), null), change.who())
-                    .map(reply -> Answer.json(Map.of("path", path.value())));
+            return write(path, new Operation.Delete(path, version(change)), change)
+                    .map(result -> Answer.json(Map.of("path", path.value())));
         }
         return Mono.just(
                 Answer.error(HttpResponseStatus.METHOD_NOT_ALLOWED, "a znode takes GET, POST, PUT and DELETE"));
+    }
+
+    private Mono<OperationResult> write(ZnodePath path, Operation operation, Change change) {
+        Mono<OperationResult> plain = inquiry.ask(new ClientRequest.Multi(List.of(operation), null), change.who())
+                .map(reply -> ((ServerReply.MultiDone) reply).results().get(0));
+        Zxid created = change.query().zxid("czxid");
+        if (created == null) {
+            return plain;
+        }
+        List<Condition> same = List.of(new Condition.Czxid(path, created));
+        List<Operation> orGone = List.of(new Operation.Check(path, ANY_VERSION));
+        return inquiry.ask(new ClientRequest.When(same, List.of(operation), orGone, null), change.who())
+                .cast(ServerReply.Chosen.class)
+                .filter(ServerReply.Chosen::held)
+                .map(chosen -> chosen.results().get(0))
+                .onErrorResume(
+                        BadQuery.having(HttpResponseStatus.NOT_IMPLEMENTED),
+                        noConditions -> isStill(path, created).flatMap(still -> still ? plain : Mono.empty()))
+                .switchIfEmpty(Mono.error(() -> new BadQuery(
+                        HttpResponseStatus.CONFLICT, path + " has been deleted and created again since " + created)));
+    }
+
+    /** The next best thing in an ensemble whose semantics version has no conditions yet. */
+    private Mono<Boolean> isStill(ZnodePath path, Zxid created) {
+        return inquiry.ask(new ClientRequest.Sync(ReadStamp.NONE))
+                .then(inquiry.ask(new ClientRequest.GetAcl(path, ReadStamp.NONE)))
+                .map(reply -> ((ServerReply.Access) reply).stat().czxid().equals(created));
     }
 
     private Mono<Answer> create(ZnodePath path, Change change) {
@@ -104,7 +135,7 @@ public record ZnodePage(Inquiry inquiry) implements Page {
     }
 
     private static int version(Change change) {
-        change.query().allowOnly(Set.of("path", "version"));
+        change.query().allowOnly(Set.of("path", "version", "czxid"));
         return (int) change.query().number("version", ANY_VERSION, Integer.MAX_VALUE, ANY_VERSION);
     }
 

@@ -49,6 +49,11 @@ final class ClientMetrics {
         return meters.journalAppends();
     }
 
+    /** -1 while it is not known. */
+    long diskFreeBytes() {
+        return meters.diskFreeBytes().get();
+    }
+
     /** A request got its last answer. @return how many nanoseconds that took */
     long answered(RouteTable.Entry route, ServerReply answer, long startNanos) {
         long took = System.nanoTime() - startNanos;

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.loop;
 
+import java.util.concurrent.atomic.AtomicLong;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.DiskRoom;
 import io.fluxkeeper.core.consensus.DurableRecord;
@@ -52,7 +53,7 @@ public final class JournalThread implements PlainThread.Work {
     /** The ensemble's id, once this peer has made it durable; 0 before. Written by this thread, read by anyone. */
     private volatile long ensembleId;
     /** Written by this thread, read for metrics; -1 before the first look. */
-    private volatile long freeBytes = -1;
+    private final AtomicLong freeBytes;
     /** Whether what waits when it stops is to be thrown away, as by a crash. Written by whoever kills the peer. */
     private volatile boolean killed;
 
@@ -84,9 +85,10 @@ public final class JournalThread implements PlainThread.Work {
         this.settings = settings;
         this.fsyncs = meters.timer("fluxkeeper.journal.append", "Write and fsync of the batches that waited");
         this.appends = meters.journalAppends();
+        this.freeBytes = meters.diskFreeBytes();
         this.batchesAnFsync = meters.summary("fluxkeeper.journal.batches", "Batches made durable by one fsync");
         meters.gauge("fluxkeeper.journal.waiting", "Batches waiting for the journal thread", waiting::get);
-        meters.gauge("fluxkeeper.disk.free.bytes", "Free space where the journal lives", () -> freeBytes);
+        meters.gauge("fluxkeeper.disk.free.bytes", "Free space where the journal lives", freeBytes::get);
         thread = new PlainThread("fluxkeeper-journal", this, failure);
     }
 
@@ -217,7 +219,7 @@ public final class JournalThread implements PlainThread.Work {
 
     private void checkSpace() throws IOException {
         long free = journal.freeBytes();
-        freeBytes = free;
+        freeBytes.set(free);
         DiskRoom now = roomIn(free);
         if (now == room) {
             return;

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.loop;
 
+import java.util.concurrent.atomic.AtomicLong;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -28,6 +29,7 @@ public final class PeerMeters implements AutoCloseable {
     private boolean closed;
 
     private final RecentTimes journalAppends = new RecentTimes();
+    private final AtomicLong diskFreeBytes = new AtomicLong(-1);
 
     public PeerMeters(MeterRegistry registry, int peer) {
         this(registry, Tags.of("peer", Integer.toString(peer)));
@@ -46,6 +48,11 @@ public final class PeerMeters implements AutoCloseable {
     /** For whoever asks this peer, whatever its registry keeps. */
     public RecentTimes journalAppends() {
         return journalAppends;
+    }
+
+    /** Likewise; -1 until the journal has looked. */
+    public AtomicLong diskFreeBytes() {
+        return diskFreeBytes;
     }
 
     /** With its median and its 99th percentile. */

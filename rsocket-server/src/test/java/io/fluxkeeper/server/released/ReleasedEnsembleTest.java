@@ -3,6 +3,12 @@ package io.fluxkeeper.server.released;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxkeeper.core.Zxid;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.FluxkeeperClientBuilder;
 import io.fluxkeeper.core.released.ReleasedData;
@@ -39,7 +45,7 @@ class ReleasedEnsembleTest {
 
     @ParameterizedTest
     @MethodSource("io.fluxkeeper.core.released.ReleasedData#all")
-    void aClientGoesOnWithTheDataOfAReleasedVersion(ReleasedData released, @TempDir Path directory) throws IOException {
+    void aClientGoesOnWithTheDataOfAReleasedVersion(ReleasedData released, @TempDir Path directory) throws Exception {
         released.unpack(directory);
         ports = TestPorts.take(2 * ReleasedData.PEERS);
         try {
@@ -52,6 +58,9 @@ class ReleasedEnsembleTest {
 
             client.set("/config/null", "written by this version".getBytes(UTF_8), 0)
                     .block(SOON);
+            Zxid created = client.exists("/config/null").block(SOON).czxid();
+            assertThat(savedByTheConsole("/config/null", created.next())).isEqualTo(409);
+            assertThat(savedByTheConsole("/config/null", created)).isEqualTo(200);
             client.delete("/設定/naïve name with blanks", 0).block(SOON);
             List<String> written = tree(client);
             assertThat(written).hasSize(found.size() - 1);
@@ -69,6 +78,20 @@ class ReleasedEnsembleTest {
         }
     }
 
+    /** These semantics versions have no conditions, by which a czxid is checked otherwise. @return the status */
+    private int savedByTheConsole(String path, Zxid czxid) throws IOException, InterruptedException {
+        FluxkeeperServer peer = peers.get(0);
+        String token = Files.readString(peer.dataDirectory().resolve("operator.token"));
+        String page = "http://" + peer.adminAddress().orElseThrow() + "/znode?path=" + path + "&czxid=" + czxid;
+        HttpRequest request = HttpRequest.newBuilder(URI.create(page))
+                .header("Authorization", "Bearer " + token.strip())
+                .PUT(HttpRequest.BodyPublishers.ofString("saved"))
+                .build();
+        return HttpClient.newHttpClient()
+                .send(request, HttpResponse.BodyHandlers.discarding())
+                .statusCode();
+    }
+
     /** All of them, and waits until they serve. */
     private void start(ReleasedData released, Path directory) {
         StringBuilder ensemble = new StringBuilder();
@@ -83,6 +106,7 @@ class ReleasedEnsembleTest {
                     .set(ConfigKey.ENSEMBLE, ensemble.toString())
                     .set(ConfigKey.CONSENSUS, released.consensus().toString())
                     .set(ConfigKey.SUPER, OPERATOR_IN_LISTS)
+                    .set(ConfigKey.ADMIN, "127.0.0.1:0")
                     .dataDirectory(directory.resolve("data-" + id))
                     .start()
                     .block(SOON));

@@ -1,0 +1,51 @@
+package io.fluxkeeper.server.admin;
+
+import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.core.protocol.ServerReply;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+
+/** {@code /disks}: how full and how fast the disk of every peer's journal is, asked for at its port for clients. */
+public record DisksPage(PeersByClient peers) implements Page {
+    private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+    @Override
+    public Mono<Answer> answer(Query query) {
+        query.allowOnly(Set.of());
+        return Flux.fromIterable(peers.addresses())
+                .flatMapSequential(address -> disk(address, query.token()))
+                .collectList()
+                .map(Answer::json);
+    }
+
+    private Mono<Map<String, @Nullable Object>> disk(String address, @Nullable String token) {
+        Mono<FluxkeeperClient> client = Mono.defer(
+                        () -> peers.only(address).builder(token).withoutSession().connect())
+                .subscribeOn(Schedulers.boundedElastic());
+        return Mono.usingWhen(client, connected -> connected.peer().measure(), FluxkeeperClient::close)
+                .map(measured -> json(address, measured))
+                .timeout(PATIENCE, Mono.fromSupplier(() -> failure(address, "no answer")))
+                .onErrorResume(failed -> Mono.just(failure(address, failed.getMessage())));
+    }
+
+    private static Map<String, @Nullable Object> json(String address, ServerReply.Measured measured) {
+        Map<String, @Nullable Object> json = new LinkedHashMap<>();
+        json.put("address", address);
+        json.put("freeBytes", measured.freeBytes());
+        json.put("appendMicros", measured.appends() == 0 ? null : measured.appendMicros());
+        return json;
+    }
+
+    private static Map<String, @Nullable Object> failure(String address, @Nullable String why) {
+        Map<String, @Nullable Object> json = new LinkedHashMap<>();
+        json.put("address", address);
+        json.put("failure", why);
+        return json;
+    }
+}

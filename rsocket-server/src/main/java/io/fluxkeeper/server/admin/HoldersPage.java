@@ -1,0 +1,91 @@
+package io.fluxkeeper.server.admin;
+
+import io.fluxkeeper.client.cli.LockLine;
+import io.fluxkeeper.core.protocol.ClientRequest;
+import io.fluxkeeper.core.protocol.ListedChild;
+import io.fluxkeeper.core.protocol.ReadStamp;
+import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.znode.Stat;
+import io.fluxkeeper.core.znode.ZnodePath;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+
+/** {@code /holders?path=/a}: who holds the lock there and who waits, as {@code fluxkeeper holders} tells it. */
+public record HoldersPage(Inquiry inquiry) implements Page {
+    private static final int ITEMS_MAX = 100;
+    private static final int PAGE_CHILDREN_MAX = 1_000;
+
+    /** The first in line may have any name, so all children are looked at; of more than these, nothing is said. */
+    private static final int CHILDREN_MAX = 20_000;
+
+    @Override
+    public Mono<Answer> answer(Query query) {
+        query.allowOnly(Set.of("path"));
+        ZnodePath path = query.znode("path");
+        return line(path).flatMap(line -> line.size() > 0 ? Mono.just(json(line.places(), line.size())) : leases(path));
+    }
+
+    /** Curator's semaphore has its znodes one level deeper. */
+    private Mono<Answer> leases(ZnodePath path) {
+        return Mono.zip(lineIfAny(path.child(LockLine.LEASES)), lineIfAny(path.child(LockLine.LOCKS)), (given, wanting) -> {
+            List<LockLine.Place> places = given.size() == 0 ? List.of() : given.leases(wanting);
+            return json(places, Math.max(places.size(), given.size()));
+        });
+    }
+
+    private Mono<LockLine> lineIfAny(ZnodePath path) {
+        return line(path)
+                .onErrorReturn(
+                        BadQuery.having(HttpResponseStatus.NOT_FOUND),
+                        new LockLine(ITEMS_MAX));
+    }
+
+    private Mono<LockLine> line(ZnodePath path) {
+        return page(path, null)
+                .expand(page -> page.more() ? page(path, page.children().get(page.children().size() - 1).name()) : Mono.empty())
+                .flatMapIterable(ServerReply.Listed::children)
+                .collect(() -> new LockLine(ITEMS_MAX), LockLine::add);
+    }
+
+    /** With data, which name the holders, only where there may be some. */
+    private Mono<ServerReply.Listed> page(ZnodePath path, @Nullable String after) {
+        return list(path, after, false).flatMap(page -> {
+            if (page.stat().numChildren() > CHILDREN_MAX) {
+                return Mono.error(new BadQuery(path + " has more than " + CHILDREN_MAX
+                        + " children: if it is a lock, fluxkeeper holders tells who has it"));
+            }
+            return page.children().stream().anyMatch(HoldersPage::isEphemeral) ? list(path, after, true) : Mono.just(page);
+        });
+    }
+
+    private Mono<ServerReply.Listed> list(ZnodePath path, @Nullable String after, boolean data) {
+        return inquiry.ask(new ClientRequest.ListChildren(path, after, PAGE_CHILDREN_MAX, data, ReadStamp.NONE))
+                .cast(ServerReply.Listed.class);
+    }
+
+    private static boolean isEphemeral(ListedChild child) {
+        Stat stat = child.stat();
+        return stat != null && stat.ephemeralOwner().value() != 0;
+    }
+
+    private static Answer json(List<LockLine.Place> places, long count) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("items", places.stream().map(HoldersPage::item).toList());
+        json.put("more", count - places.size());
+        return Answer.json(json);
+    }
+
+    private static Map<String, Object> item(LockLine.Place place) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("holds", place.holds());
+        json.put("since", place.since());
+        json.put("name", place.name());
+        json.put("session", place.owner().toString());
+        return json;
+    }
+}
