@@ -1,6 +1,6 @@
 // Lets an operator in, switches between views, and passes on what changes.
 
-import { follow, get, signIn } from "./peer.js";
+import { follow, get, signedIn, signIn } from "./peer.js";
 import * as lists from "./lists.js";
 import { $, made, shown } from "./text.js";
 import * as tree from "./tree.js";
@@ -11,7 +11,6 @@ const LOOK_MILLIS = 3000;
 
 const here = new AbortController();
 let view = "znodes";
-let news = false;
 
 $("entrance").addEventListener("submit", enter);
 $("leave").addEventListener("click", () => location.reload());
@@ -22,12 +21,13 @@ async function enter(event) {
   event.preventDefault();
   signIn($("token").value);
   try {
-    await get("status");
+    $("self").textContent = (await get("status")).peer;
   } catch (refused) {
     $("refusal").textContent = shown(refused.message);
     return;
   }
   $("token").value = "";
+  $("who").textContent = shown("Signed in as " + signedIn());
   $("entrance").hidden = true;
   $("views").hidden = $("leave").hidden = false;
   znode.start();
@@ -46,7 +46,6 @@ function look(wanted) {
     button.setAttribute("aria-pressed", isIt);
     $(button.dataset.view).hidden = !isIt;
   }
-  news = true;
   refresh();
 }
 
@@ -56,9 +55,6 @@ function refresh() {
   }
   if (view === "peers" || view === "clients") {
     lists[view]();
-  } else if (view === "changes" && news) {
-    lists.log();
-    news = false;
   }
 }
 
@@ -90,10 +86,6 @@ function hear(event) {
     znode.again();
   } else if (event.path && event.type !== "PRESENT") {
     lists.happened(event);
-    news = true;
-    if (view === "changes") {
-      lists.log();
-    }
     tree.changed(event.path, event.type);
     znode.changed(event.path);
   }

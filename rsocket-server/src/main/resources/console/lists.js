@@ -1,33 +1,60 @@
 // Peers and clients, read again while they are looked at, and what has changed since the page was opened.
 
 import { get, text } from "./peer.js";
-import { $, made, row, shown, time } from "./text.js";
+import { $, describe, head, made, row, shown, time } from "./text.js";
 
 const LOG_MAX = 500;
 const CLIENTS_MAX = 1000;
-const events = []; // the newest first
+const OF_PEERS = ["Peer", "Address", "Role", "Behind", "Disk free", "Disk write", "Znodes", "Sessions", "Clients", "Version"];
+const OF_CLIENTS = ["Address", "Protocol", "Since", "Who"];
 
 export async function peers() {
   await shownOrSaid("peers-said", async () => {
-    const all = await get("ensemble");
+    const [all, disks] = await Promise.all([get("ensemble"), get("disks")]);
     $("peer-table").replaceChildren(
-      row("th", ["Peer", "Address", "Role", "Behind", "Znodes", "Sessions", "Clients", "Version", ""]),
-      ...all.map(peer => row("td", peer.failure
-        ? ["?", peer.address, "does not answer", null, null, null, null, null, peer.failure]
-        : [peer.peer, peer.address, peer.serving ? peer.role.toLowerCase() : "does not serve", peer.lag, peer.znodes,
-          peer.sessions, peer.connections, peer.version, peer.note ?? ""])));
-    const free = /^fluxkeeper_disk_free_bytes\S* (\S+)/m.exec(await text("metrics"))?.[1];
-    $("disk").textContent = free > 0 ? `Free on this peer's disk: ${(free / 2 ** 30).toFixed(1)} GiB` : "";
+      head(OF_PEERS),
+      ...all.flatMap(peer => peerRows(peer, disks.find(disk => disk.address === peer.address) ?? {})));
+    describe($("this-peer"), thisPeer(await text("metrics")));
+    describe($("settings"), await get("settings"));
   });
+}
+
+/** Its figures, and below them what is to be said of it. */
+function peerRows(peer, disk) {
+  const role = peer.failure ? "does not answer" : peer.serving ? peer.role.toLowerCase() : "does not serve";
+  const free = typeof disk.freeBytes === "number" ? `${(disk.freeBytes / 2 ** 30).toFixed(1)} GiB` : null;
+  const write = typeof disk.appendMicros === "number" ? `${(disk.appendMicros / 1000).toFixed(1)} ms` : null;
+  const figures = row(OF_PEERS,
+    [peer.peer, peer.address, role, peer.lag, free, write, peer.znodes, peer.sessions, peer.connections, peer.version]);
+  const note = peer.failure ?? peer.note ?? (disk.failure && "Its disk: " + disk.failure);
+  if (!note) {
+    return [figures];
+  }
+  const below = made("tr", null, { class: "note" });
+  below.append(made("td", note, { colspan: figures.children.length }));
+  return [figures, below];
+}
+
+function thisPeer(metrics) {
+  const moment = (name, none) => {
+    const seconds = Number(new RegExp(`^fluxkeeper_${name}\\S* (\\S+)`, "m").exec(metrics)?.[1]);
+    return seconds > 0 ? time(seconds * 1000) : none;
+  };
+  const expiry = file => `certificate_expiry_timestamp_seconds\\S*file="${file}"`;
+  return {
+    "Last backup": moment("backup_timestamp_seconds", "none since its start"),
+    "Certificate expires": moment(expiry("certificate"), "there is none"),
+    "Authority expires": moment(expiry("ca"), "there is none"),
+  };
 }
 
 export async function clients() {
   await shownOrSaid("clients-said", async () => {
     const page = await get("connections", { limit: CLIENTS_MAX });
     $("client-table").replaceChildren(
-      row("th", ["Address", "Protocol", "Since", "Who"]),
+      head(OF_CLIENTS),
       ...page.items.map(client =>
-        row("td", [client.address, client.protocol, time(client.since), client.identities.join(", ")])));
+        row(OF_CLIENTS, [client.address, client.protocol, time(client.since), client.identities.join(", ")])));
     $("clients-said").textContent = page.next === null ? "" : `These are the ${CLIENTS_MAX} oldest.`;
   });
 }
@@ -42,26 +69,25 @@ async function shownOrSaid(place, action) {
 }
 
 export function startLog() {
-  $("filter").addEventListener("input", log);
-  $("kind").addEventListener("input", log);
+  $("filter").addEventListener("input", filter);
+  $("kind").addEventListener("change", filter);
 }
 
 export function happened(event) {
-  events.unshift({ ...event, at: new Date().toLocaleTimeString() });
-  events.splice(LOG_MAX);
+  const item = made("li", null, { "data-path": event.path, "data-type": event.type });
+  const version = event.stat && event.type === "DATA_CHANGED" ? `, version ${event.stat.version}` : "";
+  const type = event.type.toLowerCase().replaceAll("_", " ");
+  item.append(made("time", new Date().toLocaleTimeString()), made("strong", type + version), made("span", event.path));
+  item.hidden = !isWanted(item);
+  $("log").prepend(item);
+  $("log").children[LOG_MAX]?.remove();
+  $("quiet").hidden = true;
 }
 
-export function log() {
-  const part = $("filter").value.toLowerCase();
-  const kind = $("kind").value;
-  const wanted = events.filter(event =>
-    event.path.toLowerCase().includes(part) && (kind === "" || event.type === kind));
-  $("log").replaceChildren(...wanted.map(event => {
-    const item = document.createElement("li");
-    const version = event.stat && event.type === "DATA_CHANGED" ? ` version ${event.stat.version}` : "";
-    const type = event.type.toLowerCase().replaceAll("_", " ");
-    item.append(made("time", event.at), made("strong", type + version), made("span", event.path));
-    return item;
-  }));
-  $("quiet").hidden = events.length > 0;
+function isWanted({ dataset }) {
+  return dataset.path.toLowerCase().includes($("filter").value.toLowerCase()) && ["", dataset.type].includes($("kind").value);
+}
+
+function filter() {
+  [...$("log").children].forEach(item => (item.hidden = !isWanted(item)));
 }

@@ -6,6 +6,9 @@ export function signIn(typed) {
   token = typed.trim();
 }
 
+/** Whom the token is of. */
+export const signedIn = () => (token.includes(":") ? token.slice(0, token.indexOf(":")) : "this peer's operator");
+
 export class Refusal extends Error {
   constructor(status, words) {
     super(words);

@@ -36,7 +36,7 @@ export function changed(path, type) {
 /** Marks a znode as the one that is looked at. */
 export function mark(path) {
   chosen = path;
-  branches.forEach((branch, its) => branch.name.toggleAttribute("aria-current", its === path));
+  branches.forEach((branch, its) => branch.name.setAttribute("aria-current", its === path));
 }
 
 export const parentOf = path => path.slice(0, Math.max(1, path.lastIndexOf("/")));
@@ -55,7 +55,7 @@ function add(path, name, hasChildren) {
   branch.toggle.hidden = !hasChildren;
   branch.toggle.addEventListener("click", () => (branch.open ? close(branch) : open(branch)));
   branch.name.addEventListener("click", () => choose(path));
-  branch.name.toggleAttribute("aria-current", path === chosen);
+  branch.name.setAttribute("aria-current", path === chosen);
   branch.item.append(branch.toggle, branch.name, branch.children);
   branches.set(path, branch);
   return branch;

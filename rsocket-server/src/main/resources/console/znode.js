@@ -1,21 +1,22 @@
 // One znode. It is changed by the version that was read: if there is a newer one, whoever saves sees it, and decides.
 
 import { change, get } from "./peer.js";
-import { $, ask, isPlain, made, shown, time } from "./text.js";
+import { $, ask, describe, isPlain, laidOut, made, shown, shownInLines, time } from "./text.js";
 import { childOf, mark, parentOf } from "./tree.js";
 
-const LINE_MAX = 1000;
 const CONFLICT = 409;
 const GONE = 404;
 const SOON_MILLIS = 300;
 
 let timer = null;
+let lines = 0; // how often a line was asked for: the last answer counts
+let chosen = null; // the path that was asked for last
 let at = null; // the znode as it was read; null for none
 
 export function start() {
   $("edit").addEventListener("submit", event => act(event, $("said"), save));
   $("remove").addEventListener("click", event => act(event, $("said"), remove));
-  $("undo").addEventListener("click", () => at && fill(at));
+  $("undo").addEventListener("click", undo);
   $("value").addEventListener("input", buttons);
   $("create").addEventListener("submit", event => act(event, $("create-said"), create));
 }
@@ -35,23 +36,49 @@ const isEdited = () => at !== null && at.text !== null && $("value").value !== f
 /** As a field gives it back, which knows one kind of line end. */
 const forField = text => text.replace(/\r\n?/g, "\n");
 
+/** With the line ends that the znode has. */
+const fromField = (typed, text) => (text.includes("\r\n") ? typed.replaceAll("\n", "\r\n") : typed);
+
+const hasMixedLineEnds = text => fromField(forField(text), text) !== text;
+
 export async function show(path) {
-  if (isEdited() && path !== at.path && !await ask(`Leave ${at.path} without saving?`, "Leave")) {
+  if (isEdited() && (path === at.path || !await ask(`Leave ${at.path} without saving?`, "Leave"))) {
     return;
   }
+  chosen = path;
   mark(path);
+  await read(path);
+}
+
+/** Shows what is there now, unless another znode is chosen before the answer comes. */
+async function read(path) {
   try {
-    fill(await get("znode", { path }));
+    const now = await get("znode", { path });
+    if (chosen === path) {
+      fill(now);
+    }
   } catch (failed) {
-    at = null;
-    $("path").textContent = shown(path);
-    say(failed.message);
-    $("edit").hidden = true;
+    if (chosen === path) {
+      empty(path, failed.message);
+    }
   }
 }
 
+function empty(path, why) {
+  at = null;
+  $("path").textContent = shown(path);
+  $("content").hidden = true;
+  say(why);
+}
+
+function undo() {
+  fill(at);
+  again(); // it may have changed while somebody was writing
+}
+
+/** Curator's semaphore has its line two levels below. */
 export function changed(path) {
-  if (at !== null && (path === at.path || parentOf(path) === at.path)) {
+  if (path === chosen || parentOf(path) === chosen || !$("line").hidden && parentOf(parentOf(path)) === chosen) {
     again();
   }
 }
@@ -65,26 +92,34 @@ export function again() {
 }
 
 async function readAgain() {
-  const read = at;
-  if (read === null) {
+  const before = at;
+  const path = chosen;
+  if (path === null) {
     return;
   }
+  const isStillShown = () => at === before && chosen === path;
   try {
-    const now = await get("znode", { path: read.path });
-    if (at !== read) {
-      return; // somebody went on meanwhile
-    }
-    if (!isEdited()) {
+    const now = await get("znode", { path });
+    if (!isStillShown()) {
+      again(); // what was shown meanwhile may be older than this
+    } else if (!isEdited() || at.path !== path) {
       fill(now);
-    } else if (now.stat.mzxid !== read.stat.mzxid) {
-      say(`This znode has changed meanwhile: it is at version ${now.stat.version}.`);
+    } else {
+      say(now.stat.mzxid === before.stat.mzxid ? "" : `This znode has ${whatBecameOf(before, now)}.`);
+      line(now);
     }
   } catch (failed) {
-    if (failed.status === GONE && at === read) {
+    if (failed.status === GONE && isStillShown() && isEdited()) {
       say("This znode has been deleted.");
+    } else if (failed.status === GONE && isStillShown()) {
+      empty(path, "This znode has been deleted.");
     }
   }
 }
+
+const whatBecameOf = (before, now) => (now.stat.czxid === before.stat.czxid
+  ? `changed meanwhile: it is at version ${now.stat.version}`
+  : "been deleted and created again");
 
 function say(news) {
   $("news").hidden = !news;
@@ -92,15 +127,18 @@ function say(news) {
 }
 
 function fill(znode) {
+  if (at?.path !== znode.path) {
+    $("line").hidden = true;
+  }
   at = znode;
   say("");
-  $("edit").hidden = false;
+  $("content").hidden = false;
   $("path").textContent = shown(znode.path);
   $("version").textContent = `version ${znode.stat.version}, ${znode.stat.dataLength} bytes`;
   const isText = znode.text !== null || znode.data === null;
   at.text = isText ? znode.text ?? "" : null;
   $("value").value = isText ? at.text : hex(znode.data);
-  $("value").readOnly = !isText || !znode.whole;
+  $("value").readOnly = !isText || !znode.whole || hasMixedLineEnds(at.text);
   $("value-hint").textContent = hint(znode, isText);
   $("said").textContent = "";
   buttons();
@@ -116,6 +154,9 @@ function hint(znode, isText) {
   if (!isText) {
     return "This is no text, so it is shown as bytes, and cannot be changed here.";
   }
+  if (hasMixedLineEnds(at.text)) {
+    return "This has line ends that a field cannot keep, so it cannot be changed here.";
+  }
   return isPlain(at.text) ? "" : "This has characters that are not seen. As JSON, they are spelled out.";
 }
 
@@ -128,66 +169,59 @@ function buttons() {
 }
 
 function layOut(text) {
-  let laidOut = null;
+  let json = null;
   try {
     const value = JSON.parse(text);
-    laidOut = typeof value === "object" && value !== null ? JSON.stringify(value, null, 2) : null;
+    json = typeof value === "object" && value !== null ? laidOut(text) : null;
   } catch (noJson) {
-    laidOut = text !== null && !isPlain(text) ? JSON.stringify(text) : null;
+    // it is shown as a text, if there is more to it than is seen
   }
-  $("json").hidden = laidOut === null;
-  $("laid-out").textContent = laidOut === null ? "" : laidOut.split("\n").map(shown).join("\n");
+  json ??= text !== null && !isPlain(text) ? JSON.stringify(text) : null;
+  $("json").hidden = json === null;
+  $("laid-out").textContent = shownInLines(json ?? "");
 }
 
 function stat({ stat, acl }) {
-  const lines = {
+  describe($("stat"), {
     "Created": `${time(stat.ctime)}, by ${stat.czxid}`,
     "Changed": `${time(stat.mtime)}, by ${stat.mzxid}`,
     "Versions": `data ${stat.version}, children ${stat.cversion}, access ${stat.aversion}`,
     "Children": stat.numChildren,
     "Session": stat.ephemeralOwner ?? "none: it stays",
     "Access": acl.join("\n"),
-  };
-  $("stat").replaceChildren(...Object.entries(lines).flatMap(([name, value]) => [
-    made("dt", name),
-    ...String(value).split("\n").map(each => made("dd", each)),
-  ]));
+  });
 }
 
 /** Who has a lock, or leads, and who waits. */
-async function line(znode) {
-  const children = [];
-  let after = null;
-  while (znode.stat.numChildren > 0 && znode.stat.numChildren <= LINE_MAX) {
-    const page = await get("znodes", { path: znode.path, ...(after === null ? {} : { after }) }).catch(() => null);
-    if (page === null) {
-      return;
-    }
-    children.push(...page.items);
-    after = page.next;
-    if (after === null) {
-      break;
-    }
-  }
-  if (at !== znode) {
+async function line({ path, stat }) {
+  const asked = ++lines;
+  const { items = [], more = 0, failure } = stat.numChildren === 0
+    ? {}
+    : await get("holders", { path }).catch(failed => ({ failure: failed.message }));
+  if (asked !== lines) {
     return;
   }
-  const number = name => /\d{10,}$/.exec(name)?.[0];
-  const waiting = children
-    .filter(child => child.stat.ephemeralOwner && number(child.name))
-    .sort((one, other) => Number(number(one.name)) - Number(number(other.name)));
-  $("line").hidden = waiting.length === 0;
-  $("waiting").replaceChildren(...waiting.map(child =>
-    made("li", `${child.name}, session ${child.stat.ephemeralOwner}, since ${time(child.stat.ctime)}`)));
+  $("line").hidden = items.length === 0 && !failure;
+  $("line-hint").textContent = shown(failure ?? (more > 0 ? `And ${more} more.` : ""));
+  $("waiting").replaceChildren(...items.map(place => {
+    const item = made("li", null, place.holds ? { class: "holds" } : {});
+    item.append(
+      made("span", `${place.name || "Somebody"} ${place.holds ? "holds" : "waits"}`),
+      " ",
+      made("span", `session ${place.session}, in line since ${time(place.since)}`, { class: "hint" }));
+    return item;
+  }));
 }
+
+/** Versions begin anew when a znode is created again. */
+const exactly = ({ path, stat }) => ({ path, version: stat.version, czxid: stat.czxid });
 
 async function save() {
   const { path } = at;
-  const value = $("value").value;
-  let version = at.stat.version;
-  for (;;) {
+  const value = fromField($("value").value, at.text);
+  for (let known = at; ;) {
     try {
-      await change("PUT", "znode", { path, version }, value);
+      await change("PUT", "znode", exactly(known), value);
       break;
     } catch (failed) {
       if (failed.status !== CONFLICT) {
@@ -195,21 +229,20 @@ async function save() {
       }
     }
     const now = await get("znode", { path });
-    const question = `${path} has changed since you read it. This is its version ${now.stat.version}. Overwrite it?`;
-    if (!await ask(question, "Overwrite", now.text ?? "(no text)")) {
+    if (!await ask(`${path} has ${whatBecameOf(known, now)}. Overwrite this?`, "Overwrite", now.text ?? "(no text)")) {
       return;
     }
-    version = now.stat.version;
+    known = now;
   }
-  fill(await get("znode", { path }));
+  await read(path);
 }
 
 async function remove() {
-  const { path, stat } = at;
-  if (await ask(`Delete ${path} for good?`, "Delete")) {
-    await change("DELETE", "znode", { path, version: stat.version });
+  const known = at;
+  if (await ask(`Delete ${known.path} for good?`, "Delete")) {
+    await change("DELETE", "znode", exactly(known));
     at = null;
-    await show(parentOf(path));
+    await show(parentOf(known.path));
   }
 }
 

@@ -85,9 +85,14 @@ public final class Browser implements AutoCloseable {
         call("POST", element(selector, "value"), Map.of("text", text));
     }
 
+    /** Into whatever has the focus; WebDriver has characters for keys like the arrows. */
+    public void press(String keys) throws IOException, InterruptedException {
+        call("POST", element(":focus", "value"), Map.of("text", keys));
+    }
+
     /** Empty while there is no such element, or nothing of it is seen. */
     public String text(String selector) throws IOException, InterruptedException {
-        return run("return document.querySelector(arguments[0])?.innerText ?? ''", selector)
+        return run("const it = document.querySelector(arguments[0]); return it?.checkVisibility() ? it.innerText : ''", selector)
                 .asText();
     }
 
@@ -103,9 +108,18 @@ public final class Browser implements AutoCloseable {
         Files.write(file, picture);
     }
 
-    /** As wide as a telephone, for example. */
+    /** Of the page, since a window cannot be as narrow as a telephone. */
     public void resize(int width, int height) throws IOException, InterruptedException {
-        call("POST", URI.create(session + "/window/rect"), Map.of("width", width, "height", height));
+        emulate("setDeviceMetricsOverride", Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
+    }
+
+    /** @param scheme light or dark */
+    public void prefer(String scheme) throws IOException, InterruptedException {
+        emulate("setEmulatedMedia", Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", scheme))));
+    }
+
+    private void emulate(String command, Map<String, ?> parameters) throws IOException, InterruptedException {
+        call("POST", URI.create(session + "/goog/cdp/execute"), Map.of("cmd", "Emulation." + command, "params", parameters));
     }
 
     private URI element(String selector, String action) throws IOException, InterruptedException {

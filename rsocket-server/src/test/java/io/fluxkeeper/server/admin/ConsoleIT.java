@@ -4,6 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.fluxkeeper.client.cli.Cli;
+import io.fluxkeeper.client.recipe.lock.DistributedLock;
+import io.fluxkeeper.client.recipe.lock.LockSpec;
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NodeExistsException;
 import io.fluxkeeper.core.PeerId;
@@ -28,6 +37,10 @@ import org.junit.jupiter.api.io.TempDir;
 class ConsoleIT {
     private static final Duration SOON = Duration.ofSeconds(40);
     private static final Path PICTURES = Path.of("target", "console");
+    private static final String ENTER = "\ue007";
+    private static final String LEFT = "\ue012";
+    private static final String RIGHT = "\ue014";
+    private static final String DOWN = "\ue015";
 
     @TempDir
     private static Path directory;
@@ -35,6 +48,7 @@ class ConsoleIT {
     private static EmbeddedEnsemble ensemble;
     private static FluxkeeperClient client;
     private static Browser browser;
+    private static String annasToken;
 
     @BeforeAll
     static void start() throws IOException, InterruptedException {
@@ -42,16 +56,43 @@ class ConsoleIT {
                 Browser.isInstalled(),
                 "the console is not tested: there is no chromedriver (apt-get install chromium chromium-driver)");
         Files.createDirectories(PICTURES);
-        ensemble = EmbeddedEnsemble.start(3, peer -> peer.set(ConfigKey.ADMIN, "127.0.0.1:0"))
+        ensemble = EmbeddedEnsemble.start(3, peer -> peer.set(ConfigKey.ADMIN, "127.0.0.1:0").set(ConfigKey.SUPER, "user:anna"))
                 .block(SOON);
         ensemble.ready().block(SOON);
         client = FluxkeeperClient.builder()
                 .addresses(ensemble.addresses().stream().map(Object::toString).toArray(String[]::new))
                 .connect()
                 .block(SOON);
-        set("/settings", "{\"greeting\":\"hello\",\"limits\":[1,2]}");
+        set("/settings", "{\"greeting\":\"hello\",\"limits\":[1,12345678901234567890]}");
+        annasToken = addAnna();
         browser = Browser.start(directory);
+        browser.resize(1200, 800);
         signInAtFollower();
+    }
+
+    /** A new ensemble has users once it has raised its version, a moment after its start. */
+    private static String addAnna() {
+        await().atMost(SOON).until(() -> command("--json", "settings").contains("\"enforceAcls\",\"value\":1,"));
+        command("users", "add", "--no-password", "anna");
+        return command("users", "token", "anna", "console").strip();
+    }
+
+    private static String command(String... words) {
+        PeerId peer = ensemble.peers().iterator().next();
+        Stream<String> options = Stream.of(
+                "-c",
+                ensemble.peer(peer).orElseThrow().clientAddress().toString(),
+                "--token-file",
+                ensemble.dataDirectory(peer).resolve("operator.token").toString());
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        int code = Cli.run(
+                Stream.concat(options, Stream.of(words)).toArray(String[]::new),
+                InputStream.nullInputStream(),
+                new PrintStream(out, true, StandardCharsets.UTF_8),
+                System.err,
+                new AtomicBoolean());
+        assertThat(code).isZero();
+        return out.toString(StandardCharsets.UTF_8);
     }
 
     private static void signInAtFollower() throws IOException, InterruptedException {
@@ -69,7 +110,12 @@ class ConsoleIT {
                 "#token",
                 Files.readString(ensemble.dataDirectory(shown).resolve("operator.token"))
                         .strip());
-        browser.click("#entrance button");
+        browser.press(ENTER);
+        browser.awaitText("#who", "this peer's operator");
+        browser.click("#leave");
+        browser.awaitText("#entrance", "Sign in");
+        browser.type("#token", "anna:" + annasToken + ENTER);
+        browser.awaitText("#who", "Signed in as anna");
         browser.awaitText("#link", "live");
         browser.awaitText("#tree", "settings");
     }
@@ -94,11 +140,18 @@ class ConsoleIT {
 
     /** Finds it by its name, which works wherever the tree is open. */
     private static void choose(String path) throws IOException, InterruptedException {
+        browser.awaitText("#tree", path.split("/", -1)[1]); // the follower has it
         browser.type("#sought", path.substring(path.lastIndexOf('/') + 1));
         browser.click("#search button");
         browser.awaitText("#found", path);
         browser.click("#found li:first-child button");
         browser.awaitText("#path", path);
+    }
+
+    private static void unfold(String details) throws IOException, InterruptedException {
+        if (!browser.run("return document.querySelector(arguments[0]).open", details).asBoolean()) {
+            browser.click(details + " summary");
+        }
     }
 
     private static String typed() throws IOException, InterruptedException {
@@ -113,8 +166,9 @@ class ConsoleIT {
     void aValueIsLaidOutAndChanged() throws Exception {
         choose("/settings");
         browser.awaitText("#json", "As JSON");
-        browser.click("#json summary");
+        unfold("#json");
         browser.awaitText("#laid-out", "\"greeting\": \"hello\",\n");
+        browser.awaitText("#laid-out", "    12345678901234567890\n");
         browser.photograph(PICTURES.resolve("znode.png"));
 
         browser.type("#value", "{\"greeting\":\"bye\"}");
@@ -130,19 +184,138 @@ class ConsoleIT {
         choose("/shared");
         awaitTyped("old");
         browser.type("#value", "mine");
-        set("/shared", "theirs");
+        set("/shared", "theirs\u202e");
         browser.awaitText("#news", "changed meanwhile");
 
         browser.click("#save");
-        browser.awaitText("#shown", "theirs");
+        browser.awaitText("#shown", "theirs\\u202e");
         browser.photograph(PICTURES.resolve("question.png"));
         browser.click("#question button[value=no]");
-        assertThat(value("/shared")).isEqualTo("theirs");
+        assertThat(value("/shared")).isEqualTo("theirs\u202e");
 
         browser.click("#save");
         browser.awaitText("#shown", "theirs");
         browser.click("#agree");
         await().atMost(SOON).until(() -> value("/shared").equals("mine"));
+    }
+
+    @Test
+    void aZnodeThatWasCreatedAgainIsNotOverwrittenUnasked() throws Exception {
+        set("/reborn", "old");
+        choose("/reborn");
+        awaitTyped("old");
+        browser.type("#value", "mine");
+        client.delete("/reborn").block(SOON);
+        set("/reborn", "theirs");
+
+        browser.click("#save");
+        browser.awaitText("#asked", "deleted and created again");
+        browser.click("#question button[value=no]");
+        assertThat(value("/reborn")).isEqualTo("theirs");
+
+        browser.awaitText("#news", "deleted and created again");
+        browser.click("#undo");
+        awaitTyped("theirs");
+    }
+
+    @Test
+    void editsOutliveAClickAndKeepLineEnds() throws Exception {
+        set("/windows", "a\r\nb");
+        choose("/windows");
+        awaitTyped("a\nb");
+        browser.type("#value", "a\nc");
+        choose("/windows");
+        browser.click("#save");
+        browser.awaitText("#version", "version 2");
+        assertThat(value("/windows")).isEqualTo("a\r\nc");
+    }
+
+    @Test
+    void aZnodeIsCreatedAndDeleted() throws Exception {
+        set("/parent", "");
+        choose("/parent");
+        unfold("#new");
+        browser.type("#child-value", "born");
+        browser.type("#child", "offspring" + ENTER);
+        browser.awaitText("#path", "/parent/offspring");
+        assertThat(value("/parent/offspring")).isEqualTo("born");
+
+        choose("/parent/offspring");
+        unfold("#about");
+        browser.click("#remove");
+        browser.awaitText("#asked", "Delete /parent/offspring");
+        browser.click("#agree");
+        await().atMost(SOON).until(() -> browser.text("#path").equals("/parent"));
+        assertThat(client.sync().then(client.exists("/parent/offspring")).blockOptional(SOON)).isEmpty();
+
+        browser.click("#found button");
+        browser.awaitText("#news", "does not exist");
+        assertThat(browser.text("#stat")).as("that of the parent").isEmpty();
+
+        browser.click("[data-view=changes]");
+        browser.type("#filter", "offspring");
+        browser.awaitText("#log", "created");
+        browser.click("#kind option[value=DELETED]");
+        browser.awaitText("#log", "deleted");
+        assertThat(browser.text("#log")).doesNotContain("created");
+        browser.click("#kind option");
+        browser.click("[data-view=znodes]");
+    }
+
+    @Test
+    void theTreeIsWalkedByKeys() throws Exception {
+        client.createWithParents("/!keys/below", null).block(SOON);
+        browser.awaitText("#tree", "!keys");
+        browser.click("#tree > li > button:not([aria-expanded])");
+        browser.press(DOWN + RIGHT);
+        browser.awaitText("#tree", "below");
+        browser.press(DOWN + ENTER);
+        browser.awaitText("#path", "/!keys/below");
+        browser.awaitText("#tree [aria-current=true]", "below");
+        browser.press(LEFT + LEFT);
+        assertThat(browser.text("#tree")).doesNotContain("below");
+    }
+
+    @Test
+    void everyViewFitsATelephoneAndHasDarkColours() throws Exception {
+        String path = "/a-name-that-is-much-longer-than-a-telephone-is-wide_" + "x".repeat(40);
+        set(path, "{\"long\":\"" + "y".repeat(100) + "\"}");
+        choose(path);
+        browser.click("[data-view=changes]");
+        browser.type("#filter", "/");
+        String ground = "return getComputedStyle(document.body).backgroundColor";
+        assertThat(browser.run(ground).asText()).isEqualTo("rgb(243, 245, 244)");
+        browser.prefer("dark");
+        assertThat(browser.run(ground).asText()).isEqualTo("rgb(16, 20, 18)");
+        browser.resize(360, 900);
+        try {
+            assertThatItFits("peers", "semanticsVersion");
+            assertThatItFits("clients", "127.0.0.1:");
+            assertThatItFits("changes", path);
+            assertThatItFits("znodes", path);
+        } finally {
+            browser.prefer("light");
+            browser.resize(1200, 800);
+        }
+    }
+
+    private static void assertThatItFits(String view, String shown) throws IOException, InterruptedException {
+        browser.click("[data-view=" + view + "]");
+        browser.awaitText("#" + view, shown);
+        browser.photograph(PICTURES.resolve("telephone-" + view + ".png"));
+        assertThat(browser.run("return innerWidth").asInt()).isEqualTo(360);
+        assertThat(browser.run("return document.documentElement.scrollWidth").asInt()).as(view).isLessThanOrEqualTo(360);
+    }
+
+    @Test
+    void peersAreShownWithTheirLagAndDisks() throws Exception {
+        browser.click("[data-view=peers]");
+        await().atMost(SOON).untilAsserted(() -> assertThat(browser.text("#peer-table").lines().skip(1))
+                .hasSize(3)
+                .allMatch(peer -> peer.matches(".*\t(leading|following)\t0\t[0-9.]+ GiB\t[0-9.]+ ms\t.*")));
+        browser.awaitText("#this-peer", "Last backup");
+        browser.awaitText("#settings", "enforceAcls");
+        browser.click("[data-view=znodes]");
     }
 
     @Test
@@ -154,7 +327,7 @@ class ConsoleIT {
 
         awaitTyped(written);
         browser.awaitText("#value-hint", "characters that are not seen");
-        browser.click("#json summary");
+        unfold("#json");
         browser.awaitText("#laid-out", "\\u202egnp.exe");
         assertThat(browser.run("return document.querySelectorAll('main b, main img').length")
                         .asInt())
@@ -165,19 +338,22 @@ class ConsoleIT {
     @Test
     void theTreeFollowsAndShowsWhoHasALock() throws Exception {
         client.create("/lock", null).block(SOON);
-        browser.awaitText("#tree", "lock");
         choose("/lock");
-        client.create("/lock/b-", null, CreateMode.EPHEMERAL_SEQUENTIAL).block(SOON);
-        client.create("/lock/a-", null, CreateMode.EPHEMERAL_SEQUENTIAL).block(SOON);
+        for (String reader : List.of("ada", "bob")) {
+            DistributedLock.of(LockSpec.shared("/lock").heldBy(reader)).acquire(client).block(SOON);
+        }
+        client.create("/lock/a-", "eve".getBytes(StandardCharsets.UTF_8), CreateMode.EPHEMERAL_SEQUENTIAL).block(SOON);
 
-        browser.awaitText("#waiting li:nth-child(1)", "b-0000000000");
-        browser.awaitText("#waiting li:nth-child(2)", "a-0000000001");
+        browser.awaitText("#waiting li:nth-child(1)", "ada holds");
+        browser.awaitText("#waiting li:nth-child(2)", "bob holds");
+        browser.awaitText("#waiting li:nth-child(3)", "eve waits");
+        browser.photograph(PICTURES.resolve("lock.png"));
         browser.click("[data-view=clients]");
         browser.awaitText("#client-table", "127.0.0.1:");
         browser.click("[data-view=changes]");
         browser.type("#filter", "/lock/a");
-        browser.awaitText("#log", "/lock/a-0000000001");
-        assertThat(browser.text("#log")).doesNotContain("/lock/b-");
+        browser.awaitText("#log", "/lock/a-0000000002");
+        assertThat(browser.text("#log")).doesNotContain("shared-lock");
         browser.photograph(PICTURES.resolve("changes.png"));
         browser.click("[data-view=znodes]");
     }
@@ -194,17 +370,13 @@ class ConsoleIT {
         browser.click("[data-view=znodes]");
 
         set("/after", "the leader");
+        browser.awaitText("#tree", "after"); // which only the stream of changes tells
+        browser.awaitText("#link", "live");
         choose("/after");
         awaitTyped("the leader");
         browser.type("#value", "its successor");
         browser.click("#save");
         await().atMost(SOON).until(() -> value("/after").equals("its successor"));
-        browser.resize(400, 800);
-        assertThat(browser.run("return document.documentElement.scrollWidth <= innerWidth")
-                        .asBoolean())
-                .isTrue();
-        browser.photograph(PICTURES.resolve("telephone.png"));
-        browser.resize(1200, 900);
         ensemble.start(leader).block(SOON);
     }
 }
