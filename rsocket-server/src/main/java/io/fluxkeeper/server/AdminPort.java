@@ -1,8 +1,5 @@
 package io.fluxkeeper.server;
 
-import io.fluxkeeper.server.admin.DisksPage;
-import io.fluxkeeper.server.admin.SettingsPage;
-import io.fluxkeeper.server.admin.HoldersPage;
 import io.fluxkeeper.link.Loops;
 import io.fluxkeeper.link.tls.TlsFiles;
 import io.fluxkeeper.server.admin.AdminListener;
@@ -11,12 +8,15 @@ import io.fluxkeeper.server.admin.ChangesPage;
 import io.fluxkeeper.server.admin.CommandsPage;
 import io.fluxkeeper.server.admin.ConnectionsPage;
 import io.fluxkeeper.server.admin.ConsolePage;
+import io.fluxkeeper.server.admin.DisksPage;
 import io.fluxkeeper.server.admin.EnsemblePage;
 import io.fluxkeeper.server.admin.Exposition;
 import io.fluxkeeper.server.admin.FindPage;
+import io.fluxkeeper.server.admin.HoldersPage;
 import io.fluxkeeper.server.admin.Inquiry;
 import io.fluxkeeper.server.admin.Page;
 import io.fluxkeeper.server.admin.PeersByClient;
+import io.fluxkeeper.server.admin.SettingsPage;
 import io.fluxkeeper.server.admin.StatusPage;
 import io.fluxkeeper.server.admin.Vitals;
 import io.fluxkeeper.server.admin.ZnodePage;

@@ -1,15 +1,7 @@
 package io.fluxkeeper.server;
 
-import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.store.MvStateStores;
-import io.fluxkeeper.core.store.StateStore;
-import io.fluxkeeper.server.Outcomes.Outcome;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
-import java.util.Locale;
-import java.util.Map;
 import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.MalformedBytesException;
 import io.fluxkeeper.core.consensus.EnsembleMemory;
 import io.fluxkeeper.core.consensus.Members;
@@ -22,7 +14,10 @@ import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.StrangersText;
 import io.fluxkeeper.core.state.Transaction;
 import io.fluxkeeper.core.state.TransactionCodec;
+import io.fluxkeeper.core.store.MvStateStores;
+import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.core.znode.Identity;
+import io.fluxkeeper.server.Outcomes.Outcome;
 import io.fluxkeeper.server.migration.Tool;
 import java.io.Closeable;
 import java.io.IOException;
@@ -30,7 +25,12 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -81,7 +81,8 @@ final class InspectCommand extends Tool {
             throw new IOException(directory + " is no data directory of a peer: it has no journal."
                     + " If that is elsewhere, name it with --journal");
         }
-        try (Closeable lock = Files.exists(data.path(LOCK)) ? data.tryLock(LOCK) : () -> {}) { // a peer would have made it
+        try (Closeable lock =
+                Files.exists(data.path(LOCK)) ? data.tryLock(LOCK) : () -> {}) { // a peer would have made it
             if (lock == null) {
                 throw new IOException("a peer runs on " + directory + ": stop it, or copy the directory");
             }
@@ -89,10 +90,12 @@ final class InspectCommand extends Tool {
             out.println("peer " + peer + " of ensemble " + Long.toHexString(journal.ensembleId()) + ", "
                     + journal.membership());
             out.println("members: " + members(files));
-            out.println("journal: " + (journal.entries().size() + journal.accepted().size()) + " transactions behind "
-                    + journal.base() + ", committed up to " + journal.committed());
+            out.println(
+                    "journal: " + (journal.entries().size() + journal.accepted().size()) + " transactions behind "
+                            + journal.base() + ", committed up to " + journal.committed());
             List<String> lines = lines(journal, outcomes(new MvStateStores(files, peer), journal, out));
-            lines.subList(Math.max(0, lines.size() - Math.max(0, last)), lines.size()).forEach(out::println);
+            lines.subList(Math.max(0, lines.size() - Math.max(0, last)), lines.size())
+                    .forEach(out::println);
         }
     }
 
@@ -192,7 +195,9 @@ final class InspectCommand extends Tool {
 
     private boolean isWanted(String target) {
         String wanted = path;
-        return wanted == null || target.equals(wanted) || target.startsWith(wanted.endsWith("/") ? wanted : wanted + "/");
+        return wanted == null
+                || target.equals(wanted)
+                || target.startsWith(wanted.endsWith("/") ? wanted : wanted + "/");
     }
 
     private static String who(List<Identity> identities) {

@@ -4,15 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.client.BadVersionException;
-import io.fluxkeeper.core.znode.CreateMode;
-import java.util.Arrays;
-import java.util.stream.Stream;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.server.config.ConfigKey;
 import io.fluxkeeper.server.config.ConfigText;
 import io.fluxkeeper.server.config.ServerConfig;
@@ -27,9 +25,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -116,14 +116,19 @@ class BackupTest {
             before = tree(client);
             file = backUp(old);
             writeWhatRequestsDoNotTell(client);
-            lost = client.set("/a", "later".getBytes(StandardCharsets.UTF_8)).block(SOON).zxid();
+            lost = client.set("/a", "later".getBytes(StandardCharsets.UTF_8))
+                    .block(SOON)
+                    .zxid();
             client.close().block(SOON);
         } finally {
             old.stop().block(SOON);
         }
 
         assertThat(inspect(old.dataDirectory(), "--path", "/a", "--last", "1"))
-                .contains("peer 1 of ensemble ", "members: 1\n", " by peer 1 [ip:127.0.0.1] SetData /a => data changed /a");
+                .contains(
+                        "peer 1 of ensemble ",
+                        "members: 1\n",
+                        " by peer 1 [ip:127.0.0.1] SetData /a => data changed /a");
         assertThatOutcomesAreShown(old.dataDirectory(), "refused: BAD_VERSION");
 
         Path data = directory.resolve("new");
@@ -133,7 +138,9 @@ class BackupTest {
             restored.ready().block(SOON);
             FluxkeeperClient client = connect(restored);
             assertThat(tree(client)).isEqualTo(before).hasSize(501);
-            assertThat(client.set("/a", "new".getBytes(StandardCharsets.UTF_8)).block(SOON).zxid())
+            assertThat(client.set("/a", "new".getBytes(StandardCharsets.UTF_8))
+                            .block(SOON)
+                            .zxid())
                     .as("the number of a fence, however far the old ensemble has come")
                     .isGreaterThan(Zxid.of(lost.epoch(), Zxid.COUNTER_MAX));
             writeWhatRequestsDoNotTell(client);
@@ -177,7 +184,10 @@ class BackupTest {
     private static String inspect(Path data, String... options) throws Tools.FailedException {
         ByteArrayOutputStream told = new ByteArrayOutputStream();
         new Tools(new PrintStream(told, true, StandardCharsets.UTF_8))
-                .run(InspectCommand.NAME, Stream.concat(Stream.of(data.toString()), Stream.of(options)).toArray(String[]::new));
+                .run(
+                        InspectCommand.NAME,
+                        Stream.concat(Stream.of(data.toString()), Stream.of(options))
+                                .toArray(String[]::new));
         return told.toString(StandardCharsets.UTF_8);
     }
 

@@ -1,13 +1,12 @@
 package io.fluxkeeper.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
-
-import io.fluxkeeper.client.FluxkeeperClient;
-import io.fluxkeeper.core.znode.CreateMode;
-import reactor.core.publisher.Flux;
 import static org.awaitility.Awaitility.await;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.server.config.ConfigKey;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -29,6 +28,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import reactor.core.publisher.Flux;
 
 /** What the console asks a real peer for, and scripts may too. */
 @Timeout(60)
@@ -111,8 +111,10 @@ class ConsoleRoutesTest {
 
     @Test
     void aZnodeThatWasCreatedAgainIsAnotherOne() throws Exception {
-        await().atMost(SOON).until(() -> done("GET", "/settings", null).get("enforceAcls").asInt() == 1);
-        String first = "/znode?path=/again&version=0&czxid=" + done("POST", "/znode?path=/again", "").at("/stat/czxid").asText();
+        await().atMost(SOON)
+                .until(() -> done("GET", "/settings", null).get("enforceAcls").asInt() == 1);
+        String first = "/znode?path=/again&version=0&czxid="
+                + done("POST", "/znode?path=/again", "").at("/stat/czxid").asText();
         done("DELETE", first, null);
         refused(404, "/again does not exist", "PUT", first);
         done("POST", "/znode?path=/again", "");
@@ -123,16 +125,23 @@ class ConsoleRoutesTest {
 
     @Test
     void theHoldersOfALongLineAreNamed() throws Exception {
-        FluxkeeperClient client = FluxkeeperClient.builder().addresses(server.clientAddress().toString()).connect().block(SOON);
+        FluxkeeperClient client = FluxkeeperClient.builder()
+                .addresses(server.clientAddress().toString())
+                .connect()
+                .block(SOON);
         client.create("/line", null).block(SOON);
-        client.create("/line/z-lock-", "first".getBytes(StandardCharsets.UTF_8), CreateMode.EPHEMERAL_SEQUENTIAL).block(SOON);
+        client.create("/line/z-lock-", "first".getBytes(StandardCharsets.UTF_8), CreateMode.EPHEMERAL_SEQUENTIAL)
+                .block(SOON);
         Flux.range(0, 1_100)
                 .flatMap(i -> client.create("/line/a-lock-", null, CreateMode.EPHEMERAL_SEQUENTIAL))
                 .blockLast(SOON);
 
         JsonNode line = done("GET", "/holders?path=/line", null);
         assertThat(line.at("/items/0/name").asText()).isEqualTo("first");
-        assertThat(line.findValuesAsText("holds")).hasSize(100).startsWith("true").containsOnlyOnce("true");
+        assertThat(line.findValuesAsText("holds"))
+                .hasSize(100)
+                .startsWith("true")
+                .containsOnlyOnce("true");
         assertThat(line.get("more").asInt()).isEqualTo(1_001);
         client.close().block(SOON);
     }

@@ -119,7 +119,10 @@ public final class Restoration {
      */
     private static StateMeta ahead(StateMeta meta) {
         Zxid slot = Zxid.of(meta.applied().epoch() + EPOCHS_AHEAD, 1);
-        return new StateMeta(slot, Entry.after(meta.applied(), meta.chain(), slot, new byte[0]).chain(), meta.digest());
+        return new StateMeta(
+                slot,
+                Entry.after(meta.applied(), meta.chain(), slot, new byte[0]).chain(),
+                meta.digest());
     }
 
     private static StateMachine load(Source backup) throws IOException {

@@ -339,8 +339,13 @@ public sealed interface ServerReply {
      * @param appendMicrosMax the longest
      * @param freeBytes on the journal's disk; null before the peer has looked
      */
-    record Measured(Zxid zxid, PeerId peer, int appends, long appendMicros, long appendMicrosMax, @Nullable Long freeBytes)
-            implements ServerReply, Brief {}
+    record Measured(
+            Zxid zxid,
+            PeerId peer,
+            int appends,
+            long appendMicros,
+            long appendMicrosMax,
+            @Nullable Long freeBytes) implements ServerReply, Brief {}
 
     /** This peer leads no more. */
     record HandedOver(Zxid zxid) implements ServerReply, Brief {}

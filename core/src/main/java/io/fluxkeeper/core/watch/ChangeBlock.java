@@ -1,14 +1,14 @@
 package io.fluxkeeper.core.watch;
 
-import java.nio.charset.StandardCharsets;
-import io.fluxkeeper.core.tree.ChangeType;
-import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.tree.Change;
+import io.fluxkeeper.core.tree.ChangeType;
 import io.fluxkeeper.core.value.ValueName;
 import io.fluxkeeper.core.znode.AclCodec;
 import io.fluxkeeper.core.znode.StatCodec;
+import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Consumer;

@@ -92,7 +92,9 @@ public final class Browser implements AutoCloseable {
 
     /** Empty while there is no such element, or nothing of it is seen. */
     public String text(String selector) throws IOException, InterruptedException {
-        return run("const it = document.querySelector(arguments[0]); return it?.checkVisibility() ? it.innerText : ''", selector)
+        return run(
+                        "const it = document.querySelector(arguments[0]); return it?.checkVisibility() ? it.innerText : ''",
+                        selector)
                 .asText();
     }
 
@@ -110,16 +112,23 @@ public final class Browser implements AutoCloseable {
 
     /** Of the page, since a window cannot be as narrow as a telephone. */
     public void resize(int width, int height) throws IOException, InterruptedException {
-        emulate("setDeviceMetricsOverride", Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
+        emulate(
+                "setDeviceMetricsOverride",
+                Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
     }
 
     /** @param scheme light or dark */
     public void prefer(String scheme) throws IOException, InterruptedException {
-        emulate("setEmulatedMedia", Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", scheme))));
+        emulate(
+                "setEmulatedMedia",
+                Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", scheme))));
     }
 
     private void emulate(String command, Map<String, ?> parameters) throws IOException, InterruptedException {
-        call("POST", URI.create(session + "/goog/cdp/execute"), Map.of("cmd", "Emulation." + command, "params", parameters));
+        call(
+                "POST",
+                URI.create(session + "/goog/cdp/execute"),
+                Map.of("cmd", "Emulation." + command, "params", parameters));
     }
 
     private URI element(String selector, String action) throws IOException, InterruptedException {

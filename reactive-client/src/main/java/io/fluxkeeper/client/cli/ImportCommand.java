@@ -1,17 +1,15 @@
 package io.fluxkeeper.client.cli;
 
-import io.fluxkeeper.client.MultiBuilder;
-import io.fluxkeeper.client.RefusedException;
-import io.fluxkeeper.core.protocol.Operation;
-import java.util.Map;
-import java.util.function.Predicate;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fluxkeeper.client.CreateSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.MultiBuilder;
 import io.fluxkeeper.client.NodeExistsException;
+import io.fluxkeeper.client.RefusedException;
+import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.io.IOException;
@@ -21,8 +19,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -53,7 +53,9 @@ final class ImportCommand extends ServiceCommand {
     private static final ObjectMapper JSON = new ObjectMapper().enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
     private static final List<String> FIELDS = List.of("path", "data", "dataBase64", "acl");
 
-    @Option(names = "--overwrite", description = "Give znodes that are there already the data of the file, and its ACL if a line has one.")
+    @Option(
+            names = "--overwrite",
+            description = "Give znodes that are there already the data of the file, and its ACL if a line has one.")
     private boolean overwrite;
 
     @Option(
@@ -76,7 +78,8 @@ final class ImportCommand extends ServiceCommand {
     private @Nullable String first;
 
     /** One line. @param acl null for open to all @param namesAcl if not, a znode that is there keeps its own */
-    private record Wanted(String path, byte @Nullable [] data, @Nullable List<Acl> acl, boolean namesAcl) {
+    private record Wanted(
+            String path, byte @Nullable [] data, @Nullable List<Acl> acl, boolean namesAcl) {
         boolean isRoot() {
             return path.equals("/");
         }
@@ -222,8 +225,11 @@ final class ImportCommand extends ServiceCommand {
         }
         return Flux.fromIterable(batch)
                 .flatMapSequential(znode -> isToBeReplaced(client, znode).map(there -> Map.entry(znode, there)))
-                .reduceWith(client::multi, (multi, line) ->
-                        line.getValue() ? replace(multi, line.getKey()) : multi.create(line.getKey().spec()))
+                .reduceWith(
+                        client::multi,
+                        (multi, line) -> line.getValue()
+                                ? replace(multi, line.getKey())
+                                : multi.create(line.getKey().spec()))
                 .flatMap(MultiBuilder::commit)
                 .thenReturn(batch.size())
                 .flux()

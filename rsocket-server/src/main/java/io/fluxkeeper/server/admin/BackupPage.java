@@ -106,7 +106,8 @@ public final class BackupPage implements Page {
 
     /** Fails when the time is over, which cuts the connection: an answer that ends in order would pass for a whole backup. */
     static Flux<byte[]> within(Duration time, Flux<byte[]> parts) {
-        Mono<byte[]> late = Mono.error(() -> new IOException("the backup was not taken within " + time.toMinutes() + " minutes"));
+        Mono<byte[]> late =
+                Mono.error(() -> new IOException("the backup was not taken within " + time.toMinutes() + " minutes"));
         return Flux.defer(() -> {
             AtomicBoolean whole = new AtomicBoolean();
             return parts.doOnComplete(() -> whole.set(true))

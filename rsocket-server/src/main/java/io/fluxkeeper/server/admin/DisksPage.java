@@ -25,8 +25,8 @@ public record DisksPage(PeersByClient peers) implements Page {
     }
 
     private Mono<Map<String, @Nullable Object>> disk(String address, @Nullable String token) {
-        Mono<FluxkeeperClient> client = Mono.defer(
-                        () -> peers.only(address).builder(token).withoutSession().connect())
+        Mono<FluxkeeperClient> client = Mono.defer(() ->
+                        peers.only(address).builder(token).withoutSession().connect())
                 .subscribeOn(Schedulers.boundedElastic());
         return Mono.usingWhen(client, connected -> connected.peer().measure(), FluxkeeperClient::close)
                 .map(measured -> json(address, measured))

@@ -32,22 +32,24 @@ public record HoldersPage(Inquiry inquiry) implements Page {
 
     /** Curator's semaphore has its znodes one level deeper. */
     private Mono<Answer> leases(ZnodePath path) {
-        return Mono.zip(lineIfAny(path.child(LockLine.LEASES)), lineIfAny(path.child(LockLine.LOCKS)), (given, wanting) -> {
-            List<LockLine.Place> places = given.size() == 0 ? List.of() : given.leases(wanting);
-            return json(places, Math.max(places.size(), given.size()));
-        });
+        return Mono.zip(
+                lineIfAny(path.child(LockLine.LEASES)), lineIfAny(path.child(LockLine.LOCKS)), (given, wanting) -> {
+                    List<LockLine.Place> places = given.size() == 0 ? List.of() : given.leases(wanting);
+                    return json(places, Math.max(places.size(), given.size()));
+                });
     }
 
     private Mono<LockLine> lineIfAny(ZnodePath path) {
-        return line(path)
-                .onErrorReturn(
-                        BadQuery.having(HttpResponseStatus.NOT_FOUND),
-                        new LockLine(ITEMS_MAX));
+        return line(path).onErrorReturn(BadQuery.having(HttpResponseStatus.NOT_FOUND), new LockLine(ITEMS_MAX));
     }
 
     private Mono<LockLine> line(ZnodePath path) {
         return page(path, null)
-                .expand(page -> page.more() ? page(path, page.children().get(page.children().size() - 1).name()) : Mono.empty())
+                .expand(page -> page.more()
+                        ? page(
+                                path,
+                                page.children().get(page.children().size() - 1).name())
+                        : Mono.empty())
                 .flatMapIterable(ServerReply.Listed::children)
                 .collect(() -> new LockLine(ITEMS_MAX), LockLine::add);
     }
@@ -59,7 +61,9 @@ public record HoldersPage(Inquiry inquiry) implements Page {
                 return Mono.error(new BadQuery(path + " has more than " + CHILDREN_MAX
                         + " children: if it is a lock, fluxkeeper holders tells who has it"));
             }
-            return page.children().stream().anyMatch(HoldersPage::isEphemeral) ? list(path, after, true) : Mono.just(page);
+            return page.children().stream().anyMatch(HoldersPage::isEphemeral)
+                    ? list(path, after, true)
+                    : Mono.just(page);
         });
     }
 

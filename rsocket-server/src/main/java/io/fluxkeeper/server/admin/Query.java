@@ -83,7 +83,8 @@ public final class Query {
         }
         int colon = text.indexOf(':');
         try {
-            return Zxid.of(Long.parseLong(text.substring(0, Math.max(0, colon))), Long.parseLong(text.substring(colon + 1)));
+            return Zxid.of(
+                    Long.parseLong(text.substring(0, Math.max(0, colon))), Long.parseLong(text.substring(colon + 1)));
         } catch (IllegalArgumentException wrong) {
             throw new Page.BadQuery(name + " is a zxid like 4:17, not \"" + text + "\"");
         }

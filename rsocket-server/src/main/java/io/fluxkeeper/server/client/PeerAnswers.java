@@ -34,7 +34,7 @@ final class PeerAnswers {
                     appends.times(),
                     appends.medianNanos() / 1_000,
                     appends.longestNanos() / 1_000,
- freeBytes < 0 ? null : freeBytes);
+                    freeBytes < 0 ? null : freeBytes);
         }
         return answer;
     }

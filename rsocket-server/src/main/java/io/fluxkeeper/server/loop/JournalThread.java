@@ -1,6 +1,5 @@
 package io.fluxkeeper.server.loop;
 
-import java.util.concurrent.atomic.AtomicLong;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.DiskRoom;
 import io.fluxkeeper.core.consensus.DurableRecord;
@@ -17,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

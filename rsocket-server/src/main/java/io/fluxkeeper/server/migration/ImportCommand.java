@@ -1,11 +1,11 @@
 package io.fluxkeeper.server.migration;
 
-import java.io.InputStream;
-import java.io.BufferedInputStream;
 import io.fluxkeeper.core.backup.BackupReader;
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
+import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;

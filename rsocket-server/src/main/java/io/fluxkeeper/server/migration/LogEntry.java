@@ -1,9 +1,9 @@
 package io.fluxkeeper.server.migration;
 
-import java.util.Arrays;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.zip.Adler32;
 
 /** As much of ZooKeeper's log as the head of an entry claims for it. The length in that head is under no checksum. */

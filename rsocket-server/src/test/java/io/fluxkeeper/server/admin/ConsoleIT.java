@@ -4,28 +4,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.NodeExistsException;
 import io.fluxkeeper.client.cli.Cli;
 import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.client.recipe.lock.LockSpec;
-import java.io.ByteArrayOutputStream;
-import java.io.InputStream;
-import java.io.PrintStream;
-import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Stream;
-import io.fluxkeeper.client.FluxkeeperClient;
-import io.fluxkeeper.client.NodeExistsException;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.browser.Browser;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.server.EmbeddedEnsemble;
 import io.fluxkeeper.server.config.ConfigKey;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -56,7 +56,8 @@ class ConsoleIT {
                 Browser.isInstalled(),
                 "the console is not tested: there is no chromedriver (apt-get install chromium chromium-driver)");
         Files.createDirectories(PICTURES);
-        ensemble = EmbeddedEnsemble.start(3, peer -> peer.set(ConfigKey.ADMIN, "127.0.0.1:0").set(ConfigKey.SUPER, "user:anna"))
+        ensemble = EmbeddedEnsemble.start(
+                        3, peer -> peer.set(ConfigKey.ADMIN, "127.0.0.1:0").set(ConfigKey.SUPER, "user:anna"))
                 .block(SOON);
         ensemble.ready().block(SOON);
         client = FluxkeeperClient.builder()
@@ -149,7 +150,8 @@ class ConsoleIT {
     }
 
     private static void unfold(String details) throws IOException, InterruptedException {
-        if (!browser.run("return document.querySelector(arguments[0]).open", details).asBoolean()) {
+        if (!browser.run("return document.querySelector(arguments[0]).open", details)
+                .asBoolean()) {
             browser.click(details + " summary");
         }
     }
@@ -246,7 +248,8 @@ class ConsoleIT {
         browser.awaitText("#asked", "Delete /parent/offspring");
         browser.click("#agree");
         await().atMost(SOON).until(() -> browser.text("#path").equals("/parent"));
-        assertThat(client.sync().then(client.exists("/parent/offspring")).blockOptional(SOON)).isEmpty();
+        assertThat(client.sync().then(client.exists("/parent/offspring")).blockOptional(SOON))
+                .isEmpty();
 
         browser.click("#found button");
         browser.awaitText("#news", "does not exist");
@@ -304,15 +307,19 @@ class ConsoleIT {
         browser.awaitText("#" + view, shown);
         browser.photograph(PICTURES.resolve("telephone-" + view + ".png"));
         assertThat(browser.run("return innerWidth").asInt()).isEqualTo(360);
-        assertThat(browser.run("return document.documentElement.scrollWidth").asInt()).as(view).isLessThanOrEqualTo(360);
+        assertThat(browser.run("return document.documentElement.scrollWidth").asInt())
+                .as(view)
+                .isLessThanOrEqualTo(360);
     }
 
     @Test
     void peersAreShownWithTheirLagAndDisks() throws Exception {
         browser.click("[data-view=peers]");
-        await().atMost(SOON).untilAsserted(() -> assertThat(browser.text("#peer-table").lines().skip(1))
-                .hasSize(3)
-                .allMatch(peer -> peer.matches(".*\t(leading|following)\t0\t[0-9.]+ GiB\t[0-9.]+ ms\t.*")));
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(
+                                browser.text("#peer-table").lines().skip(1))
+                        .hasSize(3)
+                        .allMatch(peer -> peer.matches(".*\t(leading|following)\t0\t[0-9.]+ GiB\t[0-9.]+ ms\t.*")));
         browser.awaitText("#this-peer", "Last backup");
         browser.awaitText("#settings", "enforceAcls");
         browser.click("[data-view=znodes]");
@@ -340,9 +347,12 @@ class ConsoleIT {
         client.create("/lock", null).block(SOON);
         choose("/lock");
         for (String reader : List.of("ada", "bob")) {
-            DistributedLock.of(LockSpec.shared("/lock").heldBy(reader)).acquire(client).block(SOON);
+            DistributedLock.of(LockSpec.shared("/lock").heldBy(reader))
+                    .acquire(client)
+                    .block(SOON);
         }
-        client.create("/lock/a-", "eve".getBytes(StandardCharsets.UTF_8), CreateMode.EPHEMERAL_SEQUENTIAL).block(SOON);
+        client.create("/lock/a-", "eve".getBytes(StandardCharsets.UTF_8), CreateMode.EPHEMERAL_SEQUENTIAL)
+                .block(SOON);
 
         browser.awaitText("#waiting li:nth-child(1)", "ada holds");
         browser.awaitText("#waiting li:nth-child(2)", "bob holds");

@@ -2,8 +2,6 @@ package io.fluxkeeper.server.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.stream.IntStream;
-import java.util.stream.Collectors;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.server.EmbeddedEnsemble;
 import java.nio.charset.StandardCharsets;
@@ -11,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -81,9 +81,12 @@ class ExportCommandTest {
     @Test
     void nothingIsWrittenBehindALineThatIsRefused() {
         shell.run("create", "-p", "/stop/there");
-        String many = IntStream.range(0, 250).mapToObj(i -> "{\"path\":\"/stop/" + i + "\"}\n").collect(Collectors.joining());
+        String many = IntStream.range(0, 250)
+                .mapToObj(i -> "{\"path\":\"/stop/" + i + "\"}\n")
+                .collect(Collectors.joining());
         String lines = many + "{\"path\":\"/stop/there\"}\n{\"path\":\"/stop/later\"}";
-        assertThat(shell.withInput(lines, "import", "-").err()).contains("/stop/there exists already; 250 were written");
+        assertThat(shell.withInput(lines, "import", "-").err())
+                .contains("/stop/there exists already; 250 were written");
         assertThat(shell.run("get", "/stop/later").err()).contains("NO_NODE");
         assertThat(shell.withInput(lines, "import", "--overwrite", "-").out()).isEqualTo("252 znodes\n");
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import java.nio.ByteBuffer;
 import io.fluxkeeper.server.FluxkeeperServer;
 import io.fluxkeeper.server.Main;
 import io.fluxkeeper.server.RestoredPeers;
@@ -14,6 +13,7 @@ import io.fluxkeeper.server.migration.ImportCommand;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -203,7 +203,10 @@ class ImportTest {
         Files.move(logs.resolve("log.3"), files.resolve("log.1"));
         assertThatThrownBy(() -> importing(files, "--out", backup)).hasMessageContaining("2 znodes cannot come along");
         assertThat(importing(files, "--out", backup, "--skip"))
-                .contains("/long: the identities of an ACL", "/long/child: its parent", "takes 1 MiB of the heap: each peer needs -Xmx171m");
+                .contains(
+                        "/long: the identities of an ACL",
+                        "/long/child: its parent",
+                        "takes 1 MiB of the heap: each peer needs -Xmx171m");
         try (RestoredPeers peers = new RestoredPeers(directory, "multi-paxos")) {
             peers.restore(1, backup);
             peers.start(1).ready().block(SOON);
