@@ -337,15 +337,10 @@ public sealed interface ServerReply {
      * @param appends how many times are counted; 0 for a peer that has written nothing
      * @param appendMicros half of them took at most so long
      * @param appendMicrosMax the longest
-     * @param freeBytes on the journal's disk; null before the peer has looked
+     * @param freeBytes on the journal's disk; -1 before the peer has looked
      */
-    record Measured(
-            Zxid zxid,
-            PeerId peer,
-            int appends,
-            long appendMicros,
-            long appendMicrosMax,
-            @Nullable Long freeBytes) implements ServerReply, Brief {}
+    record Measured(Zxid zxid, PeerId peer, int appends, long appendMicros, long appendMicrosMax, long freeBytes)
+            implements ServerReply, Brief {}
 
     /** This peer leads no more. */
     record HandedOver(Zxid zxid) implements ServerReply, Brief {}

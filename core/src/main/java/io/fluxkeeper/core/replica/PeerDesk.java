@@ -45,8 +45,7 @@ final class PeerDesk {
         } else if (request instanceof ClientRequest.HandOver wish) {
             handOver(from.handle(), wish.to());
         } else {
-            context.output.reply(
-                    from.handle(), new ServerReply.Measured(context.state.applied(), self(), 0, 0, 0, null));
+            context.output.reply(from.handle(), new ServerReply.Measured(context.state.applied(), self(), 0, 0, 0, -1));
         }
     }
 

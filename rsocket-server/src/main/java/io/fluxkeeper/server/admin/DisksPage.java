@@ -37,7 +37,7 @@ public record DisksPage(PeersByClient peers) implements Page {
     private static Map<String, @Nullable Object> json(String address, ServerReply.Measured measured) {
         Map<String, @Nullable Object> json = new LinkedHashMap<>();
         json.put("address", address);
-        json.put("freeBytes", measured.freeBytes());
+        json.put("freeBytes", measured.freeBytes() < 0 ? null : measured.freeBytes());
         json.put("appendMicros", measured.appends() == 0 ? null : measured.appendMicros());
         return json;
     }

@@ -27,14 +27,13 @@ final class PeerAnswers {
         }
         if (answer instanceof ServerReply.Measured measured) {
             RecentTimes.Summary appends = listener.metrics().journalAppends().summary();
-            long freeBytes = listener.metrics().diskFreeBytes();
             return new ServerReply.Measured(
                     measured.zxid(),
                     measured.peer(),
                     appends.times(),
                     appends.medianNanos() / 1_000,
                     appends.longestNanos() / 1_000,
-                    freeBytes < 0 ? null : freeBytes);
+                    listener.metrics().diskFreeBytes());
         }
         return answer;
     }
