@@ -214,7 +214,8 @@ final class ReplyWriter {
 
     private static void writeMulti(ByteBuf out, List<Integer> operations, List<OperationResult> results) {
         for (int i = 0; i < operations.size(); i++) {
-            int operation = operations.get(i) == OpCode.CREATE_CONTAINER ? OpCode.CREATE_2 : operations.get(i);
+            int asked = operations.get(i);
+            int operation = asked == OpCode.CREATE_CONTAINER || asked == OpCode.CREATE_TTL ? OpCode.CREATE_2 : asked;
             out.writeInt(operation).writeBoolean(false).writeInt(0);
             OperationResult result = results.get(i);
             if (result instanceof OperationResult.Created created) {

@@ -66,7 +66,7 @@ class ComparisonTest {
                 .start()
                 .timeout(Stage.SOON)
                 .toFuture();
-        real = new RealZooKeeper(directory);
+        real = new RealZooKeeper(directory, 0, "zookeeper.extendedTypesEnabled=true");
         ours = starting.join();
         keepContainers();
     }
@@ -93,10 +93,16 @@ class ComparisonTest {
 
     static Stream<Scenario> scenarios() {
         List<Scenario> slow = Boolean.getBoolean("compare.slow") ? SessionScenarios.SLOW : List.of();
-        Stream<Scenario> random =
-                LongStream.range(FIRST_SEED, FIRST_SEED + SEEDS).mapToObj(seed -> RandomScenario.of(seed, STEPS));
+        Stream<Scenario> random = LongStream.range(FIRST_SEED, FIRST_SEED + SEEDS)
+                .boxed()
+                .flatMap(seed -> Stream.of(RandomScenario.of(seed, STEPS), RandomScenario.withAcls(seed, 2 * STEPS)));
         Stream<Scenario> written = Stream.of(
-                        TreeScenarios.ALL, WatchScenarios.ALL, SessionScenarios.ALL, QuotaScenarios.ALL, slow)
+                        TreeScenarios.ALL,
+                        WatchScenarios.ALL,
+                        SessionScenarios.ALL,
+                        QuotaScenarios.ALL,
+                        TtlScenarios.ALL,
+                        slow)
                 .flatMap(List::stream);
         return Long.getLong("compare.seed") == null ? Stream.concat(written, random) : random;
     }

@@ -2,6 +2,7 @@ package io.fluxkeeper.server.zookeeper.compared;
 
 import static io.fluxkeeper.server.zookeeper.compared.Actor.bytes;
 
+import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -9,10 +10,15 @@ import org.apache.zookeeper.AddWatchMode;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.ZooDefs.Perms;
+import org.apache.zookeeper.data.ACL;
+import org.apache.zookeeper.data.Id;
+import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
 
 /** Two clients do what a seed says, on a handful of znodes, so that they often get in each other's way. */
 final class RandomScenario {
     private static final List<String> NAMES = List.of("", "/a", "/b", "/a/c", "/a/d", "/a/c/e");
+    private static final List<String> PASSWORDS = List.of("anna:secret", "bert:secret");
     private static final List<CreateMode> MODES = List.of(
             CreateMode.PERSISTENT,
             CreateMode.PERSISTENT,
@@ -24,20 +30,33 @@ final class RandomScenario {
     private final Random random;
     private final String top;
 
-    private RandomScenario(long seed) {
+    private final boolean withAcls;
+
+    private RandomScenario(long seed, boolean withAcls) {
         this.random = new Random(seed);
-        this.top = "/seed-" + seed;
+        this.top = (withAcls ? "/guarded-" : "/seed-") + seed;
+        this.withAcls = withAcls;
     }
 
     static Scenario of(long seed, int steps) {
-        return new Scenario("-Dcompare.seed=" + seed, stage -> new RandomScenario(seed).play(stage, steps));
+        return new Scenario("-Dcompare.seed=" + seed, stage -> new RandomScenario(seed, false).play(stage, steps));
+    }
+
+    /** The clients also set lists of rights, and prove who they are as they go. */
+    static Scenario withAcls(long seed, int steps) {
+        return new Scenario("ACLs, -Dcompare.seed=" + seed, stage -> new RandomScenario(seed, true).play(stage, steps));
     }
 
     private void play(Stage stage, int steps) throws Exception {
         List<Actor> actors = List.of(stage.client("a"), stage.client("b"));
         actors.get(0).create(top);
         for (int i = 0; i < steps; i++) {
-            step(actors.get(random.nextInt(2)), i);
+            Actor actor = actors.get(random.nextInt(2));
+            if (withAcls && random.nextInt(3) == 0) {
+                guard(actor);
+            } else {
+                step(actor, i);
+            }
         }
         for (Actor actor : actors) {
             actor.events();
@@ -59,9 +78,42 @@ final class RandomScenario {
                         path,
                         "watch " + i,
                         random.nextBoolean() ? AddWatchMode.PERSISTENT : AddWatchMode.PERSISTENT_RECURSIVE);
-            case 12 -> actor.ask("descendants of " + path, zk -> zk.getAllChildrenNumber(path));
+            case 12 -> {
+                if (!withAcls) { // ZooKeeper also counts what its client could not list
+                    actor.ask("descendants of " + path, zk -> zk.getAllChildrenNumber(path));
+                }
+            }
             default -> actor.events();
         }
+    }
+
+    /** The top stays open, or soon nobody could do anything. */
+    private void guard(Actor actor) throws Exception {
+        String path = top + NAMES.get(1 + random.nextInt(NAMES.size() - 1));
+        List<ACL> acl = acl();
+        int version = version();
+        switch (random.nextInt(16)) {
+            case 0 -> actor.zooKeeper().addAuthInfo("digest", bytes(PASSWORDS.get(random.nextInt(PASSWORDS.size()))));
+            case 1, 2, 3, 4 -> actor.acl(path);
+            case 5, 6, 7, 8, 9 ->
+                actor.ask("create " + path + " " + acl, zk -> zk.create(path, null, acl, CreateMode.PERSISTENT));
+            default -> actor.ask("set acl of " + path + " " + acl, zk -> zk.setACL(path, acl, version));
+        }
+    }
+
+    private List<ACL> acl() throws NoSuchAlgorithmException {
+        List<ACL> acl = new ArrayList<>();
+        for (int i = random.nextInt(3); i >= 0; i--) {
+            String password = PASSWORDS.get(random.nextInt(PASSWORDS.size()));
+            Id id = switch (random.nextInt(6)) {
+                case 0 -> Ids.AUTH_IDS;
+                case 1 -> new Id("ip", random.nextBoolean() ? "127.0.0.0/8" : "10.0.0.1");
+                case 2, 3 -> new Id("digest", DigestAuthenticationProvider.generateDigest(password));
+                default -> Ids.ANYONE_ID_UNSAFE;
+            };
+            acl.add(new ACL(random.nextInt(Perms.ALL + 1), id));
+        }
+        return acl;
     }
 
     private Op[] operations() {
