@@ -2,10 +2,12 @@ package io.fluxkeeper.server.front;
 
 import io.fluxkeeper.core.znode.Identity;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
@@ -33,10 +35,10 @@ public final class Operators {
         this.named = named;
     }
 
-    /** Makes the token when there is none yet. Blocks. */
+    /** Makes the token when there is none yet, or a power loss has left its file empty. Blocks. */
     public static Operators of(Path data, Set<Identity> named) throws IOException {
         Path file = data.resolve(TOKEN_FILE);
-        if (!Files.exists(file)) {
+        if (!Files.exists(file) || Files.readString(file).trim().isEmpty()) { // zeros too
             create(file);
         }
         return new Operators(Files.readString(file).strip().getBytes(StandardCharsets.UTF_8), Set.copyOf(named));
@@ -47,11 +49,18 @@ public final class Operators {
         new SecureRandom().nextBytes(random);
         Path whole = file.resolveSibling(TOKEN_FILE + ".new");
         Files.deleteIfExists(whole);
-        if (file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+        boolean posix = file.getFileSystem().supportedFileAttributeViews().contains("posix");
+        if (posix) {
             Files.createFile(whole, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         }
-        Files.writeString(whole, HexFormat.of().formatHex(random) + "\n");
+        Files.writeString(
+                whole, HexFormat.of().formatHex(random) + "\n", StandardOpenOption.CREATE, StandardOpenOption.SYNC);
         Files.move(whole, file, StandardCopyOption.ATOMIC_MOVE);
+        if (posix) { // elsewhere a directory cannot be opened
+            try (FileChannel directory = FileChannel.open(file.toAbsolutePath().resolveSibling(""))) {
+                directory.force(true);
+            }
+        }
     }
 
     /** For what this peer asks of itself as a client; never leaves the process but to its own port. */
