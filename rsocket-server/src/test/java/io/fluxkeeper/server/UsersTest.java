@@ -14,9 +14,13 @@ import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.SessionState;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.client.UserAccounts.User;
+import io.fluxkeeper.client.cli.Cli;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Identity;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,6 +28,7 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.WatchedEvent;
 import org.apache.zookeeper.Watcher;
@@ -74,6 +79,38 @@ class UsersTest {
         }
         assertThat(operator.users().list().collectList().block(SOON))
                 .containsExactly(new User("anna", true, List.of("backup")));
+    }
+
+    @Test
+    void proofsInTheShellAddUpAndAWrongOneChangesNothing() {
+        operator.users().add("anna", "secret").block(SOON);
+        operator.create("/mine", "hers".getBytes(StandardCharsets.UTF_8), CreateMode.PERSISTENT, ANNAS)
+                .block(SOON);
+        String script = """
+                get /mine
+                addauth user anna:secret
+                addauth digest bert:secret
+                create -e /held
+                addauth user anna:wrong
+                get /mine
+                delete /held
+                whoami
+                """;
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        ByteArrayOutputStream err = new ByteArrayOutputStream();
+
+        int code = Cli.run(
+                new String[] {"-c", peer.address(), "shell"},
+                new ByteArrayInputStream(script.getBytes(StandardCharsets.UTF_8)),
+                new PrintStream(out, true, StandardCharsets.UTF_8),
+                new PrintStream(err, true, StandardCharsets.UTF_8),
+                new AtomicBoolean());
+
+        assertThat(code).isZero();
+        assertThat(out.toString(StandardCharsets.UTF_8)).contains("hers\n", "user:anna\n", "digest:bert");
+        assertThat(err.toString(StandardCharsets.UTF_8).lines().filter(line -> line.contains("NO_")))
+                .hasSize(2)
+                .allMatch(line -> line.contains("NO_AUTH") && !line.contains("anna:wrong"));
     }
 
     @Test

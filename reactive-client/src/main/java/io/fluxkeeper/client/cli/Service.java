@@ -55,10 +55,9 @@ final class Service implements AutoCloseable {
 
     private static final long NEVER = Long.MAX_VALUE;
 
-    private final Mono<FluxkeeperClient> withSession;
+    private final Supplier<FluxkeeperClientBuilder> atAll;
     private final Mono<FluxkeeperClient> lasting;
     private final Mono<FluxkeeperClient> withoutSession;
-    private final Mono<List<PeerStatus>> statuses;
     private final Function<List<String>, Mono<List<PeerStatus>>> statusesAt;
     private final Supplier<FluxkeeperClientBuilder> single;
     private final List<String> each;
@@ -68,6 +67,11 @@ final class Service implements AutoCloseable {
     private final Console console;
     private final Startup whileConnecting = new Startup(STRAGGLERS);
     private final Startup whileSilent = new Startup(0);
+    /** Gives a builder all that the user has proved. */
+    private Consumer<FluxkeeperClientBuilder> proved;
+
+    private Mono<FluxkeeperClient> withSession;
+    private Mono<List<PeerStatus>> statuses;
     private boolean inSession;
     private boolean unanswered;
     private boolean told;
@@ -94,25 +98,30 @@ final class Service implements AutoCloseable {
         this.addresses = named(addresses);
         this.timeout = timeout;
         this.console = console;
+        this.proved = builder -> proofs.forEach(builder::authenticate);
+        this.atAll = () -> {
+            FluxkeeperClientBuilder all =
+                    FluxkeeperClient.builder().addresses(addresses).requestTimeout(timeout);
+            tls.accept(all);
+            proved.accept(all);
+            return all;
+        };
         this.each =
                 Stream.of(addresses).map(address -> address.split("/", 2)[0]).toList();
         this.single = () -> {
             FluxkeeperClientBuilder one =
                     FluxkeeperClient.builder().requestTimeout(timeout).connectTimeout(timeout);
             tls.accept(one);
-            proofs.forEach(one::authenticate);
+            proved.accept(one);
             return one.withoutSession();
         };
-        FluxkeeperClientBuilder builder =
-                FluxkeeperClient.builder().addresses(addresses).requestTimeout(timeout);
+        FluxkeeperClientBuilder builder = atAll.get();
         FluxkeeperClientBuilder forGood = FluxkeeperClient.builder()
                 .addresses(addresses)
                 .requestTimeout(timeout)
                 .lasting();
         this.root = builder.root();
-        tls.accept(builder);
         tls.accept(forGood);
-        proofs.forEach(builder::authenticate);
         proofs.forEach(forGood::authenticate);
         this.withSession = builder.connect();
         this.lasting = Mono.defer(forGood::connect); // few commands need it, and with TLS it reads files
@@ -121,7 +130,7 @@ final class Service implements AutoCloseable {
         this.statusesAt = places -> {
             FluxkeeperClientBuilder others = FluxkeeperClient.builder().addresses(places.toArray(String[]::new));
             tls.accept(others);
-            proofs.forEach(others::authenticate);
+            proved.accept(others);
             return others.statusOfAllPeers(timeout.compareTo(SHORT) < 0 ? timeout : SHORT)
                     .collectList();
         };
@@ -198,6 +207,18 @@ final class Service implements AutoCloseable {
                 .map(value -> new Answer<>(address, value, null))
                 .timeout(timeout.plus(ANSWER_MIN))
                 .onErrorResume(failure -> Mono.just(new Answer<>(address, null, failure)));
+    }
+
+    /** Goes on in a new session, with one more proof. If that is refused, everything stays as it was. */
+    void authenticate(String scheme, String proof) throws InterruptedException {
+        FluxkeeperClientBuilder builder = atAll.get().authenticate(scheme, proof);
+        Mono<FluxkeeperClient> connecting = builder.connect();
+        FluxkeeperClient connected = await(connecting);
+        close();
+        client = connected;
+        withSession = connecting;
+        statuses = builder.statusOfAllPeers(timeout).collectList();
+        proved = proved.andThen(each -> each.authenticate(scheme, proof));
     }
 
     /** Makes the next command connect again, after a session has ended. */

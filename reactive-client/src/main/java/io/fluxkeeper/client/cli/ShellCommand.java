@@ -47,6 +47,7 @@ final class ShellCommand extends ServiceCommand {
                     .appName("fluxkeeper")
                     .completer(new ShellCompleter(service))
                     .variable(LineReader.HISTORY_FILE, Path.of(System.getProperty("user.home"), HISTORY_FILE))
+                    .variable(LineReader.HISTORY_IGNORE, "*addauth*") // it has a password
                     .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)
                     .build();
             // Ctrl-C ends the command, not the shell.

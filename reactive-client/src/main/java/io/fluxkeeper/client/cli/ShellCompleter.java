@@ -12,6 +12,7 @@ import org.jline.reader.ParsedLine;
 /** Completes the first word as a command, and words that start with a slash as paths. */
 final class ShellCompleter implements Completer {
     static final List<String> COMMANDS = List.of(
+            "addauth",
             "biggest",
             "count",
             "create",

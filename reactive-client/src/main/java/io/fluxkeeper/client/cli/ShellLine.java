@@ -24,6 +24,7 @@ import picocli.CommandLine.ScopeType;
             GetAclCommand.class,
             SetAclCommand.class,
             QuotaCommand.class,
+            AddAuthCommand.class,
             WhoAmICommand.class,
             WatchCommand.class,
             ObserveCommand.class,
