@@ -2,10 +2,15 @@ package io.fluxkeeper.server.released;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.fluxkeeper.client.BadRequestException;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.FluxkeeperClientBuilder;
+import io.fluxkeeper.client.RefusedException;
+import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.released.ReleasedData;
 import io.fluxkeeper.core.released.StateText;
 import io.fluxkeeper.core.znode.CreateMode;
@@ -22,10 +27,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 /**
  * Three peers start on the data of a released version: a client sees what it saw there, goes on where that version would
@@ -34,6 +41,9 @@ import reactor.core.publisher.Flux;
 class ReleasedEnsembleTest {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final String UNFINISHED = "unfinished ";
+
+    /** Everybody may read it, and no more; the first release has none such. */
+    private static final String GUARDED = "/config/acl";
 
     /** As which {@code WriteData} reads everything. */
     private static final String OPERATOR = "root:secret";
@@ -71,6 +81,7 @@ class ReleasedEnsembleTest {
             FluxkeeperClient again = connect();
             assertThat(tree(again)).isEqualTo(written);
             assertThat(finished(released)).isEqualTo(said(released, true));
+            goesOnWithAclsEnforced(again, released);
             again.close().block(SOON);
         } finally {
             Flux.fromIterable(peers).flatMap(FluxkeeperServer::kill).blockLast(SOON);
@@ -90,6 +101,41 @@ class ReleasedEnsembleTest {
         return HttpClient.newHttpClient()
                 .send(request, HttpResponse.BodyHandlers.discarding())
                 .statusCode();
+    }
+
+    /** Somebody who has proved nothing reads and writes as before, but for what a stored list forbids. */
+    private void goesOnWithAclsEnforced(FluxkeeperClient operator, ReleasedData released) throws IOException {
+        assertThat(refusedToStranger()).as("on trial").isEmpty();
+
+        Map<String, Long> newest = Map.of(SemanticsVersion.SETTING, (long) SemanticsVersion.known());
+        await().atMost(SOON) // until the leader is linked with all
+                .ignoreExceptionsInstanceOf(BadRequestException.class)
+                .until(() -> operator.changeSettings(newest).block(SOON) != null);
+        assertThat(refusedToStranger()).as("in the newest version").isEmpty();
+
+        operator.changeSettings(Map.of("enforceAcls", 1L)).block(SOON);
+        boolean guarded = released.ensemble().stream().anyMatch(line -> line.startsWith("znode " + GUARDED + " "));
+        assertThat(refusedToStranger()).isEqualTo(guarded ? List.of(GUARDED) : List.of());
+        FluxkeeperClient stranger = asStranger().withoutSession().connect().block(SOON);
+        await().atMost(SOON).untilAsserted(() -> assertThat(tree(stranger)).isEqualTo(tree(operator)));
+        stranger.close().block(SOON);
+    }
+
+    /** Sets each child of {@code /config}. */
+    private List<String> refusedToStranger() {
+        FluxkeeperClient stranger = asStranger().connect().block(SOON);
+        List<String> paths = stranger.children("/config").block(SOON).names().stream()
+                .map(name -> "/config/" + name)
+                .toList();
+        assertThat(paths).isNotEmpty();
+        List<String> refused = Flux.fromIterable(paths)
+                .flatMapSequential(path -> stranger.set(path, null)
+                        .then(Mono.<String>empty())
+                        .onErrorReturn(e -> e instanceof RefusedException r && r.code() == ErrorCode.NO_AUTH, path))
+                .collectList()
+                .block(SOON);
+        stranger.close().block(SOON);
+        return refused;
     }
 
     /** All of them, and waits until they serve. */
@@ -121,8 +167,11 @@ class ReleasedEnsembleTest {
     }
 
     private FluxkeeperClientBuilder addressed() {
+        return asStranger().authenticate("digest", OPERATOR);
+    }
+
+    private FluxkeeperClientBuilder asStranger() {
         return FluxkeeperClient.builder()
-                .authenticate("digest", OPERATOR)
                 .addresses(peers.stream()
                         .map(peer -> peer.clientAddress().toString())
                         .toArray(String[]::new));
