@@ -65,7 +65,7 @@ final class QuotaDesk implements Desk {
                 && refused.code() == ErrorCode.QUOTA_EXCEEDED
                 && refused.path() != null
                 && context.isLeading()) {
-            Quotas.Quota quota = context.state.tree().quotas().deciding(refused.path());
+            Quotas.Quota quota = context.state.tree().quotas().refusing(refused.path(), refused.message());
             if (quota != null) { // else the transaction set it, and came to nothing
                 QuotaUse use = quota.use();
                 tell(

@@ -66,6 +66,11 @@ public final class PlanAccess {
         return "this needs the permission " + needed + ", which the ACL there does not give";
     }
 
+    /** Whether the list gives that permission, enforced or not. */
+    boolean isListed(int permission, @Nullable List<Acl> acl) {
+        return AccessRules.allow(acl, permission, writer);
+    }
+
     /** Whether a refusal may say what a quota counts: also znodes that few may read. */
     boolean mayLimit(@Nullable List<Acl> acl) {
         return AccessRules.allow(acl, Acl.ADMIN, writer, enforced);

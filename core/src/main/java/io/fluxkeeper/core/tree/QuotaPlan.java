@@ -11,8 +11,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether one transaction keeps within the quotas: what it has planned so far counts, and so do limits that it sets. The
- * deepest limits at or above a znode decide.
+ * Whether one transaction keeps within the quotas: what it has planned so far counts, and so do limits that it sets. All
+ * limits at or above a znode apply, or whoever may create a znode could give it wider ones.
  */
 final class QuotaPlan {
     /** Why a quota refuses something. @param limited the path that has it @param numbers what it allows, and what there is */
@@ -82,8 +82,9 @@ final class QuotaPlan {
         uncounted.clear();
         for (String at = path; at.length() > 1; at = ZnodeTree.parentOf(at)) {
             QuotaLimits found = limitsOf(at);
-            if (found != null) {
-                return whyNot(at, found, count, bytes);
+            Excess excess = found == null ? null : whyNot(at, found, count, bytes);
+            if (excess != null) {
+                return excess;
             }
         }
         return null;

@@ -4,7 +4,9 @@ import io.fluxkeeper.core.znode.QuotaLimits;
 import io.fluxkeeper.core.znode.QuotaPaths;
 import io.fluxkeeper.core.znode.QuotaUse;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -69,13 +71,29 @@ public final class Quotas {
         return byPath.get(path);
     }
 
-    /** The limits that decide about a change at that path; null for none. */
-    public @Nullable Quota deciding(String path) {
-        Quota found = null;
-        for (String at = path; found == null && at.length() > 1; at = ZnodeTree.parentOf(at)) {
-            found = byPath.get(at);
+    /** The limits that apply to a change at that path, the closest first. */
+    public List<Quota> applying(String path) {
+        List<Quota> found = new ArrayList<>(1);
+        for (String at = path; at.length() > 1; at = ZnodeTree.parentOf(at)) {
+            Quota quota = byPath.get(at);
+            if (quota != null) {
+                found.add(quota);
+            }
         }
         return found;
+    }
+
+    /** The words of a refusal. @param numbers what there is; null for a writer who may not know */
+    static String refusal(String limited, @Nullable String numbers) {
+        return "this exceeds the quota of " + limited + (numbers == null ? "" : ": it has " + numbers);
+    }
+
+    /** The limits that have refused a change at that path in those words; null if they are not there. */
+    public @Nullable Quota refusing(String path, String words) {
+        return applying(path).stream()
+                .filter(quota -> words.equals(refusal(quota.path, null)) || words.startsWith(refusal(quota.path, "")))
+                .findFirst()
+                .orElse(null);
     }
 
     /** The path of any limits; null where there are none. The first in order, so that all peers name the same. */

@@ -292,7 +292,7 @@ public final class TreePlan {
     }
 
     /** The deepest of the path and those above it that is there. */
-    private String nearest(String path) {
+    String nearest(String path) {
         String there = path;
         while (get(there) == null) {
             there = ZnodeTree.parentOf(there);
@@ -529,8 +529,8 @@ public final class TreePlan {
      */
     @Nullable Refused whyNotAllowed(Operation operation, String path, String asked, @Nullable List<Acl> acl) {
         String why = access.whyNot(operation, asked, acl);
-        if (why == null && operation.permission() != Acl.READ && QuotaPaths.isLimits(path)) {
-            why = whyNotLimit(path);
+        if (why == null && operation.permission() != Acl.READ && ServiceWrites.concern(path)) {
+            why = new ServiceWrites(this, access).whyNot(operation, path);
         }
         return why == null ? null : refused(ErrorCode.NO_AUTH, path, why);
     }
@@ -538,20 +538,6 @@ public final class TreePlan {
     /** Whether the writer may know what is in a znode, and what its children are called. */
     boolean mayRead(Znode znode) {
         return access.mayRead(znode.acl());
-    }
-
-    /** Limits are for those who may change the ACL of what they limit, or of the closest znode above while that is not there. */
-    private @Nullable String whyNotLimit(String limits) {
-        String limited = QuotaPaths.limitedBy(limits);
-        if (limited == null) {
-            return null;
-        }
-        Znode subject = get(limited);
-        while (subject == null) {
-            limited = ZnodeTree.parentOf(limited);
-            subject = get(limited);
-        }
-        return access.whyNot(Acl.ADMIN, limited, subject.acl());
     }
 
     /** Refuses more at a path than a quota allows. @param bytes of data more than before */
@@ -572,9 +558,7 @@ public final class TreePlan {
         Znode limited = get(excess.limited());
         boolean told = limited != null && access.mayLimit(limited.acl());
         return refused(
-                ErrorCode.QUOTA_EXCEEDED,
-                path,
-                "this exceeds the quota of " + excess.limited() + (told ? ": it has " + excess.numbers() : ""));
+                ErrorCode.QUOTA_EXCEEDED, path, Quotas.refusal(excess.limited(), told ? excess.numbers() : null));
     }
 
     private static int length(byte @Nullable [] data) {

@@ -71,6 +71,19 @@ class QuotaDeskTest {
     }
 
     @Test
+    void ofNestedLimitsThoseAreLoggedThatRefuse() {
+        peer.leads();
+        start(new QuotaLimits(null, null, 2L, null));
+        write(StateHarness.create("/app/a"));
+        write(StateHarness.create(QuotaPaths.TOP + "/app/a"));
+        write(new Operation.Create(
+                QuotaPaths.limits("/app/a"), QuotaLimits.NONE.toBytes(), CreateMode.PERSISTENT, null));
+        write(StateHarness.create("/app/a/b"));
+
+        assertThat(logged()).containsExactly(new QuotaReached("/app", "refuses writes: 2 of 2 znodes, 2 bytes"));
+    }
+
+    @Test
     void onlyTheLeaderSaysSo() {
         peer.follows();
         start(new QuotaLimits(1L, null, 2L, null));

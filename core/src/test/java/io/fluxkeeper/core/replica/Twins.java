@@ -17,7 +17,6 @@ import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.state.Transaction;
 import io.fluxkeeper.core.tree.NaiveAccess;
-import io.fluxkeeper.core.tree.Quotas;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
 import io.fluxkeeper.core.watch.Registrations.Subject;
@@ -208,8 +207,8 @@ final class Twins {
     }
 
     private static boolean isFull(ZnodeTree tree, String path) {
-        Quotas.Quota quota = tree.quotas().deciding(path);
-        return quota != null && quota.limits().hardCount() != null;
+        return tree.quotas().applying(path).stream()
+                .anyMatch(quota -> quota.limits().hardCount() != null);
     }
 
     private void deliver(List<Operation> atOne, List<Operation> atOther) {

@@ -113,15 +113,53 @@ class QuotaTest {
     }
 
     @Test
-    void theDeepestLimitsDecide() {
+    void limitsBelowOthersDoNotLiftThem() {
         succeed(
-                create("/app/free", null),
-                limit("/app", 2L, null),
-                create("/zookeeper/quota/app/free", null),
-                limit("/app/free", null, 3L));
-        refused(ErrorCode.QUOTA_EXCEEDED, create("/app/a", null));
-        succeed(create("/app/free/a", "123"));
-        refused(ErrorCode.QUOTA_EXCEEDED, create("/app/free/b", "4"));
+                create("/app/x", null),
+                limit("/app", 4L, null),
+                create("/zookeeper/quota/app/x", null),
+                limit("/app/x", 1_000L, 3L));
+
+        succeed(create("/app/x/a", "123"));
+        assertThat(refused(ErrorCode.QUOTA_EXCEEDED, create("/app/x/b", "4")).message())
+                .startsWith("this exceeds the quota of /app/x:");
+        succeed(create("/app/x/b", null));
+        assertThat(refused(ErrorCode.QUOTA_EXCEEDED, create("/app/x/c", null)).message())
+                .startsWith("this exceeds the quota of /app:");
+    }
+
+    @Test
+    void onceTheRootIsClosedNobodyFillsWhatHasNoQuota() {
+        List<Identity> anna = List.of(Identity.ANYONE, ANNA);
+        List<Acl> annas = List.of(new Acl(Acl.ALL, ANNA), new Acl(Acl.CREATE, Identity.ANYONE));
+        List<Acl> closed = List.of(new Acl(Acl.READ, Identity.ANYONE));
+        succeed(
+                create("/teams", null),
+                create("/teams/a", null),
+                create("/app/x", null),
+                limit("/app", 9L, null),
+                new Operation.SetAcl(ZnodePath.of("/app"), annas, -1),
+                new Operation.SetAcl(ZnodePath.of("/teams"), closed, -1),
+                new Operation.SetAcl(ZnodePath.ROOT, closed, -1));
+
+        for (String path : List.of("", "/quota", "/quota/app", "/quota/app/zookeeper_limits")) {
+            refused(ErrorCode.NO_AUTH, set("/zookeeper" + path, "count=1", -1));
+        }
+        for (String path : List.of("/more", "/quota/more", "/quota/zookeeper", "/quota/app/more", "/quota/app/x")) {
+            refused(ErrorCode.NO_AUTH, create("/zookeeper" + path, null));
+        }
+        refused(ErrorCode.NO_AUTH, create("/zookeeper/quota/teams", "data"));
+        refused(
+                ErrorCode.NO_AUTH,
+                new Operation.Create("/zookeeper/quota/teams", null, CreateMode.PERSISTENT_SEQUENTIAL, null));
+
+        succeed(
+                create("/zookeeper/quota/teams", null),
+                create("/zookeeper/quota/teams/a", null),
+                limit("/teams/a", 5L, null),
+                create(QuotaPaths.use("/teams/a"), "count=0,bytes=0"));
+        assertThat(write(anna, create("/zookeeper/quota/app/x", null), limit("/app/x", 2L, null)))
+                .isInstanceOf(ServerReply.MultiDone.class);
     }
 
     @Test

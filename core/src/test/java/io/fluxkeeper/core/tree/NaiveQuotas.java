@@ -18,9 +18,11 @@ final class NaiveQuotas {
     boolean refuse(String path, int count, int bytes) {
         for (String at = path; !at.isEmpty(); at = at.substring(0, at.lastIndexOf('/'))) {
             NaiveTree.Row limits = rows.get("/zookeeper/quota" + at + "/zookeeper_limits");
-            if (limits != null && !at.startsWith("/zookeeper")) {
-                return count != 0 && isBeyond(limits, "countHardLimit", count(at) + count)
-                        || bytes != 0 && isBeyond(limits, "byteHardLimit", bytes(at) + bytes);
+            if (limits != null
+                    && !at.startsWith("/zookeeper")
+                    && (count != 0 && isBeyond(limits, "countHardLimit", count(at) + count)
+                            || bytes != 0 && isBeyond(limits, "byteHardLimit", bytes(at) + bytes))) {
+                return true;
             }
         }
         return false;

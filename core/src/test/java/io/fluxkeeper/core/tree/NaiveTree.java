@@ -276,7 +276,7 @@ public final class NaiveTree {
         if (row == null) {
             return refused(ErrorCode.NO_NODE, path);
         }
-        if (isDenied(operation, path)) {
+        if (isDenied(operation, path) || isDeniedInService(operation)) {
             return refused(ErrorCode.NO_AUTH, path);
         }
         Refusal ofPrevious = whyNotReturned(operation, row);
@@ -320,7 +320,7 @@ public final class NaiveTree {
         if (!rows.containsKey(parentOf(path))) {
             return refused(ErrorCode.NO_NODE, path);
         }
-        if (isDenied(delete, parentOf(path))) {
+        if (isDenied(delete, parentOf(path)) || isDeniedInService(delete)) {
             return refused(ErrorCode.NO_AUTH, path);
         }
         Row row = rows.get(path);
@@ -396,6 +396,34 @@ public final class NaiveTree {
         if (access.isConfig(asked)) { // everybody may check it, and nobody change it, whatever its list says
             return permission != Acl.READ && !access.who().contains(Identity.SUPER);
         }
+        return isDenied(permission, asked);
+    }
+
+    /** Beside the lists in {@code /zookeeper}. Of the znodes of a quota, only its limits are written, with their parents. */
+    private boolean isDeniedInService(Operation operation) {
+        String path = operation.target();
+        boolean adds = operation instanceof Operation.Create || operation instanceof Operation.SetData;
+        if (!path.matches("/zookeeper/quota/.+/zookeeper_limits")) {
+            return adds && (path + "/").startsWith("/zookeeper/") && isDenied(Acl.CREATE, "/");
+        }
+        String limited = parentOf(path).substring("/zookeeper/quota".length());
+        if (isDenied(Acl.ADMIN, closest(limited))) {
+            return true;
+        }
+        boolean free = !adds || access.isListed(get("/").acl, Acl.CREATE);
+        for (String at = parentOf(limited); !free && !at.equals("/"); at = parentOf(at)) {
+            if (rows.containsKey("/zookeeper/quota" + at + "/zookeeper_limits") && isDenied(Acl.ADMIN, closest(at))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private String closest(String path) {
+        return rows.containsKey(path) ? path : closest(parentOf(path));
+    }
+
+    private boolean isDenied(int permission, String asked) {
         boolean listed = access.isListed(get(asked).acl, permission);
         if (!listed && !access.enforced() && lacked == null) {
             lacked = Acl.nameOf(permission) + " on " + asked;
@@ -436,7 +464,7 @@ public final class NaiveTree {
         if (!rows.containsKey(nearest)) {
             return refused(ErrorCode.NO_NODE, create.path());
         }
-        if (isDenied(create, nearest)) {
+        if (isDenied(create, nearest) || isDeniedInService(create)) {
             return refused(ErrorCode.NO_AUTH, create.path());
         }
         Refusal ofParents = createParents(create, parentPath, zxid, timeMillis);
