@@ -60,11 +60,11 @@ final class WriteDesk implements Desk {
         SessionId session = request.session();
         byte[] password = request.password();
         if (session == null || password == null) {
-            byte[] key = SessionKeys.toOpen(freshPassword, caller.identities());
+            byte[] key = SessionKeys.toOpen(freshPassword, caller.identities(), context.state.semanticsVersion());
             Transaction.Body body = new Transaction.OpenSession(request.timeoutMillis(), key);
             take(caller.connection(), caller.handle(), null, 0, true, body, freshPassword);
         } else {
-            byte[] keys = SessionKeys.toAttach(password, caller.identities());
+            byte[] keys = SessionKeys.toAttach(password, caller.identities(), versions.needed());
             Transaction.Body body = new Transaction.AttachSession(session, keys);
             take(caller.connection(), caller.handle(), null, 0, true, body, password);
         }

@@ -148,7 +148,7 @@ public record Transaction(long timeMillis, Origin origin, Body body) {
         }
     }
 
-    /** @param passwordHash of the password that the origin drew, and of the user if there is one */
+    /** @param passwordHash of the password that the origin drew, and of the user or certificate if there is one */
     public record OpenSession(int timeoutMillis, byte[] passwordHash) implements Body {
         @Override
         public <R> R handledBy(Handler<R> handler) {
@@ -158,7 +158,7 @@ public record Transaction(long timeMillis, Origin origin, Body body) {
 
     /**
      * @param passwordHash of the password that the client sent; from {@link SemanticsVersion#USERS} on followed by those of it
-     *     and each user that the client has proved to be
+     *     and each user or certificate that the client has proved
      */
     public record AttachSession(SessionId session, byte[] passwordHash) implements Body {
         @Override
