@@ -79,6 +79,7 @@ final class LineAnswers implements LineRequest.Answerer<Line> {
 
     @Override
     public @Nullable ServerReply watch(Line line, LineRequest.Watch request) {
+        context.accessTrial.watches(request.path(), line.who);
         return registrations.add(line.connection, request.subject(), request.path()) ? done() : null;
     }
 

@@ -70,10 +70,17 @@ final class LineDesk implements Desk, LineRequest.Handler<Place>, LineRequest.Su
         }
     }
 
-    private boolean mayRead(long connection, List<Acl> acl) {
+    private boolean mayRead(long connection, String path, List<Acl> acl) {
         Line line = lines.get(connection);
         List<Identity> who = line == null ? List.of() : Standing.of(line.who, context.state.tree());
-        return AccessRules.allow(acl, Acl.READ, who, context.state.enforcesAcls());
+        if (AccessRules.allow(acl, Acl.READ, who)) {
+            return true;
+        }
+        boolean onTrial = AccessRules.allow(acl, Acl.READ, who, context.state.enforcesAcls());
+        if (onTrial) {
+            context.accessTrial.shown(path, who);
+        }
+        return onTrial;
     }
 
     @Override

@@ -9,10 +9,12 @@ import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Effects;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.Membership;
+import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
 import io.fluxkeeper.core.protocol.WatchItem;
+import io.fluxkeeper.core.protocol.WatchScope;
 import io.fluxkeeper.core.replica.contract.Caller;
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
@@ -23,6 +25,8 @@ import io.fluxkeeper.core.replica.contract.ReplyHandle;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.watch.WatchOutput;
 import io.fluxkeeper.core.watch.Watches;
+import io.fluxkeeper.core.znode.Identity;
+import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -306,6 +310,9 @@ public final class Replica {
                     subscribed.subscription(),
                     Refused.of(context.state.applied(), code, "this peer does not serve now; try another peer")));
         } else {
+            if (subscribed.request() instanceof ClientRequest.Watch watch && watch.scope() != WatchScope.CHILDREN) {
+                context.accessTrial.watches(watch.path().value(), subscribed.identities());
+            }
             watches.subscribe(
                     subscribed.connection(), subscribed.subscription(), subscribed.request(), subscribed.identities());
         }
@@ -652,6 +659,11 @@ public final class Replica {
         @Override
         public void end(long subscription, Refused why) {
             values.toSubscription(subscription, new ReplicaEffect.EndSubscription(subscription, why));
+        }
+
+        @Override
+        public void wouldHide(ZnodePath path, List<Identity> who) {
+            context.accessTrial.shown(path.value(), who);
         }
 
         @Override

@@ -30,6 +30,8 @@ final class WriteChecks {
     private final StateMachine state;
     private final List<Identity> who;
 
+    private @Nullable String invalidOnceEnforced;
+
     /** @param who everything that was proved of whoever writes */
     WriteChecks(StateMachine state, List<Identity> who) {
         this.state = state;
@@ -131,9 +133,12 @@ final class WriteChecks {
     }
 
     private @Nullable String whatIsWrong(Operation operation, List<Acl> acl) {
-        String wrong = state.enforcesAcls() ? Acls.whatIsWrong(acl, who) : null;
-        if (wrong != null) {
+        String wrong = Acls.whatIsWrong(acl, who);
+        if (wrong != null && state.enforcesAcls()) {
             return wrong;
+        }
+        if (wrong != null && invalidOnceEnforced == null) {
+            invalidOnceEnforced = operation.target();
         }
         try {
             operation.withAcl(Acls.resolved(acl, who));
@@ -141,6 +146,11 @@ final class WriteChecks {
         } catch (IllegalArgumentException tooLong) { // whoever writes has proved to be too many
             return "with whoever you are in the place of auth, " + tooLong.getMessage();
         }
+    }
+
+    /** The first path whose new list has passed only because lists are not enforced; null for none. */
+    @Nullable String invalidOnceEnforced() {
+        return invalidOnceEnforced;
     }
 
     /** The same operations, with whoever writes in the place of {@code auth}. */

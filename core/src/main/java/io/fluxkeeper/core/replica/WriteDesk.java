@@ -92,6 +92,7 @@ final class WriteDesk implements Desk {
             refuse(caller, stamp, generation, why);
             return;
         }
+        context.accessTrial.checked(checks, caller.identities());
         Transaction.Body body = new Transaction.Write(
                         stamp, generation, multi, checks.resolved(operations), caller.identities())
                 .knownTo(context.state.semanticsVersion()); // every peer knows what is in force here
@@ -108,6 +109,7 @@ final class WriteDesk implements Desk {
             refuse(caller, stamp, generation, why);
             return;
         }
+        context.accessTrial.checked(checks, caller.identities());
         Transaction.Body body = new Transaction.When(
                 stamp,
                 generation,

@@ -8,6 +8,7 @@ import io.fluxkeeper.core.protocol.WatchItem;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
 import io.fluxkeeper.core.znode.ZnodePath;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +47,7 @@ final class CatchUp {
     private final Subscription subscription;
     private final Zxid applied;
     private final List<WatchItem> items = new ArrayList<>();
+    private final List<ZnodePath> onTrial = new ArrayList<>(0);
     private final int visitsMax;
     private int visits;
     private int bytes;
@@ -66,6 +68,11 @@ final class CatchUp {
     /** What to send: no more than it has asked for. */
     List<WatchItem> items() {
         return items;
+    }
+
+    /** The paths of those items that access control lists would hide, were they enforced. */
+    List<ZnodePath> onTrial() {
+        return onTrial;
     }
 
     /** Null unless the stream has to end behind these items. */
@@ -221,6 +228,10 @@ final class CatchUp {
                         new Zxid(block.zxid()), block.ordinal(), History.told(block.ordinal() == 0 ? before : history));
                 return false;
             }
+            if (subscription.trial.isLimited() && block.seenBy(subscription.trial) == null) {
+                onTrial.add(new ZnodePath(
+                        new String(block.bytes(), block.pathAt(), block.pathLength(), StandardCharsets.UTF_8)));
+            }
             waitingAt = block.changeAt();
             waitingOrdinal = block.ordinal();
             waitingAs = seenAs;
@@ -267,6 +278,9 @@ final class CatchUp {
         }
         byte[] data = subscription.withData ? tree.values().of(znode) : null;
         ZnodePath path = new ZnodePath(next);
+        if (!subscription.trial.shows(znode.acl())) {
+            onTrial.add(path);
+        }
         add(
                 new WatchItem.Present(applied, path, subscription.withStat ? znode.stat() : null, data, log.history()),
                 path,

@@ -43,8 +43,8 @@ public final class Registrations {
 
     /** What clients may read. */
     public interface Readers {
-        /** Whether the client of the connection may read a znode with that access control list. */
-        boolean mayRead(long connection, List<Acl> acl);
+        /** Whether the client of the connection may be told of a znode with that access control list; it is, if so. */
+        boolean mayRead(long connection, String path, List<Acl> acl);
     }
 
     private record Key(Subject subject, String path) {}
@@ -174,7 +174,7 @@ public final class Registrations {
     /** What a client may not read it is not told; what it watched once is used up all the same, as in ZooKeeper. */
     private void tell(Set<Long> connections, WatchedEvent event, @Nullable List<Acl> acl) {
         for (long connection : connections) {
-            if (acl == null || readers.mayRead(connection, acl)) {
+            if (acl == null || readers.mayRead(connection, event.path(), acl)) {
                 output.event(connection, event);
             }
         }

@@ -23,6 +23,9 @@ final class Subscription {
     /** What it may see, while access control lists are enforced as they are now. */
     Sight sight;
 
+    /** What it could see if they were enforced; everything once they are, since there is nothing to try any more. */
+    Sight trial = Sight.FULL;
+
     /** What it shows of the state is not older: the client has seen this much. */
     Zxid notBefore;
 

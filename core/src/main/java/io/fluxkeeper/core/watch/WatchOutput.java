@@ -2,6 +2,8 @@ package io.fluxkeeper.core.watch;
 
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WatchItem;
+import io.fluxkeeper.core.znode.Identity;
+import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
 
 /** Where watches put what they have to say. */
@@ -9,6 +11,9 @@ public interface WatchOutput {
     void emit(long subscription, List<WatchItem> items);
 
     void end(long subscription, ServerReply.Refused why);
+
+    /** A client gets an item of that znode only because access control lists are not enforced. */
+    default void wouldHide(ZnodePath path, List<Identity> who) {}
 
     /** Asks how far the service is; {@link Watches#committed} is told. */
     void askHowFar();

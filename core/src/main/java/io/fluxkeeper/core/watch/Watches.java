@@ -138,6 +138,7 @@ public final class Watches {
                 request instanceof ClientRequest.Observe || request.shown() != null,
                 who,
                 Sight.of(who, request.path(), limited, tree));
+        subscription.trial = trialOf(subscription);
         if (request instanceof ClientRequest.Observe observe) {
             subscription.resetDue = observe.from() == null;
         }
@@ -158,7 +159,7 @@ public final class Watches {
         limited = enforced;
         for (Subscription subscription : byId.values()) {
             Sight before = subscription.sight;
-            subscription.sight = sightOf(subscription);
+            renewSight(subscription);
             if (subscription.sight.differsFrom(before) && subscription.showsState) {
                 if (subscription.live) {
                     becomeCursor(subscription, ChangePosition.after(applied, log.history()));
@@ -170,8 +171,13 @@ public final class Watches {
         }
     }
 
-    private Sight sightOf(Subscription subscription) {
-        return Sight.of(subscription.who, subscription.interest.path(), limited, tree);
+    private void renewSight(Subscription subscription) {
+        subscription.sight = Sight.of(subscription.who, subscription.interest.path(), limited, tree);
+        subscription.trial = trialOf(subscription);
+    }
+
+    private Sight trialOf(Subscription subscription) {
+        return limited ? Sight.FULL : Sight.of(subscription.who, subscription.interest.path(), true, tree);
     }
 
     /** The subscriber takes more items. */
@@ -397,7 +403,7 @@ public final class Watches {
         log = newLog;
         tree = newTree;
         applied = zxid;
-        byId.values().forEach(subscription -> subscription.sight = sightOf(subscription));
+        byId.values().forEach(this::renewSight);
         pages.logReplaced();
         aheadOfState.values().forEach(there -> there.forEach(subscription -> subscription.awaitedState = null));
         aheadOfState.clear();
@@ -472,6 +478,9 @@ public final class Watches {
             boolean last = i == wanted.size() - 1 && subscription.live;
             Change change = wanted.get(i);
             EventType seenAs = Objects.requireNonNull(subscription.sight.of(change), "it was wanted");
+            if (!subscription.trial.shows(change.acl())) {
+                output.wouldHide(change.path(), subscription.who);
+            }
             items.add(shared.of(change, seenAs, last, subscription.withStat, subscription.withData));
         }
         send(subscription, items);
@@ -490,6 +499,7 @@ public final class Watches {
             send(subscription, turn.items());
             subscription.awaitsValues = output.holdsBack(subscription.id);
         }
+        turn.onTrial().forEach(path -> output.wouldHide(path, subscription.who));
         ZnodePath tooLong = turn.tooLong();
         if (tooLong == null) {
             goOn(subscription, end);

@@ -4,6 +4,7 @@ import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.ListedChild;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.OperationResult;
 import io.fluxkeeper.core.protocol.ReadStamp;
@@ -15,7 +16,9 @@ import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What a peer ought to answer, from the rules alone. Its refusals have no words. */
@@ -28,8 +31,8 @@ final class NaivePeer {
     Zxid applied = Zxid.ZERO;
     long timeMillis;
 
-    /** What whoever asked last was given against a list that does not count yet; null for nothing. */
-    @Nullable String lacked;
+    /** What clients were given against lists that do not count yet, since somebody last looked. */
+    final List<String> lacked = new ArrayList<>();
 
     NaiveAccess access(List<Identity> who) {
         return new NaiveAccess(who, enforced, version >= 4);
@@ -75,27 +78,83 @@ final class NaivePeer {
     }
 
     ServerReply choose(ClientRequest.When request, SessionId session, List<Identity> who) {
+        writes(Stream.concat(request.then().stream(), request.otherwise().stream()), who);
         String hidden = tree.hidden(request.when(), access(who));
         if (hidden != null) {
             return Refused.at(applied, ErrorCode.NO_AUTH, hidden, "");
         }
         String lackedThere = tree.lacked;
         boolean held = tree.hold(request.when());
-        ServerReply reply = write(held ? request.then() : request.otherwise(), true, session, who);
+        ServerReply reply = execute(held ? request.then() : request.otherwise(), true, session, who);
         if (reply instanceof Refused) {
             return reply;
         }
-        lacked = lackedThere == null ? lacked : lackedThere;
+        lacks(lackedThere == null ? tree.lacked : lackedThere);
         return new ServerReply.Chosen(applied, held, tree.results);
     }
 
     /** Executes it at {@link #applied}. */
     ServerReply write(List<Operation> operations, boolean multi, SessionId session, List<Identity> who) {
+        writes(operations.stream(), who);
+        ServerReply reply = execute(operations, multi, session, who);
+        lacks(tree.lacked);
+        return reply;
+    }
+
+    private void writes(Stream<Operation> operations, List<Identity> who) {
+        operations
+                .filter(operation -> new NaiveAccess(who, true, true).isInvalid(operation.newAcl()))
+                .findFirst()
+                .ifPresent(operation -> lacked.add("an invalid ACL for " + operation.target()));
+    }
+
+    void lacks(@Nullable String what) {
+        if (what != null) {
+            lacked.add(what);
+        }
+    }
+
+    /** What somebody lacks who gets to know of a znode with that list; null for nothing. */
+    @Nullable String lackOf(String path, @Nullable List<Acl> acl, List<Identity> who) {
+        return enforced || access(who).isListed(acl, Acl.READ) ? null : "READ on " + path;
+    }
+
+    void watches(String path, List<Identity> who) {
+        lacks(tree.rows.containsKey(path) ? lackOf(path, tree.get(path).acl, who) : null);
+    }
+
+    /** What a session owns, whoever may read it. */
+    ServerReply owned(SessionId session) {
+        List<ZnodePath> paths = tree.rows.keySet().stream()
+                .filter(path -> tree.get(path).owner == session.value())
+                .map(ZnodePath::of)
+                .sorted()
+                .toList();
+        return new ServerReply.Owned(applied, paths, false);
+    }
+
+    /** All children, with data and stat of those that may be read. */
+    ServerReply list(ClientRequest.ListChildren request, List<Identity> who) {
+        ServerReply names = read(new ClientRequest.Children(request.path(), null, null, ReadStamp.NONE), who);
+        if (!(names instanceof ServerReply.ChildNames found)) {
+            return names;
+        }
+        List<ListedChild> children = new ArrayList<>();
+        for (String name : found.names()) {
+            ServerReply child = read(new ClientRequest.GetData(request.path().child(name), ReadStamp.NONE), who);
+            children.add(
+                    child instanceof ServerReply.Data data
+                            ? new ListedChild(name, request.data() ? data.data() : null, data.stat())
+                            : new ListedChild(name, null, null));
+        }
+        return new ServerReply.Listed(applied, children, false, found.stat());
+    }
+
+    private ServerReply execute(List<Operation> operations, boolean multi, SessionId session, List<Identity> who) {
         NaiveAccess writer = access(who);
         List<Operation> stored =
                 operations.stream().map(operation -> stored(operation, writer)).toList();
         tree.execute(stored, applied, timeMillis, session, EPHEMERALS_MAX, writer);
-        lacked = tree.lacked;
         NaiveTree.Refusal refused = tree.refusal;
         if (refused != null) {
             Integer operation = multi ? refused.operation() : null;
@@ -126,7 +185,6 @@ final class NaivePeer {
     }
 
     ServerReply read(ClientRequest.ReadRequest request, List<Identity> who) {
-        lacked = null;
         String path = request.subject().value();
         NaiveTree.Row row = tree.rows.get(path);
         if (row == null) {
@@ -140,7 +198,7 @@ final class NaivePeer {
             if (enforced) {
                 return Refused.at(applied, ErrorCode.NO_AUTH, path, "");
             }
-            lacked = "READ on " + path;
+            lacked.add("READ on " + path);
         }
         if (request instanceof ClientRequest.GetData) {
             return new ServerReply.Data(applied, row.data, tree.stat(path));

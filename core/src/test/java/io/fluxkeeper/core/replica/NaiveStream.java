@@ -11,13 +11,18 @@ import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Everything that one stream ought to show: each znode for as long as its client may read it. */
 final class NaiveStream {
     /** In order, without history. */
     final List<WatchItem> items = new ArrayList<>();
+
+    /** By the place of an item: what its client lacks to get it once lists count. */
+    final Map<Integer, String> lacks = new HashMap<>();
 
     /** Where it was asked for. */
     final long connection;
@@ -35,6 +40,9 @@ final class NaiveStream {
             showState();
         } else {
             items.add(new WatchItem.Started(peer.applied));
+            if (covers(request.path())) {
+                peer.watches(request.path().value(), who);
+            }
         }
     }
 
@@ -53,6 +61,7 @@ final class NaiveStream {
             NaiveTree.Row row = peer.tree.get(path.value());
             if (covers(path) && peer.access(who).may(row.acl, Acl.READ)) {
                 byte[] data = request.data() ? row.data : null;
+                lacks.put(items.size(), peer.lackOf(path.value(), row.acl, who));
                 items.add(new WatchItem.Present(peer.applied, path, peer.tree.stat(path.value()), data));
             }
         }
@@ -70,6 +79,7 @@ final class NaiveStream {
             if (type != null && covers(path) && wants(type)) {
                 boolean gone = type == EventType.DELETED;
                 byte[] data = request.data() && !gone ? event.data() : null;
+                lacks.put(items.size() + shown.size(), peer.lackOf(event.path(), event.acl(), who));
                 shown.add(new WatchItem.Changed(peer.applied, i, false, type, path, gone ? null : event.stat(), data));
             }
         }

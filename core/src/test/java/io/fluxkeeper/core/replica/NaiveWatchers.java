@@ -92,6 +92,7 @@ final class NaiveWatchers {
         }
         for (long connection : concerned) {
             if (peer.access(known.get(connection)).may(acl, Acl.READ)) {
+                peer.lacks(peer.lackOf(path, acl, known.get(connection)));
                 told.computeIfAbsent(connection, c -> new ArrayList<>())
                         .add(new WatchedEvent(kind, path, peer.applied.value()));
             }

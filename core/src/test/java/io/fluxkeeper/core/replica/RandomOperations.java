@@ -9,6 +9,8 @@ import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.CreateOption;
 import io.fluxkeeper.core.znode.Identity;
+import io.fluxkeeper.core.znode.QuotaLimits;
+import io.fluxkeeper.core.znode.QuotaPaths;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -26,6 +28,7 @@ final class RandomOperations {
     static final Identity FAR = new Identity("ip", "2001:db8:0:0:0:0:0:7");
 
     private static final List<String> NAMES = List.of("a", "b", "b!");
+    private static final List<String> LIMITED = List.of("/a", "/a/b", "/b");
     private static final List<String> BUILT_IN = List.of("/", "/zookeeper", "/zookeeper/config", "/zookeeper/quota");
     private static final List<Identity> NAMED = List.of(
             Identity.ANYONE,
@@ -72,6 +75,18 @@ final class RandomOperations {
                 }
                 yield new Operation.Create(plain.path(), plain.data(), plain.mode(), plain.acl(), plain.ttl(), options);
             }
+        };
+    }
+
+    /** Sets, changes or removes limits that are soon reached, also below others. */
+    Operation limits() {
+        String path = QuotaPaths.limits(LIMITED.get(random.nextInt(LIMITED.size())));
+        byte[] data = new QuotaLimits(null, null, random.nextLong(1, 4), random.nextLong(8)).toBytes();
+        return switch (random.nextInt(5)) {
+            case 0 -> new Operation.SetData(ZnodePath.of(path), data, Operation.ANY_VERSION);
+            case 1 -> new Operation.Delete(ZnodePath.of(path), Operation.ANY_VERSION);
+            default ->
+                new Operation.Create(path, data, CreateMode.PERSISTENT, null, null, Set.of(CreateOption.PARENTS));
         };
     }
 

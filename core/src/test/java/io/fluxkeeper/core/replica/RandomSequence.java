@@ -11,9 +11,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ClientRequest;
+import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.EventType;
 import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
 import io.fluxkeeper.core.protocol.WatchItem;
@@ -30,6 +32,7 @@ import io.fluxkeeper.core.watch.Registrations.Subject;
 import io.fluxkeeper.core.watch.WatchedEvent;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.Identity;
+import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -214,6 +217,10 @@ final class RandomSequence {
             wanted = new ArrayList<>(before);
             wanted.add(operations.rich(stamped));
         }
+        if (!client.inLine && model.version >= 4 && random.nextInt(6) == 0) {
+            wanted = new ArrayList<>(multi ? wanted : List.of());
+            wanted.add(0, operations.limits());
+        }
         multi |= !client.inLine && wanted.get(0) instanceof Operation.Check;
         if (model.version < 4 && client.inLine && wanted.get(0) instanceof Operation.SetAcl) {
             return; // they may say again which list a znode has, and that is all
@@ -241,6 +248,9 @@ final class RandomSequence {
     /** One thing or another. */
     private void choose(Client client, boolean stamped) {
         ClientRequest.When request = operations.when(stamped ? nextStamp(client) : null);
+        if (random.nextInt(3) == 0) {
+            request = new ClientRequest.When(List.of(czxid()), request.then(), request.otherwise(), request.stamp());
+        }
         Refused refusal = model.whyNotLogged(request, client.who);
         if (refusal == null || stamped) {
             logged();
@@ -254,6 +264,16 @@ final class RandomSequence {
             expected = Refused.at(model.applied, refusal.code(), refusal.path(), "");
         }
         requireAnswer(client, request, expected, ask(client, request));
+    }
+
+    /** Of a znode that is there, or any; one that has changed since tells its czxid from its other zxids. */
+    private Condition czxid() {
+        List<String> paths = List.copyOf(model.tree.rows.keySet());
+        String path = paths.get(random.nextInt(paths.size()));
+        Stat stat = model.tree.stat(path);
+        Zxid zxid =
+                List.of(stat.czxid(), stat.mzxid(), stat.pzxid(), model.applied).get(random.nextInt(4));
+        return Condition.czxid(random.nextInt(4) == 0 ? operations.path() : path, zxid);
     }
 
     private static WriteStamp nextStamp(Client client) {
@@ -286,6 +306,10 @@ final class RandomSequence {
             requireAnswer(client, count, expected, ask(client, count));
             return;
         }
+        if (!client.inLine && random.nextInt(3) == 0) {
+            list(client);
+            return;
+        }
         ClientRequest.ReadRequest request = operations.read();
         ServerReply expected = model.read(request, client.who);
         if (!client.inLine) {
@@ -303,6 +327,14 @@ final class RandomSequence {
         requireAnswer(client, request, expected, ask(client, new LineRequest.Read(path, request, watched, exists)));
     }
 
+    private void list(Client client) {
+        ClientRequest owned = new ClientRequest.ListOwned(null, new ReadStamp(client.session, 0, null));
+        requireAnswer(client, owned, model.owned(client.session), ask(client, owned));
+        ZnodePath parent = ZnodePath.of(random.nextBoolean() ? "/" : operations.path());
+        var list = new ClientRequest.ListChildren(parent, null, null, random.nextBoolean(), ReadStamp.NONE);
+        requireAnswer(client, list, model.list(list, client.who), ask(client, list));
+    }
+
     private void watch(Client client) {
         if (!client.inLine) {
             return;
@@ -311,6 +343,7 @@ final class RandomSequence {
         Subject subject = random.nextBoolean() ? Subject.PERSISTENT : Subject.RECURSIVE;
         if (random.nextInt(3) > 0) {
             watchers.add(client.connection, subject, path);
+            model.watches(path, client.who);
             ask(client, new LineRequest.Watch(subject, path));
         } else {
             boolean found = watchers.end(client.connection, Set.of(subject), path)
@@ -477,14 +510,13 @@ final class RandomSequence {
             events.computeIfAbsent(told.connection(), c -> new ArrayList<>()).add(told.event());
         }
         assertThat(events).isEqualTo(watchers.take());
-        assertThat(harness.asked(ReplicaEffect.WouldRefuse.class))
-                .extracting(ReplicaEffect.WouldRefuse::what)
-                .isEqualTo(model.lacked == null ? List.of() : List.of(model.lacked));
-        model.lacked = null;
         for (ReplicaEffect.Emit emit : harness.asked(ReplicaEffect.Emit.class)) {
             for (Subscriber subscriber : subscribers) {
                 if (subscriber.id == emit.subscription()) {
-                    emit.items().forEach(item -> subscriber.got.add(Told.text(item)));
+                    for (WatchItem item : emit.items()) {
+                        model.lacks(subscriber.expected.lacks.get(subscriber.got.size()));
+                        subscriber.got.add(Told.text(item));
+                    }
                 }
             }
         }
@@ -495,6 +527,10 @@ final class RandomSequence {
                     .as("%s", subscriber.expected)
                     .isEqualTo(expected.subList(0, due).stream().map(Told::text).toList());
         }
+        assertThat(harness.asked(ReplicaEffect.WouldRefuse.class))
+                .extracting(ReplicaEffect.WouldRefuse::what)
+                .containsExactlyInAnyOrderElementsOf(model.lacked);
+        model.lacked.clear();
         harness.forgetEffects();
     }
 

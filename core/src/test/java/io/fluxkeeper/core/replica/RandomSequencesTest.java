@@ -44,6 +44,7 @@ class RandomSequencesTest {
                             ErrorCode.NO_CHILDREN_FOR_EPHEMERALS,
                             ErrorCode.TOO_MANY_EPHEMERALS,
                             ErrorCode.NO_AUTH,
+                            ErrorCode.QUOTA_EXCEEDED,
                             ErrorCode.INVALID_ACL,
                             ErrorCode.UNIMPLEMENTED,
                             ErrorCode.BAD_ARGUMENTS);

@@ -18,6 +18,8 @@ final class Told {
     static String text(ServerReply reply) {
         if (reply instanceof ServerReply.Data data) {
             return "Data " + data.zxid() + " " + Arrays.toString(data.data()) + " " + data.stat();
+        } else if (reply instanceof ServerReply.Listed) {
+            return wholly(reply);
         } else if (reply instanceof Refused r) {
             return new Refused(
                             r.zxid(), r.code(), r.path(), "", r.failedOperation(), r.expected(), r.actual(), r.resume())
