@@ -12,56 +12,19 @@ import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.ZnodePath;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Every operation, by everybody, under every access control list of the znode and of its parent. */
-class AccessMatrixTest {
+/** What access control lists hide in replies, and how they count within a multi. */
+class AccessDetailsTest {
     private static final Identity ANNA = new Identity("digest", "anna:hash");
     private static final Identity BERT = new Identity("digest", "bert:hash");
-    private static final Identity NETWORK = new Identity("ip", "10.1.0.0/16");
-    private static final Identity WITHIN = new Identity("ip", "10.1.2.3");
-    private static final Identity OUTSIDE = new Identity("ip", "10.2.0.1");
-
     private static final ZnodePath PARENT = ZnodePath.of("/p");
     private static final ZnodePath ZNODE = ZnodePath.of("/p/z");
-    private static final int NOTHING = 0;
-
-    /** Who asks, and the identity in a list that means them; null for nobody whom a list could name. */
-    private static final Map<List<Identity>, List<Identity>> MEANT = Map.of(
-            List.of(Identity.ANYONE), List.of(Identity.ANYONE),
-            List.of(Identity.ANYONE, ANNA), List.of(Identity.ANYONE, ANNA),
-            List.of(Identity.ANYONE, WITHIN, BERT), List.of(Identity.ANYONE, BERT, NETWORK, WITHIN),
-            List.of(Identity.ANYONE, OUTSIDE), List.of(Identity.ANYONE, OUTSIDE));
-
-    /** What is done, and what it needs: of the parent, and of the znode. One of several is enough. */
-    private record Row(String name, int ofParent, int ofZnode, Function<Scene, ServerReply> does) {}
-
-    private static final List<Row> ROWS = List.of(
-            new Row("create", Acl.CREATE, NOTHING, scene -> scene.write(create("/p/new", null))),
-            new Row("delete", Acl.DELETE, NOTHING, scene -> scene.write(new Operation.Delete(ZNODE, -1))),
-            new Row("set", NOTHING, Acl.WRITE, scene -> scene.write(new Operation.SetData(ZNODE, null, -1))),
-            new Row("setAcl", NOTHING, Acl.ADMIN, scene -> scene.write(new Operation.SetAcl(ZNODE, null, -1))),
-            new Row("check", NOTHING, Acl.READ, scene -> scene.write(new Operation.Check(ZNODE, -1))),
-            new Row("get", NOTHING, Acl.READ, scene -> scene.read(new ClientRequest.GetData(ZNODE, ReadStamp.NONE))),
-            new Row("exists", NOTHING, Acl.READ, scene -> scene.read(new ClientRequest.Exists(ZNODE, ReadStamp.NONE))),
-            new Row(
-                    "children",
-                    NOTHING,
-                    Acl.READ,
-                    scene -> scene.read(new ClientRequest.Children(ZNODE, null, null, ReadStamp.NONE))),
-            new Row(
-                    "getAcl",
-                    NOTHING,
-                    Acl.READ | Acl.ADMIN,
-                    scene -> scene.read(new ClientRequest.GetAcl(ZNODE, ReadStamp.NONE))));
-
     /** One try: the lists of the two znodes, and who asks. */
     private static final class Scene {
         private final StateHarness harness = new StateHarness();
@@ -95,46 +58,6 @@ class AccessMatrixTest {
 
     private static boolean isDenied(ServerReply reply) {
         return reply instanceof ServerReply.Refused refused && refused.code() == ErrorCode.NO_AUTH;
-    }
-
-    @Test
-    void eachNeedsWhatTheTableSaysAndNothingElse() {
-        List<String> wrong = new ArrayList<>();
-        for (Row row : ROWS) {
-            MEANT.forEach((who, meant) -> {
-                for (Identity named : List.of(Identity.ANYONE, ANNA, BERT, NETWORK, WITHIN, OUTSIDE)) {
-                    for (int given = 1; given <= Acl.ALL; given++) {
-                        boolean means = meant.contains(named);
-                        List<Acl> acl = List.of(new Acl(given, named));
-                        List<Acl> other = List.of(new Acl(Acl.ALL, new Identity("digest", "nobody:hash")));
-                        boolean ofParent = row.ofParent != NOTHING;
-                        int needed = ofParent ? row.ofParent : row.ofZnode;
-                        Scene scene = new Scene(ofParent ? acl : other, ofParent ? other : acl, who, 1);
-                        boolean allowed = means && (given & needed) != 0;
-                        if (isDenied(row.does.apply(scene)) == allowed) {
-                            wrong.add(row.name + " by " + who + " with " + acl);
-                        }
-                    }
-                }
-            });
-        }
-        assertThat(wrong).isEmpty();
-    }
-
-    @Test
-    void nobodyIsRefusedWhereListsAreOpenOrNotEnforcedOrByAnOperator() {
-        List<Acl> closed = List.of(new Acl(Acl.ALL, ANNA));
-        for (Row row : ROWS) {
-            assertThat(isDenied(row.does.apply(new Scene(null, null, List.of(Identity.ANYONE), 1))))
-                    .as(row.name)
-                    .isFalse();
-            assertThat(isDenied(row.does.apply(new Scene(closed, closed, List.of(Identity.ANYONE), 0))))
-                    .as(row.name)
-                    .isFalse();
-            assertThat(isDenied(row.does.apply(new Scene(closed, closed, List.of(Identity.SUPER), 1))))
-                    .as(row.name)
-                    .isFalse();
-        }
     }
 
     @Test

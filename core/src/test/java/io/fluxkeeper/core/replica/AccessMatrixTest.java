@@ -1,0 +1,159 @@
+package io.fluxkeeper.core.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxkeeper.core.protocol.ClientRequest;
+import io.fluxkeeper.core.protocol.Condition;
+import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.ReadOperation;
+import io.fluxkeeper.core.replica.AccessRows.Row;
+import io.fluxkeeper.core.replica.contract.LineRequest;
+import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.znode.CreateOption;
+import io.fluxkeeper.core.znode.Identity;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Everything that a client can ask, by every kind of identity, under lists of the znode and of its parent. */
+class AccessMatrixTest {
+    private static final String ROWS = "io.fluxkeeper.core.replica.AccessRows#all";
+    private static final Identity ADDRESS = new Identity("ip", "10.1.2.3");
+    private static final List<Acl> CLOSED = List.of(new Acl(0, Identity.ANYONE));
+
+    /** Who asks, and which identity in a list means them. */
+    private record Asker(Identity proved, Identity named) {
+        Asker(Identity both) {
+            this(both, both);
+        }
+    }
+
+    /** The same name in several schemes is somebody else in each. */
+    private static final List<Asker> ASKERS = List.of(
+            new Asker(new Identity("ip", "10.2.0.1")),
+            new Asker(ADDRESS, new Identity("ip", "10.1.0.0/16")),
+            new Asker(new Identity("digest", "dora:hash")),
+            new Asker(AccessScene.USER),
+            new Asker(new Identity("sasl", AccessScene.USER.id())),
+            new Asker(new Identity("x509", AccessScene.USER.id())));
+
+    /** None, all, each alone, and all but each. */
+    private static final int[] GIVEN = IntStream.of(0, Acl.READ, Acl.WRITE, Acl.CREATE, Acl.DELETE, Acl.ADMIN)
+            .flatMap(one -> IntStream.of(one, Acl.ALL - one))
+            .toArray();
+
+    /** No list decides about these: they name no znode, or are answered only before there are lists that count. */
+    private static final Set<Class<?>> WITHOUT_LISTS = Set.of(
+            ClientRequest.Heartbeat.class,
+            ClientRequest.CloseSession.class,
+            ClientRequest.Sync.class,
+            ClientRequest.Unpin.class,
+            ClientRequest.Authenticate.class,
+            ClientRequest.WhoAmI.class,
+            ClientRequest.EnsembleStatus.class,
+            ClientRequest.ListMembers.class,
+            ClientRequest.ListSettings.class,
+            ClientRequest.ChangeSettings.class,
+            ClientRequest.ListClients.class,
+            ClientRequest.MeasurePeer.class,
+            ClientRequest.HandOver.class,
+            LineRequest.Refuse.class,
+            LineRequest.KeepAcl.class,
+            LineRequest.Pass.class,
+            LineRequest.Heartbeat.class,
+            LineRequest.Status.class,
+            LineRequest.Close.class);
+
+    @Test
+    void everyKindOfRequestAndOperationHasARow() {
+        AccessScene scene = new AccessScene(List.of(ADDRESS), true);
+        AccessRows.all()
+                .forEach(row -> assertThat(row.does().test(scene.with(null, null)))
+                        .as("%s, open", row)
+                        .isTrue());
+
+        Set<Object> kinds = new HashSet<>(List.of(CreateOption.values()));
+        Stream.of(ClientRequest.class, LineRequest.class, Operation.class, Condition.class, ReadOperation.class)
+                .flatMap(AccessMatrixTest::kindsOf)
+                .filter(kind -> !WITHOUT_LISTS.contains(kind))
+                .forEach(kinds::add);
+        assertThat(scene.kinds()).containsExactlyInAnyOrderElementsOf(kinds);
+    }
+
+    private static Stream<Class<?>> kindsOf(Class<?> type) {
+        return type.isSealed()
+                ? Stream.of(type.getPermittedSubclasses()).flatMap(AccessMatrixTest::kindsOf)
+                : Stream.of(type);
+    }
+
+    /** The list of the other znode gives just what the row needs there. */
+    @ParameterizedTest
+    @MethodSource(ROWS)
+    void eachNeedsWhatItsRowSaysAndNothingElse(Row row) {
+        List<String> wrong = new ArrayList<>();
+        for (Asker asker : ASKERS) {
+            AccessScene scene = new AccessScene(List.of(asker.proved), true);
+            for (Acl line : linesFor(asker)) {
+                int given = line.identity().equals(asker.named) ? line.permissions() : 0;
+                if (!row.ofParent().isEmpty()
+                        && row.does().test(scene.with(List.of(line), just(row.ofZnode())))
+                                != suffice(given, row.ofParent())) {
+                    wrong.add(asker.proved + ", the parent has " + line.text());
+                }
+                if (!row.ofZnode().isEmpty()
+                        && row.does().test(scene.with(just(row.ofParent()), List.of(line)))
+                                != suffice(given, row.ofZnode())) {
+                    wrong.add(asker.proved + ", the znode has " + line.text());
+                }
+            }
+            assertThat(row.does().test(scene.with(just(row.ofParent()), just(row.ofZnode()))))
+                    .isTrue();
+        }
+        assertThat(wrong).isEmpty();
+    }
+
+    private static List<Acl> linesFor(Asker asker) {
+        Stream<Acl> own = IntStream.of(GIVEN).mapToObj(given -> new Acl(given, asker.named));
+        Stream<Acl> others =
+                ASKERS.stream().filter(other -> !other.equals(asker)).map(other -> new Acl(Acl.ALL, other.named));
+        return Stream.concat(own, others).toList();
+    }
+
+    private static List<Acl> just(List<Integer> needed) {
+        return List.of(new Acl(needed.stream().reduce(0, (a, b) -> a | b), Identity.ANYONE));
+    }
+
+    private static boolean suffice(int given, List<Integer> needed) {
+        return needed.stream().allMatch(anyOf -> (given & anyOf) != 0);
+    }
+
+    @ParameterizedTest
+    @MethodSource(ROWS)
+    void anOperatorNeedsNothing(Row row) {
+        assertThat(row.does().test(new AccessScene(List.of(Identity.SUPER), true).with(CLOSED, CLOSED)))
+                .isTrue();
+    }
+
+    @ParameterizedTest
+    @MethodSource(ROWS)
+    void theTrialRefusesNothingAndCountsWhatWouldBe(Row row) {
+        AccessScene scene = new AccessScene(List.of(ADDRESS), false);
+
+        assertThat(row.does().test(scene.with(null, null))).isTrue();
+        assertThat(scene.wouldRefuse()).isFalse();
+        if (!row.ofParent().isEmpty()) {
+            assertThat(row.does().test(scene.with(CLOSED, null))).isTrue();
+            assertThat(scene.wouldRefuse()).as("for the parent").isTrue();
+        }
+        if (!row.ofZnode().isEmpty()) {
+            assertThat(row.does().test(scene.with(null, CLOSED))).isTrue();
+            assertThat(scene.wouldRefuse()).as("for the znode").isTrue();
+        }
+    }
+}
