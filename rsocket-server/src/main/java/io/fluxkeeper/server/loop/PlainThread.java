@@ -60,8 +60,8 @@ public final class PlainThread {
         try {
             boolean last;
             do {
+                state.set(RUNNING); // first, or it could wipe out the wake-up of a stop that was not seen
                 last = stopping;
-                state.set(RUNNING);
                 long restNanos = work.turn();
                 if (!last && restNanos > 0) {
                     rest(restNanos);

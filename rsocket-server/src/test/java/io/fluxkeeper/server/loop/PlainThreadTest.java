@@ -1,0 +1,39 @@
+package io.fluxkeeper.server.loop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+
+class PlainThreadTest {
+    /** The moment that matters is a few instructions long. */
+    private static final int TRIES = 1_000;
+
+    @Test
+    void aThreadThatIsStoppedBetweenTwoTurnsEnds() throws InterruptedException {
+        List<Throwable> failures = new CopyOnWriteArrayList<>();
+        for (int i = 0; i < TRIES; i++) {
+            CountDownLatch busy = new CountDownLatch(1);
+            AtomicBoolean done = new AtomicBoolean();
+            PlainThread thread = new PlainThread(
+                    "stopped",
+                    () -> {
+                        busy.countDown();
+                        return done.get() ? PlainThread.UNTIL_WOKEN : 0;
+                    },
+                    (part, cause) -> failures.add(cause));
+            thread.start();
+            busy.await();
+
+            done.set(true);
+            thread.stop();
+
+            assertThat(thread.ended()).succeedsWithin(Duration.ofSeconds(20));
+        }
+        assertThat(failures).isEmpty();
+    }
+}
