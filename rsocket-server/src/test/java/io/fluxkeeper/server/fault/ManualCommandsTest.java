@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -26,5 +27,15 @@ class ManualCommandsTest {
             })
     void thePageHasThemAsABlock(String commands) throws IOException {
         assertThat(Files.readString(PAGE)).contains("```\n" + commands.strip() + "\n```\n");
+    }
+
+    /** For a dynamic user systemd makes that directory a link, and a copy of a link saves nothing. */
+    @Test
+    void theUnitKeepsItsDataInTheDirectoryThatTheyName() throws IOException {
+        assertThat(Files.readAllLines(Path.of("src/package/systemd/fluxkeeper.service")))
+                .contains("StateDirectory=" + Path.of("/var/lib").relativize(Path.of(Machines.DATA)))
+                .anyMatch(line -> line.startsWith("ExecStart=") && line.endsWith(" --data " + Machines.DATA))
+                .anyMatch(line -> line.startsWith("User="))
+                .noneMatch(line -> line.startsWith("DynamicUser="));
     }
 }
