@@ -11,6 +11,7 @@
       <totalSizeCap>500MB</totalSizeCap>
     </rollingPolicy>
     <encoder>
+      <charset>UTF-8</charset>
       <pattern>%msg%n</pattern>
     </encoder>
   </appender>

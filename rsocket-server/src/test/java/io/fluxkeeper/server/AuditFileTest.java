@@ -11,6 +11,7 @@ import ch.qos.logback.classic.util.LogbackMDCAdapter;
 import ch.qos.logback.core.read.ListAppender;
 import io.fluxkeeper.server.config.AuditTarget;
 import io.fluxkeeper.server.config.ConfigException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -51,6 +52,18 @@ class AuditFileTest {
         assertThat(data.resolve("audit.log")).hasContent("operation=znode.set\n");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(data)))
                 .isEqualTo("rwx------");
+    }
+
+    /** Java 17 takes the locale's by default, and a service may have none: paths would become question marks. */
+    @Test
+    void theirEncodingIsUtf8WhateverTheLocale() throws Exception {
+        AuditFile.announce(new AuditTarget(true, null), directory);
+        log("path=\"/zürich\"");
+
+        assertThat(context.getLogger("io.fluxkeeper.audit").getAppender("audit"))
+                .extracting("encoder.charset")
+                .isEqualTo(StandardCharsets.UTF_8);
+        assertThat(Files.readString(directory.resolve("audit.log"))).contains("/zürich");
     }
 
     @Test

@@ -231,6 +231,22 @@ class AuditLogTest {
         assertThat(lines.list.toString()).doesNotContain(token);
     }
 
+    @Test
+    void anOperatorWhoHangsUpBeforeTheAnswerLeavesALine() throws Exception {
+        String token = Files.readString(directory.resolve("operator.token")).strip();
+        HostPort address = server.adminAddress().orElseThrow();
+        try (Socket socket = new Socket(address.host(), address.port())) {
+            String request = "POST /znode?path=/a HTTP/1.1\r\nHost: peer\r\nAuthorization: Bearer " + token
+                    + "\r\nContent-Length: 1\r\n\r\nx";
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+        }
+
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(about("POST /znode?path=/a"))
+                        .singleElement()
+                        .isIn("admin OUTCOME_UNKNOWN", "admin OK"));
+    }
+
     private void get(String path, String token) throws Exception {
         HttpRequest request = HttpRequest.newBuilder(
                         URI.create("http://" + server.adminAddress().orElseThrow() + path))

@@ -16,6 +16,8 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.netty.Connection;
@@ -51,9 +53,17 @@ final class OperatorCheck {
         InetSocketAddress address =
                 (InetSocketAddress) ((Connection) request).channel().remoteAddress();
         AuditTrail trail = front.oversight().audit().trail("http", address, who::known);
-        return trail == null
-                ? answer
-                : answer.doOnNext(given -> trail.done("admin", what(request, query), result(given)));
+        if (trail == null) {
+            return answer;
+        }
+        AtomicBoolean told = new AtomicBoolean();
+        Consumer<String> tell = result -> {
+            if (told.compareAndSet(false, true)) {
+                trail.done("admin", what(request, query), result);
+            }
+        };
+        return answer.doOnNext(given -> tell.accept(result(given)))
+                .doOnCancel(() -> tell.accept(ErrorCode.OUTCOME_UNKNOWN.name())); // a change may be made all the same
     }
 
     /** Changes have their method before them. */

@@ -71,9 +71,14 @@ public final class LogThread implements PlainThread.Work {
         return dropped.get();
     }
 
+    /** No more lines than can wait, or drops would not be told while the disk stays behind. Later lines wake it again. */
     @Override
     public long turn() {
-        for (Runnable line = lines.poll(); line != null; line = lines.poll()) {
+        for (int left = LINES_MAX; left > 0; left--) {
+            Runnable line = lines.poll();
+            if (line == null) {
+                break;
+            }
             waiting.decrementAndGet();
             run(line);
         }

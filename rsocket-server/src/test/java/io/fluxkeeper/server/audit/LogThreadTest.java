@@ -1,6 +1,7 @@
 package io.fluxkeeper.server.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
 import java.util.List;
@@ -42,6 +43,27 @@ class LogThreadTest {
         thread.stop().get(SOON.toSeconds(), TimeUnit.SECONDS);
         assertThat(written).hasValue(LogThread.LINES_MAX);
         assertThat(told).containsExactly(7L);
+    }
+
+    @Test
+    void dropsAreToldWhileTheDiskStaysBehind() throws Exception {
+        thread.write(this::hang);
+        assertThat(stuck.await(SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        for (int i = 0; i <= LogThread.LINES_MAX; i++) {
+            thread.write(this::anotherUntilTold);
+        }
+
+        disk.countDown();
+
+        await().atMost(SOON).until(() -> !told.isEmpty());
+        thread.stop().get(SOON.toSeconds(), TimeUnit.SECONDS);
+        assertThat(told).containsExactly(1L);
+    }
+
+    private void anotherUntilTold() {
+        if (told.isEmpty()) {
+            thread.write(this::anotherUntilTold);
+        }
     }
 
     @Test
