@@ -109,11 +109,48 @@ tests:
         exp_alerts:
           - exp_labels: {job: a, instance: "1", file: certificate, severity: warning}
             exp_annotations: {summary: "A certificate in tls.certificate of 1 expires in 13d 23h 0m 0s."}
-  - interval: 1h
+  - name: all peers are down for more than a day
+    interval: 2m
     input_series:
-      - {series: 'fluxkeeper_backup_timestamp_seconds{job="a", instance="1"}', values: '0 3600x40'}
-      - {series: 'fluxkeeper_backup_timestamp_seconds{job="a", instance="2"}', values: '0x41'}
-      - {series: 'fluxkeeper_backup_timestamp_seconds{job="never", instance="1"}', values: '0x41'}
+      - {series: 'fluxkeeper_role{job="a", instance="1"}', values: '2 2 stale'}
+      - {series: 'fluxkeeper_serving{job="a", instance="1"}', values: '1 1 stale'}
+      - {series: 'up{job="a", instance="1"}', values: '1 1 0x800'}
+      - {series: 'up{job="other", instance="1"}', values: '0x800'}
+      - {series: 'fluxkeeper_role{job="removed", instance="1"}', values: '2x10 stale'}
+      - {series: 'fluxkeeper_serving{job="removed", instance="1"}', values: '1x10 stale'}
+      - {series: 'up{job="removed", instance="1"}', values: '1x10 stale'}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: FluxkeeperNoLeader
+        exp_alerts: &leaderless
+          - exp_labels: {job: a, severity: critical}
+            exp_annotations: {summary: "No peer of a leads, so nothing can be written."}
+      - {eval_time: 26h, alertname: FluxkeeperNoLeader, exp_alerts: *leaderless}
+      - eval_time: 26h
+        alertname: FluxkeeperPeerDown
+        exp_alerts:
+          - exp_labels: {job: a, instance: "1", severity: warning}
+            exp_annotations: {summary: "Peer 1 does not serve. The next loss may stop writes."}
+  - name: a peer that has never answered
+    interval: 1m
+    input_series:
+      - {series: 'up{job="fluxkeeper", instance="1"}', values: '0x10'}
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: FluxkeeperPeerDown
+        exp_alerts:
+          - exp_labels: {job: fluxkeeper, instance: "1", severity: warning}
+            exp_annotations: {summary: "Peer 1 does not serve. The next loss may stop writes."}
+  - name: the peer that gave the last backup restarts, and another ensemble never gets one
+    interval: 2m
+    input_series:
+      - {series: 'fluxkeeper_backup_timestamp_seconds{job="a", instance="1"}', values: '0x29 3600x30 0x840'}
+      - {series: 'fluxkeeper_backup_timestamp_seconds{job="a", instance="2"}', values: '0x900'}
+      - {series: 'fluxkeeper_backup_timestamp_seconds{job="never", instance="1"}', values: '0x900'}
+      - {series: 'fluxkeeper_serving{job="a", instance="1"}', values: '1x900'}
+      - {series: 'fluxkeeper_serving{job="never", instance="1"}', values: '1x900'}
+      - {series: 'up{job="a", instance="1"}', values: '1x900'}
+      - {series: 'up{job="never", instance="1"}', values: '1x900'}
     alert_rule_test:
       - {eval_time: 27h, alertname: FluxkeeperBackupTooOld, exp_alerts: []}
       - eval_time: 28h
@@ -121,3 +158,23 @@ tests:
         exp_alerts:
           - exp_labels: {job: a, severity: warning}
             exp_annotations: {summary: "The last backup of a is 1d 3h 0m 0s old."}
+      - {eval_time: 25h, alertname: FluxkeeperNoBackup, exp_alerts: []}
+      - eval_time: 29h
+        alertname: FluxkeeperNoBackup
+        exp_alerts:
+          - exp_labels: {job: never, severity: warning}
+            exp_annotations: {summary: "No backup of never has been taken."}
+  - name: only the peers' clocks count, not that of Prometheus
+    interval: 1m
+    input_series:
+      - {series: 'fluxkeeper_clock_seconds{job="a", instance="1"}', values: '100+60x20'}
+      - {series: 'fluxkeeper_clock_seconds{job="a", instance="2"}', values: '101.5+60x20'}
+      - {series: 'fluxkeeper_clock_seconds{job="b", instance="1"}', values: '100+60x20'}
+      - {series: 'fluxkeeper_clock_seconds{job="b", instance="2"}', values: '100.9+60x20'}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: FluxkeeperClocksApart, exp_alerts: []}
+      - eval_time: 11m
+        alertname: FluxkeeperClocksApart
+        exp_alerts:
+          - exp_labels: {job: a, severity: warning}
+            exp_annotations: {summary: "The clocks of the peers of a are 1.5s apart."}

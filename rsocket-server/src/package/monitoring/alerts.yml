@@ -1,16 +1,25 @@
 # Alert rules for Prometheus; "Alerts" in docs/operations.md says what to do about each. They expect each peer as a target of
-# its own, scraped at least every 30 s. Test: promtool test rules alerts-test.yml
+# its own, scraped at least every 30 s, and a job for each ensemble. Test: promtool test rules alerts-test.yml
 groups:
   - name: fluxkeeper
     rules:
+      # "up" of the targets that are peers. One that is down tells nothing, so this remembers it for as long as it is a target.
+      - record: fluxkeeper:up
+        expr: up and on (job, instance) (up{job="fluxkeeper"} or fluxkeeper_serving or last_over_time(fluxkeeper:up[1d]))
+      # When an ensemble's last backup was, 0 for never. A peer forgets that when it restarts.
+      - record: fluxkeeper:last_backup
+        expr: >
+          max by (job) (fluxkeeper_backup_timestamp_seconds or last_over_time(fluxkeeper:last_backup[1d]))
+          and on (job) fluxkeeper:up
+      # The role of the last day counts too: pods that are gone are no longer targets.
       - alert: FluxkeeperNoLeader
-        expr: count by (job) (fluxkeeper_role) > 0 unless count by (job) (fluxkeeper_role == 2)
+        expr: count by (job) (fluxkeeper:up or last_over_time(fluxkeeper_role[1d])) unless count by (job) (fluxkeeper_role == 2)
         for: 30s
         labels: {severity: critical}
         annotations:
           summary: No peer of {{ $labels.job }} leads, so nothing can be written.
       - alert: FluxkeeperPeerDown
-        expr: fluxkeeper_serving == 0 or (up == 0 and on (job, instance) last_over_time(fluxkeeper_serving[1d]))
+        expr: fluxkeeper:up == 0 or (fluxkeeper:up unless on (job, instance) fluxkeeper_serving == 1)
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -56,10 +65,24 @@ groups:
         annotations:
           summary: "A certificate in tls.{{ $labels.file }} of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}."
       - alert: FluxkeeperBackupTooOld
-        expr: time() - (max by (job) (fluxkeeper_backup_timestamp_seconds) > 0) > 26 * 3600
+        expr: time() - (fluxkeeper:last_backup > 0) > 26 * 3600
         labels: {severity: warning}
         annotations:
           summary: "The last backup of {{ $labels.job }} is {{ $value | humanizeDuration }} old."
+      - alert: FluxkeeperNoBackup
+        expr: fluxkeeper:last_backup == 0
+        for: 26h
+        labels: {severity: warning}
+        annotations:
+          summary: No backup of {{ $labels.job }} has been taken.
+      - alert: FluxkeeperClocksApart
+        expr: >
+          max by (job) (fluxkeeper_clock_seconds - timestamp(fluxkeeper_clock_seconds))
+          - min by (job) (fluxkeeper_clock_seconds - timestamp(fluxkeeper_clock_seconds)) > 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The clocks of the peers of {{ $labels.job }} are {{ $value | humanizeDuration }} apart.
       - alert: FluxkeeperStatesDiffer
         expr: increase(fluxkeeper_states_differ_total[1h]) > 0
         labels: {severity: critical}

@@ -79,6 +79,11 @@ final class AdminPort {
                         "fluxkeeper.backup.timestamp.seconds",
                         "Of which time the last complete backup is that this process gave; 0 for none",
                         () -> last.get() / 1_000);
+        host.meters()
+                .gauge(
+                        "fluxkeeper.clock.seconds",
+                        "What this machine's clock shows, since 1970",
+                        () -> System.currentTimeMillis() / 1_000.0);
         pages.put("/backup", new BackupPage(inquiry(front), host.store(), host.ensembleId(), last::set));
         listener.open(front, pages);
     }
