@@ -332,6 +332,7 @@ final class PeerAssembly implements PeerParts {
         ServerConfig config = host.config();
         PortTls tls = TlsPorts.ofClients(config, false);
         tls.tell(host.meters());
+        tls.tellPlain(host.meters(), "clients");
         FrontServices front = FrontServices.of(
                 host.mailbox(),
                 new FrontPort(),
@@ -390,7 +391,13 @@ final class PeerAssembly implements PeerParts {
         SaslService sasl = saslSettings == null ? null : SaslService.of(saslSettings);
         ZooKeeperListener listener = new ZooKeeperListener(
                 front,
-                new ZooKeeperSettings(config.id(), alone, config.data(), config.zooKeeperRequestBytesMax(), sasl),
+                new ZooKeeperSettings(
+                        config.id(),
+                        alone,
+                        config.data(),
+                        config.zooKeeperRequestBytesMax(),
+                        config.zooKeeperWords(),
+                        sasl),
                 meters,
                 loops);
         DisposableServer server = Listening.listen(

@@ -21,6 +21,7 @@ final class TlsPorts {
             if (settings.clients() == TlsUse.OFF) { // otherwise their port tells, which has the same files
                 tls.tell(meters);
             }
+            tls.tellPlain(meters);
             return tls;
         } catch (IllegalArgumentException unusable) {
             throw new StartException("TLS: " + unusable.getMessage(), unusable);

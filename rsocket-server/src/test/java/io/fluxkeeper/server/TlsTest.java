@@ -1,42 +1,67 @@
 package io.fluxkeeper.server;
 
 import static io.fluxkeeper.server.LonePeer.SOON;
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.FluxkeeperClientBuilder;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.server.config.ConfigKey;
+import io.fluxkeeper.server.config.HostPort;
 import io.fluxkeeper.server.tls.TestCertificates;
+import io.fluxkeeper.server.tls.TlsCaller;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.rsocket.RSocket;
+import io.rsocket.core.RSocketConnector;
+import io.rsocket.transport.netty.client.WebsocketClientTransport;
+import java.io.IOException;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.security.KeyStore;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.SSLException;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Who gets in at the ports for clients when they speak TLS, with which certificate. */
+/** Who gets in at the ports of a peer when they speak TLS, with which certificate. */
 class TlsTest {
+    private static final String TLS_1_3 = "TLSv1.3";
+
+    private static final SimpleMeterRegistry OF_LENIENT = new SimpleMeterRegistry();
+
     @TempDir
     static Path directory;
 
     private static TestCertificates certificates;
     private static Path ca;
     private static Path ann;
+    private static Path ofPeer;
+    private static Path expired;
+    private static Path otherCa;
+    /** From that other authority. */
+    private static Path stranger;
+
+    private static List<Integer> forPeers;
     /** Encrypted alone, and certificates are a must. */
     private static LonePeer strict;
     /** As each client likes. */
@@ -47,33 +72,170 @@ class TlsTest {
         certificates = new TestCertificates(directory);
         ca = certificates.ca();
         ann = certificates.of("ann");
-        Path own = certificates.of("peer");
-        strict = peer(own, "required", "required");
-        lenient = peer(own, "both", "optional");
+        ofPeer = certificates.of("peer");
+        expired = certificates.of("late", "-startdate", "-2d", "-validity", "1");
+        TestCertificates others = new TestCertificates(Files.createDirectory(directory.resolve("other")));
+        stranger = others.of("stranger");
+        otherCa = others.ca();
+        forPeers = TestPorts.take(2);
+        strict = peer("required", "required", forPeers.get(0), new SimpleMeterRegistry());
+        lenient = peer("both", "optional", forPeers.get(1), OF_LENIENT);
     }
 
     @AfterAll
     static void stop() throws InterruptedException {
         strict.close();
         lenient.close();
+        TestPorts.giveBack(forPeers);
     }
 
-    private static LonePeer peer(Path own, String clients, String theirs) {
+    private static LonePeer peer(String use, String theirs, int peerPort, MeterRegistry meters) {
         return new LonePeer(
-                directory.resolve(clients),
-                server -> server.set(ConfigKey.TLS_CERTIFICATE, own.toString())
+                directory.resolve(use),
+                server -> server.meterRegistry(meters)
+                        .set(ConfigKey.TLS_CERTIFICATE, ofPeer.toString())
                         .set(ConfigKey.TLS_CA, ca.toString())
-                        .set(ConfigKey.TLS_CLIENTS, clients)
+                        .set(ConfigKey.TLS_CLIENTS, use)
+                        .set(ConfigKey.TLS_PEERS, use)
+                        .set(ConfigKey.PEER, "127.0.0.1:" + peerPort)
+                        .set(ConfigKey.WEBSOCKET_PORT, "0")
+                        .set(ConfigKey.ZOOKEEPER_WORDS, "ruok, srvr")
                         .set(ConfigKey.TLS_CLIENT_CERTIFICATES, theirs)
                         .set(ConfigKey.ADMIN, "127.0.0.1:0")
                         .set(ConfigKey.SUPER, "x509:CN=ann"),
                 client -> client.tls(ca).certificate(ann, ann));
     }
 
-    private static List<Identity> who(LonePeer peer, UnaryOperator<FluxkeeperClientBuilder> options) {
-        return peer.client(client -> options.apply(client.withoutSession().requestTimeout(SOON)))
-                .whoAmI()
+    /** Of the strict peer. */
+    enum Port {
+        CLIENTS,
+        WEBSOCKET,
+        ZOOKEEPER,
+        ADMIN,
+        PEERS;
+
+        HostPort address() {
+            FluxkeeperServer server = strict.server();
+            return switch (this) {
+                case CLIENTS -> server.clientAddress();
+                case WEBSOCKET -> server.webSocketAddress().orElseThrow();
+                case ZOOKEEPER -> server.zooKeeperAddress().orElseThrow();
+                case ADMIN -> server.adminAddress().orElseThrow();
+                case PEERS -> new HostPort("127.0.0.1", forPeers.get(0));
+            };
+        }
+
+        /** One that gets some answer there, if only an error of the protocol. */
+        byte[] request() {
+            return switch (this) {
+                case CLIENTS, PEERS -> new byte[] {0, 0, 6, 0, 0, 0, 1, 0x24, 0}; // CANCEL, where SETUP belongs
+                case WEBSOCKET, ADMIN -> "GET /status HTTP/1.1\r\nHost: peer\r\n\r\n".getBytes(US_ASCII);
+                case ZOOKEEPER -> "srvr".getBytes(US_ASCII);
+            };
+        }
+
+        boolean answers(Path own, String version) throws IOException {
+            return new TlsCaller(ca, own).isAnswered(address(), version, request());
+        }
+
+        /** By an alert of TLS, before a byte of anything else. */
+        void assertRefuses(Path own, String version, String alerts) {
+            assertThatThrownBy(() -> answers(own, version))
+                    .isInstanceOf(SSLException.class)
+                    .hasMessageFindingMatch("Received fatal alert: (" + alerts + ")");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void everyPortRefusesAnExpiredCertificateAndOneOfAnotherAuthority(Port port) throws IOException {
+        assertThat(port.answers(ann, TLS_1_3)).isTrue();
+        port.assertRefuses(expired, TLS_1_3, "certificate_expired|certificate_unknown");
+        port.assertRefuses(stranger, TLS_1_3, "bad_certificate|certificate_unknown|unknown_ca");
+    }
+
+    /** Probes have none. */
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "ADMIN")
+    void allButTheAdminPortRefuseACallerWithoutACertificate(Port port) {
+        port.assertRefuses(null, TLS_1_3, "bad_certificate|certificate_required");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theOlderTlsIsForZooKeepersClientsAlone(Port port) throws IOException {
+        if (port == Port.ZOOKEEPER) {
+            assertThat(port.answers(ann, "TLSv1.2")).isTrue();
+            port.assertRefuses(expired, "TLSv1.2", "certificate_expired|certificate_unknown");
+        } else {
+            port.assertRefuses(ann, "TLSv1.2", "protocol_version");
+        }
+    }
+
+    @Test
+    void withoutTlsAWebSocketIsToldWhyNot() {
+        HostPort port = Port.WEBSOCKET.address();
+        RSocket socket = RSocketConnector.connectWith(WebsocketClientTransport.create(port.host(), port.port()))
                 .block(SOON);
+
+        assertThatThrownBy(() -> socket.onClose().block(SOON)).hasMessageContaining("this port is for TLS alone");
+    }
+
+    @Test
+    void withoutTlsZooKeepersPortTellsNothingElse() throws IOException {
+        byte[] connect = ByteBuffer.allocate(48).putInt(0, 44).putInt(28, 16).array();
+
+        assertThat(plainAnswer(strict, "srvr".getBytes(US_ASCII)))
+                .isEqualTo("srvr is not executed because this port is for TLS alone.\n");
+        assertThat(plainAnswer(strict, connect)).isEmpty();
+    }
+
+    @Test
+    void onlyTheListedWordsAreAnswered() throws IOException {
+        assertThat(plainAnswer(lenient, "ruok".getBytes(US_ASCII))).isEqualTo("imok");
+        assertThat(plainAnswer(lenient, "cons".getBytes(US_ASCII)))
+                .isEqualTo("cons is not executed because it is not one of [ruok, srvr].\n");
+    }
+
+    private static String plainAnswer(LonePeer peer, byte[] request) throws IOException {
+        HostPort port = peer.server().zooKeeperAddress().orElseThrow();
+        try (Socket socket = new Socket(port.host(), port.port())) {
+            socket.setSoTimeout((int) SOON.toMillis());
+            socket.getOutputStream().write(request);
+            return new String(socket.getInputStream().readAllBytes(), US_ASCII);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"clients", "peers"})
+    void whoStillComesWithoutTlsIsCounted(String from) throws IOException {
+        HostPort port = from.equals("peers")
+                ? new HostPort("127.0.0.1", forPeers.get(1))
+                : lenient.server().clientAddress();
+        Gauge open =
+                OF_LENIENT.get("fluxkeeper.plain.connections").tag("from", from).gauge();
+        FunctionCounter opened =
+                OF_LENIENT.get("fluxkeeper.plain.opened").tag("from", from).functionCounter();
+        await().atMost(SOON).until(() -> open.value() == 0);
+        double before = opened.count();
+
+        assertThat(new TlsCaller(ca, ann).isAnswered(port, TLS_1_3, Port.CLIENTS.request()))
+                .isTrue();
+        try (Socket plain = new Socket(port.host(), port.port())) {
+            plain.getOutputStream().write(0);
+            await().atMost(SOON).until(() -> open.value() == 1);
+        }
+
+        await().atMost(SOON).until(() -> open.value() == 0);
+        assertThat(opened.count()).isEqualTo(before + 1);
+    }
+
+    private static List<Identity> who(LonePeer peer, UnaryOperator<FluxkeeperClientBuilder> options) {
+        FluxkeeperClient client =
+                peer.client(plain -> options.apply(plain.withoutSession().requestTimeout(SOON)));
+        List<Identity> known = client.whoAmI().block(SOON);
+        client.close().block(SOON);
+        return known;
     }
 
     @Test
@@ -89,13 +251,7 @@ class TlsTest {
     }
 
     @Test
-    void whoeverHasNoRightOneIsRefusedInWords() throws Exception {
-        Path expired = certificates.of("late", "-startdate", "-2d", "-validity", "1");
-        Path other = Files.createDirectory(directory.resolve("other"));
-        TestCertificates others = new TestCertificates(other);
-        Path stranger = others.of("stranger");
-        Path otherCa = others.ca();
-
+    void whoeverHasNoRightOneIsRefusedInWords() {
         assertThatThrownBy(() -> who(strict, client -> client)).hasMessageContaining("this port is for TLS alone");
         assertThatThrownBy(() -> who(strict, client -> client.tls(ca)))
                 .hasMessageContaining("it wants a certificate that it trusts");
@@ -155,14 +311,7 @@ class TlsTest {
     void operatorsSeeByHttpsWhatProbesNeedNot() throws Exception {
         String address = strict.server().adminAddress().orElseThrow().toString();
         HttpClient plain = HttpClient.newHttpClient();
-        KeyStore keys = certificates.store();
-        KeyManagerFactory own = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        own.init(onlyAnn(keys), TestCertificates.PASSWORD.toCharArray());
-        TrustManagerFactory trusted = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trusted.init(keys);
-        SSLContext tls = SSLContext.getInstance("TLSv1.3");
-        tls.init(own.getKeyManagers(), trusted.getTrustManagers(), null);
-        HttpClient secured = HttpClient.newBuilder().sslContext(tls).build();
+        HttpClient secured = https(ann);
 
         assertThat(get(plain, "http://" + address + "/readyz")).isEqualTo(200);
         assertThat(get(plain, "http://" + address + "/status")).isEqualTo(403);
@@ -174,12 +323,19 @@ class TlsTest {
                 .contains("\"role\":\"LEADING\"");
     }
 
-    private static KeyStore onlyAnn(KeyStore all) throws Exception {
-        char[] password = TestCertificates.PASSWORD.toCharArray();
-        KeyStore own = KeyStore.getInstance("PKCS12");
-        own.load(null, password);
-        own.setKeyEntry("ann", all.getKey("ann", password), password, all.getCertificateChain("ann"));
-        return own;
+    @Test
+    void noOtherCertificateMakesAnOperator() throws Exception {
+        String address = "https://" + Port.ADMIN.address();
+
+        assertThat(get(https(null), address + "/readyz")).isEqualTo(200);
+        assertThat(get(https(null), address + "/status")).isEqualTo(401);
+        assertThat(get(https(ofPeer), address + "/status")).isEqualTo(401);
+    }
+
+    private static HttpClient https(Path own) throws SSLException {
+        return HttpClient.newBuilder()
+                .sslContext(new TlsCaller(ca, own).context())
+                .build();
     }
 
     private static int get(HttpClient client, String uri) throws Exception {

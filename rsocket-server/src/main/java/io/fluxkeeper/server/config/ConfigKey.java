@@ -62,6 +62,12 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
             key("zookeeper.requestBytesMax", "1048575", "a size from 1KiB to 64MiB", text ->
                     (int) size(text, 1 << 10, LineRequest.BYTES_MAX));
 
+    public static final ConfigKey<List<String>> ZOOKEEPER_WORDS = key(
+            "zookeeper.words",
+            String.join(",", ConfigValues.WORDS),
+            "off, or some of " + String.join(", ", ConfigValues.WORDS) + " with commas between them",
+            ConfigValues::words);
+
     public static final ConfigKey<Optional<HostPort>> ADMIN = key(
             "admin",
             "off",

@@ -15,7 +15,8 @@ import java.util.TreeMap;
 
 /** Values by key, as text: what a file says, overlaid by what flags say. */
 public final class ConfigText {
-    private static final Set<ConfigKey<?>> LISTS = Set.of(ConfigKey.FOUND, ConfigKey.WEBSOCKET_ORIGINS);
+    private static final Set<ConfigKey<?>> LISTS =
+            Set.of(ConfigKey.FOUND, ConfigKey.WEBSOCKET_ORIGINS, ConfigKey.ZOOKEEPER_WORDS);
 
     private final Map<String, SaidValue> values = new TreeMap<>();
 
@@ -125,7 +126,7 @@ public final class ConfigText {
         }
 
         /**
-         * Members of an ensemble may be written as a map or a list, and ids and origins as a list; both become what a flag would say.
+         * Members of an ensemble may be written as a map or a list, and ids, origins and words as a list; both become what a flag would say.
          *
          * @param typed whether as typed, with variables; else as a version that knew no such difference took it
          */

@@ -33,6 +33,9 @@ final class ConfigValues {
     private static final Pattern ORIGIN =
             Pattern.compile("\\*|null|[a-z][a-z0-9+.-]*://([a-z0-9._-]+|\\[[0-9a-f:.]+])(:(\\d{1,5}|\\*))?");
 
+    /** Those of ZooKeeper's four-letter words that a peer can answer. */
+    static final List<String> WORDS = List.of("ruok", "srvr", "stat", "mntr", "conf", "isro", "cons", "envi");
+
     private ConfigValues() {}
 
     static int count(String text, int min) {
@@ -166,6 +169,18 @@ final class ConfigValues {
             schemes.add(part.strip());
         }
         return schemes;
+    }
+
+    static List<String> words(String text) {
+        if (text.equalsIgnoreCase("off")) {
+            return List.of();
+        }
+        Set<String> words = new LinkedHashSet<>();
+        for (String part : text.split(",", -1)) {
+            require(WORDS.contains(part.strip()));
+            words.add(part.strip());
+        }
+        return List.copyOf(words);
     }
 
     private static String host(String text) {

@@ -15,6 +15,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param zooKeeper where it listens for clients of ZooKeeper; null for nowhere
  * @param zooKeeperAdvertised where those are told to find it
  * @param zooKeeperRequestBytesMax bytes of one of their requests
+ * @param zooKeeperWords the four-letter words that are answered there
  * @param data its data directory, of no other process
  * @param journalDirectory where its journal is; null for among its data
  * @param consensus the algorithm of the ensemble, the same at all peers and for good
@@ -60,6 +62,7 @@ public record ServerConfig(
         @Nullable HostPort zooKeeper,
         Advertised zooKeeperAdvertised,
         int zooKeeperRequestBytesMax,
+        List<String> zooKeeperWords,
         Path data,
         @Nullable Path journalDirectory,
         Algorithm consensus,
@@ -91,6 +94,7 @@ public record ServerConfig(
 
     public ServerConfig {
         ensemble = Collections.unmodifiableSortedMap(new TreeMap<>(ensemble));
+        zooKeeperWords = List.copyOf(zooKeeperWords);
         found = Collections.unmodifiableSortedSet(new TreeSet<>(found));
         webSocketOrigins = Collections.unmodifiableSortedSet(new TreeSet<>(webSocketOrigins));
         if (!ensemble.containsKey(id)) {
@@ -129,6 +133,7 @@ public record ServerConfig(
                 null,
                 Advertised.AUTO,
                 ConfigKey.ZOOKEEPER_REQUEST_BYTES_MAX.parse(ConfigKey.ZOOKEEPER_REQUEST_BYTES_MAX.defaultText()),
+                ConfigValues.WORDS,
                 data,
                 null,
                 consensus,
@@ -191,6 +196,7 @@ public record ServerConfig(
                 zooKeeperPort < 0 ? null : new HostPort(clients.host(), zooKeeperPort),
                 text.get(ConfigKey.ZOOKEEPER_ADVERTISED),
                 requestBytes(text, ConfigKey.ZOOKEEPER_REQUEST_BYTES_MAX),
+                text.get(ConfigKey.ZOOKEEPER_WORDS),
                 text.dataDirectory(),
                 text.find(ConfigKey.JOURNAL_DIRECTORY).orElse(null),
                 text.get(ConfigKey.CONSENSUS),

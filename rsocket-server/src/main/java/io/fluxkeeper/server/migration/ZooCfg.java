@@ -47,7 +47,7 @@ final class ZooCfg {
         instead.put("initLimit", "timing.initTicks has its own default");
         instead.put("syncLimit", "timing.syncTicks has its own default");
         instead.put("globalOutstandingLimit", "mailbox.clientInputsMax");
-        instead.put("4lw.commands.whitelist", "all words that are supported are answered");
+        instead.put("4lw.commands.whitelist", "zookeeper.words; without it, all that are supported are answered");
         instead.put("metricsProvider.", "/metrics of the admin port, for Prometheus");
         instead.put("ssl.quorum.", "tls.peers, with PEM files");
         instead.put("sslQuorum", "tls.peers");

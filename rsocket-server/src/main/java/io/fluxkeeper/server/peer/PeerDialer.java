@@ -142,6 +142,9 @@ final class PeerDialer {
     private void failed(PeerLink attempted, Throwable error) {
         attempted.onLoop(() -> {
             refusedByHost = error instanceof ConnectException;
+            if (refusedByHost) {
+                attempts = 0; // a peer that is down has not turned down TLS
+            }
             answered = !(error instanceof IOException);
             attempted.close(PeerLink.reasonOf(error));
         });

@@ -17,8 +17,6 @@ public final class PeerTls implements AutoCloseable {
     /** None at all. */
     public static final PeerTls OFF = new PeerTls(PortTls.OFF, null, true);
 
-    private static final String VERSION = "TLSv1.3";
-
     private final PortTls port;
     private final @Nullable ClientTls dialled;
     private final boolean plainAllowed;
@@ -35,13 +33,18 @@ public final class PeerTls implements AutoCloseable {
      * @throws IllegalArgumentException naming a file that cannot be used
      */
     public static PeerTls of(TlsFiles files, boolean plainAllowed) {
-        PortTls port = PortTls.of(files, () -> files.forServer(ClientAuth.REQUIRE, VERSION), plainAllowed);
+        PortTls port = PortTls.of(files, () -> files.forServer(ClientAuth.REQUIRE, PortTls.VERSION), plainAllowed);
         return new PeerTls(port, ClientTls.of(files, null), plainAllowed);
     }
 
     /** Tells when the certificates in use expire. */
     public void tell(PeerMeters meters) {
         port.tell(meters);
+    }
+
+    /** Tells how many links other peers open without TLS. */
+    public void tellPlain(PeerMeters meters) {
+        port.tellPlain(meters, "peers");
     }
 
     /** Before anything is read of a connection that another peer has opened. */

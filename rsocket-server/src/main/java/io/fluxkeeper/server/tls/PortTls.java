@@ -36,12 +36,18 @@ public final class PortTls implements AutoCloseable {
 
     private static final String NAME = "fluxkeeper.tls";
 
+    static final String VERSION = "TLSv1.3";
+
+    /** ZooKeeper's clients up to 3.8 offer nothing newer unless they are told to. */
+    private static final String OLD_VERSION = "TLSv1.2";
+
     /** On a connection that ought to have begun with TLS and did not. */
     private static final AttributeKey<Boolean> MISSES_TLS = AttributeKey.valueOf(PortTls.class, "misses");
 
     private final @Nullable ReloadedTls tls;
     private final @Nullable CertificateExpiry expiry;
     private final boolean plainAllowed;
+    private final PlainConnections plain = new PlainConnections();
 
     private PortTls(@Nullable ReloadedTls tls, @Nullable CertificateExpiry expiry, boolean plainAllowed) {
         this.tls = tls;
@@ -58,7 +64,7 @@ public final class PortTls implements AutoCloseable {
      */
     public static PortTls of(TlsFiles files, boolean plainAllowed, boolean certificatesRequired) {
         ClientAuth clients = certificatesRequired ? ClientAuth.REQUIRE : ClientAuth.OPTIONAL;
-        return of(files, () -> files.forServer(clients, "TLSv1.3", "TLSv1.2"), plainAllowed);
+        return of(files, () -> files.forServer(clients, VERSION, OLD_VERSION), plainAllowed);
     }
 
     static PortTls of(TlsFiles files, Supplier<SslContext> read, boolean plainAllowed) {
@@ -78,10 +84,26 @@ public final class PortTls implements AutoCloseable {
         }
     }
 
+    /** Tells how many are let in without TLS. @param from who comes to this port */
+    public void tellPlain(PeerMeters meters, String from) {
+        if (tls != null) {
+            plain.tell(meters, from);
+        }
+    }
+
     /** Before anything is read of a new connection. */
     public void begin(Channel channel, Duration patience) {
+        begin(channel, patience, VERSION);
+    }
+
+    /** Likewise, at the only port that takes TLS 1.2 too. */
+    public void beginForZooKeeper(Channel channel, Duration patience) {
+        begin(channel, patience, VERSION, OLD_VERSION);
+    }
+
+    private void begin(Channel channel, Duration patience, String... versions) {
         if (tls != null) {
-            channel.pipeline().addFirst(NAME, new FirstByte(tls, plainAllowed, patience));
+            channel.pipeline().addFirst(NAME, new FirstByte(tls, patience, versions));
         }
     }
 
@@ -119,22 +141,23 @@ public final class PortTls implements AutoCloseable {
     }
 
     /** Looks at the first byte of a connection, and makes room for what comes after it. */
-    private static final class FirstByte extends ByteToMessageDecoder {
-        private final ReloadedTls tls;
-        private final boolean plainAllowed;
+    private final class FirstByte extends ByteToMessageDecoder {
+        private final ReloadedTls inUse;
         private final Duration patience;
+        private final String[] versions;
 
-        FirstByte(ReloadedTls tls, boolean plainAllowed, Duration patience) {
-            this.tls = tls;
-            this.plainAllowed = plainAllowed;
+        FirstByte(ReloadedTls inUse, Duration patience, String[] versions) {
+            this.inUse = inUse;
             this.patience = patience;
+            this.versions = versions;
         }
 
         @Override
         protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
             if (in.getUnsignedByte(in.readerIndex()) == HANDSHAKE) {
-                SslContext now = tls.context();
+                SslContext now = inUse.context();
                 SslHandler handler = now.newHandler(context.alloc());
+                handler.engine().setEnabledProtocols(versions);
                 handler.setHandshakeTimeout(patience.toNanos(), TimeUnit.NANOSECONDS);
                 handler.handshakeFuture().addListener(done -> {
                     if (!done.isSuccess()) {
@@ -143,7 +166,9 @@ public final class PortTls implements AutoCloseable {
                     }
                 });
                 context.pipeline().addAfter(context.name(), "fluxkeeper.ssl", handler);
-            } else if (!plainAllowed) {
+            } else if (plainAllowed) {
+                plain.add(context.channel());
+            } else {
                 context.channel().attr(MISSES_TLS).set(true);
             }
             context.pipeline().remove(this); // and what it has read goes on from here

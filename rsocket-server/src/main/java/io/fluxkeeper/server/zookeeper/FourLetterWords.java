@@ -1,13 +1,10 @@
 package io.fluxkeeper.server.zookeeper;
 
 import io.fluxkeeper.core.protocol.ServerReply;
-import java.util.List;
 import java.util.Locale;
 
 /** ZooKeeper's four-letter words, which health checks and status pages send instead of a frame. */
 final class FourLetterWords {
-    static final List<String> ALLOWED = List.of("ruok", "srvr", "stat", "mntr", "conf", "isro", "cons", "envi");
-
     private final ServerReply.Overview overview;
     private final ServerReply.Status status;
     private final ZooKeeperServices services;
@@ -19,10 +16,6 @@ final class FourLetterWords {
         this.status = overview.status();
         this.services = services;
         this.traffic = services.traffic();
-    }
-
-    static boolean isAllowed(String word) {
-        return ALLOWED.contains(word);
     }
 
     /** @param port where it was asked */

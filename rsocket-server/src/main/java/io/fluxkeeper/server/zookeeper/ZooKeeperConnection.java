@@ -170,7 +170,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     @Override
     protected void channelRead0(ChannelHandlerContext context, Object message) {
         if (PortTls.isMissing(channel)) {
-            close("this port is for TLS alone");
+            refusePlain(message);
             return;
         }
         if (message instanceof ByteBuf frame) {
@@ -196,6 +196,15 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
             word(String.valueOf(message));
         }
         readOn();
+    }
+
+    /** Only a four-letter word can be told why: the answer to a client's first frame has no place for a reason. */
+    private void refusePlain(Object message) {
+        if (message instanceof ByteBuf) {
+            close("this port is for TLS alone");
+        } else {
+            refuseWord(message, "this port is for TLS alone");
+        }
     }
 
     private void connect(JuteReader frame) {
@@ -263,15 +272,20 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     private void word(String word) {
         deadline.cancel(false);
         connecting = true;
-        if (FourLetterWords.isAllowed(word)) {
+        List<String> answered = services.settings().words();
+        if (answered.contains(word)) {
             LineRequest status = new LineRequest.Status();
             ask(
                     new UnansweredRequest(this, 0, 0, status, word, List.of(), List.of(), -1, 0, System.nanoTime()),
                     status);
         } else {
-            closing = true;
-            out.sayAndClose(word + " is not executed because it is not one of " + FourLetterWords.ALLOWED + ".\n");
+            refuseWord(word, "it is not one of " + answered);
         }
+    }
+
+    private void refuseWord(Object word, String why) {
+        closing = true;
+        out.sayAndClose(word + " is not executed because " + why + ".\n");
     }
 
     private void ask(UnansweredRequest asked, LineRequest request) {

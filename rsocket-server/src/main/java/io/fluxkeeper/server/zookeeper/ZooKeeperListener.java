@@ -46,7 +46,7 @@ public final class ZooKeeperListener {
                 .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                 .doOnChannelInit((observer, channel, remote) -> services.front()
                         .tls()
-                        .begin(channel, services.front().limits().setupTimeout()))
+                        .beginForZooKeeper(channel, services.front().limits().setupTimeout()))
                 .doOnConnection(this::serve)
                 .bind()
                 .cast(DisposableServer.class);

@@ -166,6 +166,16 @@ class ServerConfigTest {
                 .hasMessageStartingWith("file.yaml: line 2 is not YAML: ");
     }
 
+    @Test
+    void fourLetterWordsAreAllOrSomeOrNone() {
+        assertThat(of("id: 1").zooKeeperWords()).hasSize(8);
+        assertThat(of("zookeeper:\n  words: [ruok, mntr]").zooKeeperWords()).containsExactly("ruok", "mntr");
+        assertThat(of("zookeeper:\n  words: off").zooKeeperWords()).isEmpty();
+        assertThatThrownBy(() -> of("zookeeper:\n  words: ruok,kill"))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("use off, or some of ruok, srvr");
+    }
+
     /** One row a key, with its default, in the order of the keys. */
     @Test
     void isDocumentedKeyByKey() throws IOException {

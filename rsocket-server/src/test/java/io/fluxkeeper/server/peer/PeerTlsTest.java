@@ -1,9 +1,13 @@
 package io.fluxkeeper.server.peer;
 
+import static io.fluxkeeper.server.peer.TestPeer.WAIT;
 import static io.fluxkeeper.server.peer.TestPeer.await;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxkeeper.link.tls.TlsFiles;
+import io.fluxkeeper.server.TestPorts;
+import io.fluxkeeper.server.loop.PeerMeters;
 import io.fluxkeeper.server.tls.PeerTls;
 import io.fluxkeeper.server.tls.TestCertificates;
 import io.netty.handler.ssl.SslContext;
@@ -15,6 +19,7 @@ import io.rsocket.util.DefaultPayload;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -46,7 +51,7 @@ class PeerTlsTest {
 
     @AfterAll
     static void close() {
-        loops.disposeLater(Duration.ZERO, Duration.ofSeconds(5)).block(TestPeer.WAIT);
+        loops.disposeLater(Duration.ZERO, Duration.ofSeconds(5)).block(WAIT);
     }
 
     private static TestPeer.Options options(String use) {
@@ -66,6 +71,32 @@ class PeerTlsTest {
             try (TestPeer second = new TestPeer(2, loops, options(two)).start(addresses)) {
                 await().until(() -> first.mailbox.upLink(2) > 0 && second.mailbox.upLink(1) > 0);
             }
+        }
+    }
+
+    /** Or links would be plain by chance, and nobody could see whether TLS works before it is required. */
+    @Test
+    void aPeerThatWasDownIsDialledByTls() {
+        List<Integer> ports = TestPorts.take(1);
+        addresses.put(1, new InetSocketAddress("127.0.0.1", ports.get(0)));
+        TestPeer.Options dialling = options("both");
+        Duration pause = Duration.ofMillis(400); // mostly enough for the other to start before the second attempt
+        dialling.timing = new PeerLinksConfig.Timing(WAIT, pause, pause, pause, Duration.ofSeconds(1), WAIT, WAIT);
+        TestPeer first = new TestPeer(1, loops, options("both"));
+        first.options.tls.tellPlain(new PeerMeters(first.registry, 1));
+        try (TestPeer second = new TestPeer(2, loops, dialling).start(addresses)) {
+            await().until(() -> second.dials(1) > 0);
+            try (TestPeer started = first.start(addresses)) {
+                await().until(() -> started.mailbox.upLink(2) > 0);
+
+                assertThat(started.registry
+                                .get("fluxkeeper.plain.opened")
+                                .functionCounter()
+                                .count())
+                        .isZero();
+            }
+        } finally {
+            TestPorts.giveBack(ports);
         }
     }
 
@@ -89,8 +120,8 @@ class PeerTlsTest {
         RSocket socket = RSocketConnector.create()
                 .setupPayload(DefaultPayload.create(new Introduction(2, 1, 7, "zab", 1).toBytes()))
                 .connect(TcpClientTransport.create(caller))
-                .block(TestPeer.WAIT);
-        assertThatThrownBy(() -> socket.onClose().block(TestPeer.WAIT))
+                .block(WAIT);
+        assertThatThrownBy(() -> socket.onClose().block(WAIT))
                 .isInstanceOf(RejectedSetupException.class)
                 .hasMessage(why);
     }

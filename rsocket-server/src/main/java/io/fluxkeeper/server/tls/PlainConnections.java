@@ -1,0 +1,27 @@
+package io.fluxkeeper.server.tls;
+
+import io.fluxkeeper.server.loop.PeerMeters;
+import io.netty.channel.Channel;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Counts who still comes without TLS, and would be refused if it were required. Thread-safe. */
+final class PlainConnections {
+    private static final String FROM = "from";
+
+    private final AtomicInteger open = new AtomicInteger();
+
+    /** Those of commands and health checks are over before anybody looks at the open ones. */
+    private final AtomicLong opened = new AtomicLong();
+
+    void add(Channel channel) {
+        opened.incrementAndGet();
+        open.incrementAndGet();
+        channel.closeFuture().addListener(closed -> open.decrementAndGet());
+    }
+
+    void tell(PeerMeters meters, String from) {
+        meters.gauge("fluxkeeper.plain.connections", "Open connections without TLS", open::get, FROM, from);
+        meters.counter("fluxkeeper.plain.opened", "Connections that were opened without TLS", opened::get, FROM, from);
+    }
+}
