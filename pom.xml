@@ -94,6 +94,11 @@
     <!-- Without tests there are no integration tests either; -DskipITs leaves out these alone. -->
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
+    <!-- JVMs that run tests side by side. A module with several leaves out BlockHound's listener: see FindBlocking. -->
+    <test.forks>1</test.forks>
+    <test.leftOut>none:none</test.leftOut>
+    <!-- Tests of real processes are over before the second compiler pays off; 4 for long runs. -->
+    <test.tiers>1</test.tiers>
     <!-- Ends what hangs; more for the longest runs by hand. -->
     <test.forkSecondsMax>1800</test.forkSecondsMax>
   </properties>
@@ -476,6 +481,8 @@
           <version>${maven-surefire-plugin.version}</version>
           <configuration>
             <argLine>${test.argLine} ${test.unitArgLine}</argLine>
+            <forkCount>${test.forks}</forkCount>
+            <classpathDependencyExcludes>${test.leftOut}</classpathDependencyExcludes>
             <includes>
               <include>**/*Test.java</include>
             </includes>
@@ -488,7 +495,9 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${maven-surefire-plugin.version}</version>
           <configuration>
-            <argLine>${test.argLine}</argLine>
+            <argLine>${test.argLine} -XX:TieredStopAtLevel=${test.tiers}</argLine>
+            <forkCount>${test.forks}</forkCount>
+            <classpathDependencyExcludes>${test.leftOut}</classpathDependencyExcludes>
             <includes>
               <include>**/*IT.java</include>
             </includes>

@@ -12,6 +12,11 @@
   <name>Fluxkeeper Core</name>
   <description>The tree, its storage, the replication and the protocol's records, with no network in it</description>
 
+  <properties>
+    <test.forks>2</test.forks>
+    <test.leftOut>io.projectreactor.tools:blockhound-junit-platform</test.leftOut>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
@@ -28,6 +33,11 @@
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 

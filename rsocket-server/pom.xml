@@ -15,6 +15,8 @@
   <properties>
     <shade.jarName>fluxkeeper-server.jar</shade.jarName>
     <shade.mainClass>io.fluxkeeper.server.Main</shade.mainClass>
+    <test.forks>2</test.forks>
+    <test.leftOut>io.projectreactor.tools:blockhound-junit-platform</test.leftOut>
   </properties>
 
   <dependencies>

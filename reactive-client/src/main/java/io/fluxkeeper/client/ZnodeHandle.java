@@ -134,7 +134,9 @@ public final class ZnodeHandle {
     /** Who may do what with it; empty if it does not exist. Who may not change the list does not see the digests in it. */
     public Mono<ZnodeAcl> acl() {
         return client.acl(path.value())
-                .map(read -> new ZnodeAcl(Objects.requireNonNullElse(read.acl(), List.of(Acl.OPEN)), read.stat().aversion()))
+                .map(read -> new ZnodeAcl(
+                        Objects.requireNonNullElse(read.acl(), List.of(Acl.OPEN)),
+                        read.stat().aversion()))
                 .onErrorComplete(NoNodeException.class);
     }
 

@@ -1,26 +1,34 @@
 package io.fluxkeeper.server;
 
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds ports for peers that must know each other's before they start, and keep them across restarts. They are below
  * the range that systems use for outgoing connections (32768 and up on Linux, 49152 and up elsewhere), where any
- * connection could take a port while its peer is down.
+ * connection could take a port while its peer is down. So could another process that looks for ports this way, as in
+ * a build with several test JVMs: each claims a block of its own, as long as there are any.
  */
 final class FreePorts {
     private static final int LOWEST = 15_000;
     private static final int HIGHEST = 32_000;
     private static final int TRIES = 1_000;
+    private static final int BLOCK = 2_125;
     /** Ports in use by this process; guarded by itself. */
     private static final Set<Integer> IN_USE = new HashSet<>();
+
+    /** Bound to the first port of this process's block, for as long as it lives; guarded by {@link #IN_USE}. */
+    private static @Nullable Socket claim;
 
     private FreePorts() {}
 
@@ -28,12 +36,13 @@ final class FreePorts {
     static List<Integer> take(int count) throws IOException {
         List<Integer> ports = new ArrayList<>();
         RandomGenerator random = RandomGenerator.getDefault();
+        int block = ownBlock();
         for (int tries = 0; ports.size() < count; tries++) {
             if (tries == TRIES) {
                 giveBack(ports);
                 throw new IOException("no free ports between " + LOWEST + " and " + HIGHEST);
             }
-            int port = random.nextInt(LOWEST, HIGHEST);
+            int port = block < 0 ? random.nextInt(LOWEST, HIGHEST) : random.nextInt(block + 1, block + BLOCK);
             if (reserve(port)) {
                 ports.add(port);
             }
@@ -44,6 +53,22 @@ final class FreePorts {
     static void giveBack(List<Integer> ports) {
         synchronized (IN_USE) {
             ports.forEach(IN_USE::remove);
+        }
+    }
+
+    /** Its first port; -1 while all belong to others. */
+    private static int ownBlock() throws IOException {
+        synchronized (IN_USE) {
+            for (int first = LOWEST; claim == null && first < HIGHEST; first += BLOCK) {
+                Socket socket = new Socket();
+                try {
+                    socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), first));
+                    claim = socket;
+                } catch (BindException taken) {
+                    socket.close();
+                }
+            }
+            return claim == null ? -1 : claim.getLocalPort();
         }
     }
 

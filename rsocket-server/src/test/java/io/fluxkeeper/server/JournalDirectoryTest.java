@@ -94,7 +94,8 @@ class JournalDirectoryTest {
     private void move(String from, String to, String... prefixes) throws IOException {
         Files.createDirectories(directory.resolve(to));
         for (String name : filesIn(from, prefixes)) {
-            Files.move(directory.resolve(from).resolve(name), directory.resolve(to).resolve(name));
+            Files.move(
+                    directory.resolve(from).resolve(name), directory.resolve(to).resolve(name));
         }
     }
 
@@ -141,7 +142,8 @@ class JournalDirectoryTest {
                 .hasMessageContaining("does not exist: mount its disk, or correct the key");
         assertThat(directory.resolve("unmounted")).doesNotExist();
         assertThatThrownBy(() -> start("a", "mount-point"))
-                .hasMessageContaining("check that journal.directory is right and its disk is mounted. Only if it is lost:");
+                .hasMessageContaining(
+                        "check that journal.directory is right and its disk is mounted. Only if it is lost:");
         assertThatThrownBy(() -> start("mount-point", "a-journal"))
                 .hasMessageContaining("and both disks are mounted. Only if it is lost:");
         assertThatThrownBy(() -> start("a", "b-journal"))

@@ -42,7 +42,8 @@ public final class JournalApart implements FileSystemPort {
      * @throws DataDirectoryException if the other directory is gone, or if there is a journal among the data too, so that nobody
      *     knows which one counts
      */
-    public static FileSystemPort of(DiskFiles data, @Nullable Path journal, Consumer<Runnable> background) throws IOException {
+    public static FileSystemPort of(DiskFiles data, @Nullable Path journal, Consumer<Runnable> background)
+            throws IOException {
         if (journal == null
                 || journal.toAbsolutePath()
                         .normalize()
@@ -56,9 +57,10 @@ public final class JournalApart implements FileSystemPort {
                     + " there, unless it has newer ones.");
         }
         if (Files.notExists(journal) && Sidecar.exists(data)) {
-            throw new DataDirectoryException("The data directory " + data.location()
-                    + " has had a journal, but journal.directory " + journal
-                    + " does not exist: mount its disk, or correct the key. If the journal is lost, create the directory.");
+            throw new DataDirectoryException(
+                    "The data directory " + data.location()
+                            + " has had a journal, but journal.directory " + journal
+                            + " does not exist: mount its disk, or correct the key. If the journal is lost, create the directory.");
         }
         return new JournalApart(data, new DiskFiles(journal), background);
     }

@@ -316,7 +316,8 @@ public final class JournalRecovery {
                             : "if it has a directory of its own, set journal.directory");
         }
         if (contents.state().membership() == Membership.FOUNDED && !Sidecar.exists(files)) {
-            throw missing(Sidecar.NAME, isJournalApart() ? "check that " + BOTH_KEYS + " and both disks are mounted" : "");
+            throw missing(
+                    Sidecar.NAME, isJournalApart() ? "check that " + BOTH_KEYS + " and both disks are mounted" : "");
         }
     }
 

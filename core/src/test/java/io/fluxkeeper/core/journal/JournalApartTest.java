@@ -20,22 +20,26 @@ class JournalApartTest {
     private final FaultyFiles journal = new FaultyFiles();
     private final Queue<Runnable> background = new ArrayDeque<>();
     private final Queue<Callable<?>> duringFsync = new ArrayDeque<>();
-    private final FileSystemPort files = new JournalApart(watched(FileSystemPort.class, data), journal, background::add);
+    private final FileSystemPort files =
+            new JournalApart(watched(FileSystemPort.class, data), journal, background::add);
 
     /** Lets something happen between the fsync of a file and its return. */
     private <T> T watched(Class<T> type, T target) {
-        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
-            Object result;
-            try {
-                result = method.invoke(target, arguments);
-            } catch (ReflectiveOperationException failed) {
-                throw failed.getCause();
-            }
-            if (method.getName().equals("force") && !duringFsync.isEmpty()) {
-                duringFsync.remove().call();
-            }
-            return result instanceof FileSystemPort.OpenFile file ? watched(FileSystemPort.OpenFile.class, file) : result;
-        }));
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
+                    Object result;
+                    try {
+                        result = method.invoke(target, arguments);
+                    } catch (ReflectiveOperationException failed) {
+                        throw failed.getCause();
+                    }
+                    if (method.getName().equals("force") && !duringFsync.isEmpty()) {
+                        duringFsync.remove().call();
+                    }
+                    return result instanceof FileSystemPort.OpenFile file
+                            ? watched(FileSystemPort.OpenFile.class, file)
+                            : result;
+                }));
     }
 
     private static void writeAndRest(TestJournal peer) throws IOException {
@@ -77,7 +81,8 @@ class JournalApartTest {
             peer.journal.distrustState();
             disk.crash(new SplittableRandom(seed));
 
-            assertThat(Sidecar.read(disk, TestJournal.SELF).get(0).state().accepted()).isEqualTo(7);
+            assertThat(Sidecar.read(disk, TestJournal.SELF).get(0).state().accepted())
+                    .isEqualTo(7);
             assertThat(disk.list()).contains("state.distrusted");
         }
     }
@@ -90,7 +95,8 @@ class JournalApartTest {
         peer.appendEntries(1);
         data.die();
 
-        assertThat(TestJournal.read(new JournalApart(data, older, background::add)).membership())
+        assertThat(TestJournal.read(new JournalApart(data, older, background::add))
+                        .membership())
                 .isEqualTo(Membership.LEARNER);
     }
 

@@ -135,7 +135,9 @@ class DeliveriesTest {
         assertThat(effects.get(0)).isInstanceOfSatisfying(ReplicaEffect.Fold.class, fold -> {
             assertThat(fold.delta().applied()).isEqualTo(peer.replica.view().applied());
             assertThat(fold.delta().digest()).isEqualTo(peer.replica.view().digest());
-            assertThat(fold.delta().changes()).extracting(StateChange::key).contains("/many-0", "/many-" + (many.length - 1));
+            assertThat(fold.delta().changes())
+                    .extracting(StateChange::key)
+                    .contains("/many-0", "/many-" + (many.length - 1));
         });
     }
 

@@ -118,11 +118,10 @@ class LargeValuesIT {
     @Test
     void aTreeLargerThanTheHeapIsServedAndHealed() throws IOException {
         int[] versions = new int[Integer.getInteger("values.megabytes", 200) * (1_000_000 / VALUE_BYTES)];
-        try (ProcessEnsemble ensemble = ProcessEnsemble.prepared(directory)
-                .started(peer -> {
-                    peer.withShippedOptions();
-                    peer.heap(System.getProperty("values.heap", "128m"));
-                })) {
+        try (ProcessEnsemble ensemble = ProcessEnsemble.prepared(directory).started(peer -> {
+            peer.withShippedOptions();
+            peer.heap(System.getProperty("values.heap", "128m"));
+        })) {
             ensemble.awaitServing();
             FluxkeeperClient client = connect(ensemble.addresses());
             create(client, versions.length);
@@ -159,17 +158,21 @@ class LargeValuesIT {
     @EnabledIfSystemProperty(named = "values.kills", matches = "\\d+")
     void everyReadIsTheNewestValueWhileValuesMoveAndPeersAreKilled() throws IOException {
         int[] versions = new int[100 * WRITERS];
-        try (ProcessEnsemble ensemble = ProcessEnsemble.prepared(directory).started(ServerProcess::withShippedOptions)) {
+        try (ProcessEnsemble ensemble =
+                ProcessEnsemble.prepared(directory).started(ServerProcess::withShippedOptions)) {
             ensemble.awaitServing();
             FluxkeeperClient client = connect(ensemble.addresses());
             create(client, versions.length);
-            List<FluxkeeperClient> readers = ensemble.peers.stream().map(peer -> connect(peer.clientAddress)).toList();
+            List<FluxkeeperClient> readers = ensemble.peers.stream()
+                    .map(peer -> connect(peer.clientAddress))
+                    .toList();
             Set<Path> moved = new HashSet<>();
             for (int round = 0; round < Integer.getInteger("values.kills"); round++) {
                 long seed = (long) round * WRITERS;
                 AtomicInteger done = new AtomicInteger();
                 CompletableFuture<Void> load = Flux.range(0, WRITERS)
-                        .flatMap(writer -> writeAndRead(client, readers, writer, versions, new SplittableRandom(seed + writer)))
+                        .flatMap(writer ->
+                                writeAndRead(client, readers, writer, versions, new SplittableRandom(seed + writer)))
                         .doOnNext(read -> done.incrementAndGet())
                         .then()
                         .toFuture();
@@ -202,7 +205,11 @@ class LargeValuesIT {
 
     /** Each writer has znodes of its own, so it knows what they hold. It reads one itself, and has another session read one. */
     private static Flux<ServerReply.Data> writeAndRead(
-            FluxkeeperClient client, List<FluxkeeperClient> readers, int writer, int[] versions, SplittableRandom random) {
+            FluxkeeperClient client,
+            List<FluxkeeperClient> readers,
+            int writer,
+            int[] versions,
+            SplittableRandom random) {
         int own = versions.length / WRITERS;
         return Flux.range(0, WRITES_A_ROUND).concatMap(i -> {
             int written = writer * own + (random.nextInt(20) == 0 ? random.nextInt(own) : 0);

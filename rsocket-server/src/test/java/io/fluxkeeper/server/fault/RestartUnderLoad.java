@@ -86,7 +86,9 @@ class RestartUnderLoad {
             long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
 
             ensemble.peers.forEach(peer -> check(peer, acknowledged));
-            System.out.printf("%s: all serve after %d ms; killed after %d sets in %d ms%n", program.name, millis, sets, load.toMillis());
+            System.out.printf(
+                    "%s: all serve after %d ms; killed after %d sets in %d ms%n",
+                    program.name, millis, sets, load.toMillis());
             return millis;
         }
     }
@@ -98,14 +100,18 @@ class RestartUnderLoad {
                 .withoutSession()
                 .connect()
                 .block(PATIENCE);
-        Flux.range(0, ZNODES).flatMap(i -> client.create(pathOf(i), null), UNDER_WAY_MAX).blockLast(PATIENCE);
+        Flux.range(0, ZNODES)
+                .flatMap(i -> client.create(pathOf(i), null), UNDER_WAY_MAX)
+                .blockLast(PATIENCE);
         AtomicLong sets = new AtomicLong();
         CompletableFuture<Void> load = Flux.range(0, Integer.MAX_VALUE)
                 .flatMap(
                         i -> {
-                            byte[] value = ByteBuffer.allocate(VALUE_BYTES).putInt(i).array();
+                            byte[] value =
+                                    ByteBuffer.allocate(VALUE_BYTES).putInt(i).array();
                             return client.set(pathOf(i), value)
-                                    .doOnNext(set -> acknowledged.merge(pathOf(i), new Written(set.stat(), value), Written::newer));
+                                    .doOnNext(set -> acknowledged.merge(
+                                            pathOf(i), new Written(set.stat(), value), Written::newer));
                         },
                         UNDER_WAY_MAX)
                 .doOnNext(set -> sets.incrementAndGet())
@@ -136,7 +142,9 @@ class RestartUnderLoad {
                             .as("version of %s at peer %d", path, peer.id)
                             .isGreaterThanOrEqualTo(last.stat.version());
                     if (read.stat().version() == last.stat.version()) {
-                        assertThat(read.data()).as("%s at peer %d", path, peer.id).isEqualTo(last.value);
+                        assertThat(read.data())
+                                .as("%s at peer %d", path, peer.id)
+                                .isEqualTo(last.value);
                     }
                 }))
                 .blockLast(PATIENCE);

@@ -27,7 +27,8 @@ final class ServerProcess {
 
     static final Path JAVA = Path.of(System.getProperty("java.home"), "bin", "java");
 
-    private static final Path SHIPPED_OPTIONS = Path.of("src", "package", "bin", "server.options").toAbsolutePath();
+    private static final Path SHIPPED_OPTIONS =
+            Path.of("src", "package", "bin", "server.options").toAbsolutePath();
 
     private static final String ID = "--id";
     private static final String HEAP = "-Xmx";

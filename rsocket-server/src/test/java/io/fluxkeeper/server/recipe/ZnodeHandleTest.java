@@ -80,9 +80,11 @@ class ZnodeHandleTest {
         assertThat(guarded.acl().block(SOON)).isEqualTo(new ZnodeAcl(List.of(Acl.OPEN), 0));
 
         assertThat(guarded.setAcl(readOnly, 0).block(SOON).aversion()).isEqualTo(1);
-        assertThatThrownBy(() -> guarded.setAcl(List.of(Acl.OPEN), 0).block(SOON)).isInstanceOf(BadVersionException.class);
+        assertThatThrownBy(() -> guarded.setAcl(List.of(Acl.OPEN), 0).block(SOON))
+                .isInstanceOf(BadVersionException.class);
         assertThat(guarded.acl().block(SOON)).isEqualTo(new ZnodeAcl(readOnly, 1));
-        assertThat(guarded.setAcl(List.of(Acl.OPEN)).then(guarded.acl()).block(SOON)).isEqualTo(new ZnodeAcl(List.of(Acl.OPEN), 2));
+        assertThat(guarded.setAcl(List.of(Acl.OPEN)).then(guarded.acl()).block(SOON))
+                .isEqualTo(new ZnodeAcl(List.of(Acl.OPEN), 2));
     }
 
     @Test
@@ -106,7 +108,8 @@ class ZnodeHandleTest {
         assertThat(outcome.more(4)).isFalse();
         assertThat(outcome.previous(5).text()).isEqualTo("second");
         assertThatThrownBy(() -> outcome.stat(5)).hasMessage("operation 5 is no create, set or setAcl");
-        assertThatThrownBy(() -> outcome.path(6)).hasMessage("there is no operation 6: 6 were applied, numbered from 0");
+        assertThatThrownBy(() -> outcome.path(6))
+                .hasMessage("there is no operation 6: 6 were applied, numbered from 0");
     }
 
     @Test

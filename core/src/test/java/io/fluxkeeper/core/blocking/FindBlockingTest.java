@@ -1,0 +1,17 @@
+package io.fluxkeeper.core.blocking;
+
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Test;
+import reactor.blockhound.BlockingOperationError;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+import reactor.test.StepVerifier;
+
+/** JUnit only logs it if a listener fails, and all other tests would then pass without this check. */
+public class FindBlockingTest {
+    @Test
+    void waitingOnAThreadThatMustNotIsAnError() {
+        StepVerifier.create(Mono.fromRunnable(() -> LockSupport.parkNanos(1)).subscribeOn(Schedulers.parallel()))
+                .verifyError(BlockingOperationError.class);
+    }
+}
