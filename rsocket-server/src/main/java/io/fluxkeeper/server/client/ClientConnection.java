@@ -79,10 +79,11 @@ final class ClientConnection implements RSocket, FrontConnection {
     @Override
     public Mono<Payload> requestResponse(Payload payload) {
         long start = System.nanoTime();
-        SingleReply reply = new SingleReply(connection, compositeMetadata ? TraceMetadata.of(payload) : null);
+        SingleReply reply = new SingleReply(connection);
+        String trace = compositeMetadata ? TraceMetadata.of(payload) : null;
         try {
             RouteTable.Entry route = reader.route(payload);
-            requests.ask(reader, route, FrameGate.requestBytes(payload), payload.sliceData(), start, reply, 0);
+            requests.ask(reader, route, FrameGate.requestBytes(payload), payload.sliceData(), start, trace, reply, 0);
         } catch (MalformedRequestException wrong) {
             reply.answered(0, connection.listener.refuse(null, wrong, start));
         } finally {

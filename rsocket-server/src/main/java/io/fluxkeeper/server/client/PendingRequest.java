@@ -47,9 +47,6 @@ final class PendingRequest implements ReplyHandle, Runnable {
 
         /** @param number of the request, as the asker gave it */
         void answered(int number, ServerReply answer);
-
-        /** The {@link io.fluxkeeper.core.protocol.TraceParent} of that request, which is the one just read; null for none. */
-        @Nullable String traceParent(int number);
     }
 
     PendingRequest(
@@ -58,9 +55,10 @@ final class PendingRequest implements ReplyHandle, Runnable {
             ClientRequest request,
             int bytes,
             long startNanos,
+            @Nullable String traceParent,
             Asker asker,
             int number) {
-        this(desk, route, request, null, bytes, startNanos, asker, number);
+        this(desk, route, request, null, bytes, startNanos, traceParent, asker, number);
     }
 
     PendingRequest(
@@ -69,9 +67,10 @@ final class PendingRequest implements ReplyHandle, Runnable {
             Invalid invalid,
             int bytes,
             long startNanos,
+            @Nullable String traceParent,
             Asker asker,
             int number) {
-        this(desk, route, null, invalid, bytes, startNanos, asker, number);
+        this(desk, route, null, invalid, bytes, startNanos, traceParent, asker, number);
     }
 
     private PendingRequest(
@@ -81,6 +80,7 @@ final class PendingRequest implements ReplyHandle, Runnable {
             @Nullable Invalid invalid,
             int bytes,
             long startNanos,
+            @Nullable String traceParent,
             Asker asker,
             int number) {
         this.desk = desk;
@@ -91,7 +91,7 @@ final class PendingRequest implements ReplyHandle, Runnable {
         this.startNanos = startNanos;
         this.asker = asker;
         this.number = number;
-        this.traceParent = asker.traceParent(number);
+        this.traceParent = traceParent;
     }
 
     /** A write that the replica carries on when its connection is closed, and then answers all the same. */

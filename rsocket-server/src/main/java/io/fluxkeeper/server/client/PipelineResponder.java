@@ -45,9 +45,6 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
     /** Null before the first payload has said which form the data have. */
     private @Nullable RequestReader form;
 
-    /** Which requests of the payload that is being read belong to traces; null for none. */
-    private @Nullable ByteBuf traces;
-
     /** Whether a payload is being read, at whose end there is a flush anyway. */
     private boolean reading;
 
@@ -119,7 +116,7 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
         form = reader;
         ByteBuf entries = payload.sliceData();
         requireWhole(entries);
-        traces = compositeMetadata ? TraceMetadata.ofPipeline(payload) : null;
+        ByteBuf traces = compositeMetadata ? TraceMetadata.ofPipeline(payload) : null;
         while (entries.isReadable()) {
             int length = entries.readUnsignedMedium();
             int number = entries.readInt();
@@ -128,7 +125,8 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
                 streams.take(number, entry, length, startNanos);
             } else {
                 streams.tell(); // a write behind a watch is seen by it
-                ask(reader, number, entry, length, startNanos);
+                String trace = traces == null ? null : TraceMetadata.next(traces, number);
+                ask(reader, number, entry, length, startNanos, trace);
             }
         }
         streams.tell();
@@ -155,18 +153,14 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
         }
     }
 
-    private void ask(RequestReader reader, int number, ByteBuf request, int size, long startNanos) {
+    private void ask(
+            RequestReader reader, int number, ByteBuf request, int size, long startNanos, @Nullable String trace) {
         unanswered++;
         try {
-            requests.ask(reader, RouteTable.readTag(request), size, request, startNanos, this, number);
+            requests.ask(reader, RouteTable.readTag(request), size, request, startNanos, trace, this, number);
         } catch (MalformedRequestException wrong) {
             answered(number, connection.listener.refuse(null, wrong, startNanos));
         }
-    }
-
-    @Override
-    public @Nullable String traceParent(int number) {
-        return traces == null ? null : TraceMetadata.next(traces, number);
     }
 
     @Override

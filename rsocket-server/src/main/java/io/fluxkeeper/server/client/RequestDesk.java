@@ -60,6 +60,7 @@ final class RequestDesk {
      *
      * @param form how its data is encoded
      * @param size bytes of everything that belongs to the request
+     * @param traceParent null if it belongs to no trace
      * @param number of the request, for the asker
      */
     void ask(
@@ -68,6 +69,7 @@ final class RequestDesk {
             int size,
             ByteBuf data,
             long startNanos,
+            @Nullable String traceParent,
             PendingRequest.Asker asker,
             int number) {
         asked.lazySet(asked.getPlain() + 1);
@@ -75,7 +77,8 @@ final class RequestDesk {
         PendingRequest pending;
         try {
             route.requireResponse();
-            pending = new PendingRequest(this, route, form.read(route, size, data), size, startNanos, asker, number);
+            pending = new PendingRequest(
+                    this, route, form.read(route, size, data), size, startNanos, traceParent, asker, number);
         } catch (MalformedRequestException wrong) {
             PendingRequest.Invalid numbered = form.numbered(route, data.readerIndex(begin), wrong);
             if (numbered == null) {
@@ -86,7 +89,7 @@ final class RequestDesk {
                 asker.answered(number, unread);
                 return;
             }
-            pending = new PendingRequest(this, route, numbered, size, startNanos, asker, number);
+            pending = new PendingRequest(this, route, numbered, size, startNanos, traceParent, asker, number);
         }
         if (observations != null) {
             observations.begin(pending);

@@ -11,7 +11,6 @@ import reactor.core.publisher.Operators;
 /** The answer to a request-response, as a publisher for RSocket. Everything happens on the connection's event loop. */
 final class SingleReply extends Mono<Payload> implements Subscription, PendingRequest.Asker {
     private final ConnectionServices connection;
-    private final @Nullable String traceParent;
     private @Nullable CoreSubscriber<? super Payload> subscriber;
 
     /** What was refused before RSocket subscribed. */
@@ -19,9 +18,8 @@ final class SingleReply extends Mono<Payload> implements Subscription, PendingRe
 
     private boolean over;
 
-    SingleReply(ConnectionServices connection, @Nullable String traceParent) {
+    SingleReply(ConnectionServices connection) {
         this.connection = connection;
-        this.traceParent = traceParent;
     }
 
     /** RSocket subscribes once, at once. */
@@ -37,11 +35,6 @@ final class SingleReply extends Mono<Payload> implements Subscription, PendingRe
         if (answer != null) {
             answered(0, answer);
         }
-    }
-
-    @Override
-    public @Nullable String traceParent(int number) {
-        return traceParent;
     }
 
     @Override
