@@ -10,6 +10,8 @@
   <logger name="reactor.netty.http.server" level="OFF"/>
   <!-- What a client does to its own connection is its own affair, and told to it; links between peers log their end. -->
   <logger name="io.rsocket" level="OFF"/>
+  <!-- Likewise a warning for each failed TLS handshake, after its connection has ended. -->
+  <logger name="reactor.netty.channel.FluxReceive" level="ERROR"/>
   <root level="WARN">
     <appender-ref ref="stderr"/>
   </root>
