@@ -209,7 +209,7 @@ class AdminPortTest {
         String operator = "Bearer " + token;
 
         assertThat(get("/nothing").statusCode()).isEqualTo(404);
-        assertThat(get("/nothing").body()).contains("/livez, /metrics, /readyz, /status, /znode, /znodes");
+        assertThat(get("/nothing").body()).contains("/livez, /metrics, /readyz, /settings, /status, /znode, /znodes");
         HttpResponse<String> limit = get("/znodes?limit=0", "Authorization", operator);
         assertThat(limit.statusCode()).isEqualTo(400);
         assertThat(limit.body()).contains("limit is a whole number from 1 to 100, not \\\"0\\\"");

@@ -269,7 +269,7 @@ class TlsTest {
     @Test
     void aClientThatLivesOnTakesReplacedFilesForItsNextConnection() throws Exception {
         TestCertificates others = new TestCertificates(Files.createDirectory(directory.resolve("next")));
-        Path beth = others.of("beth");
+        Path renewed = others.of("ann"); // her session is bound to that name
         Path trusted = Files.copy(ca, directory.resolve("trusted.pem"));
         Path own = Files.copy(ann, directory.resolve("own.pem"));
         Path data = directory.resolve("data");
@@ -286,10 +286,10 @@ class TlsTest {
         server.stop().block(SOON);
 
         Files.copy(others.ca(), trusted, StandardCopyOption.REPLACE_EXISTING);
-        Files.copy(beth, own, StandardCopyOption.REPLACE_EXISTING);
-        server = restartable(beth, others.ca(), data, address);
+        Files.copy(renewed, own, StandardCopyOption.REPLACE_EXISTING);
+        server = restartable(renewed, others.ca(), data, address);
         try {
-            assertThat(client.whoAmI().block(SOON)).contains(new Identity("x509", "CN=beth"));
+            assertThat(client.whoAmI().block(SOON)).contains(new Identity("x509", "CN=ann"));
         } finally {
             client.close().block(SOON);
             server.stop().block(SOON);

@@ -20,6 +20,7 @@ import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.QuotaLimits;
 import io.fluxkeeper.core.znode.QuotaPaths;
 import io.fluxkeeper.core.znode.Stat;
+import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -108,7 +109,7 @@ class CreateOptionsTest {
         assertThat(znode("/p")).isNull();
     }
 
-    /** The deepest limits decide, and those of a parent may be others than those of what is created below it. */
+    /** Wider limits further down do not help, and the three new znodes need room for three. */
     @Test
     void eachMissingParentCountsForItsQuota() {
         harness.write(create("/a", null));
@@ -116,8 +117,16 @@ class CreateOptionsTest {
         limit("/a/b/c", 9);
         ServerReply.Refused refused = (ServerReply.Refused) harness.write(create("/a/b/c/d", null, PARENTS));
         assertThat(refused.code()).isEqualTo(ErrorCode.QUOTA_EXCEEDED);
-        limit("/a/b", 9);
+        raise("/a", 3);
+        assertThat(harness.write(create("/a/b/c/d", null, PARENTS))).isInstanceOf(ServerReply.Refused.class);
+        raise("/a", 4);
         assertThat(harness.write(create("/a/b/c/d", null, PARENTS))).isInstanceOf(ServerReply.Created.class);
+    }
+
+    private void raise(String path, long znodes) {
+        byte[] limits = new QuotaLimits(null, null, znodes, null).toBytes();
+        assertThat(harness.write(new Operation.SetData(new ZnodePath(QuotaPaths.limits(path)), limits, -1)))
+                .isNotInstanceOf(ServerReply.Refused.class);
     }
 
     private void limit(String path, long znodes) {

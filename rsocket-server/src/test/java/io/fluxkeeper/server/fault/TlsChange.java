@@ -83,10 +83,10 @@ class TlsChange {
         awaitAllToTake(1);
         replace(ofPeers, second.of("peer"));
         awaitAllToTake(2);
-        replace(ofUsers, second.of("beth"));
+        replace(ofUsers, second.of("ann")); // sessions belong to that name
         configure("required", "required");
         restartOneByOne(); // and every connection is a new one
-        assertThat(user.who()).contains(new Identity("x509", "CN=beth"));
+        assertThat(user.who()).contains(new Identity("x509", "CN=ann"));
         replace(trusted, second.ca());
         awaitAllToTake(1);
         restartOneByOne();
