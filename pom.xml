@@ -96,7 +96,7 @@
     <skipITs>${skipTests}</skipITs>
     <!-- JVMs that run tests side by side. A module with several leaves out BlockHound's listener: see FindBlocking. -->
     <test.forks>1</test.forks>
-    <test.leftOut>none:none</test.leftOut>
+    <test.unitForks>${test.forks}</test.unitForks>
     <!-- Tests of real processes are over before the second compiler pays off; 4 for long runs. -->
     <test.tiers>1</test.tiers>
     <!-- Ends what hangs; more for the longest runs by hand. -->
@@ -481,8 +481,7 @@
           <version>${maven-surefire-plugin.version}</version>
           <configuration>
             <argLine>${test.argLine} ${test.unitArgLine}</argLine>
-            <forkCount>${test.forks}</forkCount>
-            <classpathDependencyExcludes>${test.leftOut}</classpathDependencyExcludes>
+            <forkCount>${test.unitForks}</forkCount>
             <includes>
               <include>**/*Test.java</include>
             </includes>
@@ -497,7 +496,6 @@
           <configuration>
             <argLine>${test.argLine} -XX:TieredStopAtLevel=${test.tiers}</argLine>
             <forkCount>${test.forks}</forkCount>
-            <classpathDependencyExcludes>${test.leftOut}</classpathDependencyExcludes>
             <includes>
               <include>**/*IT.java</include>
             </includes>

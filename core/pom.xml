@@ -14,7 +14,7 @@
 
   <properties>
     <test.forks>2</test.forks>
-    <test.leftOut>io.projectreactor.tools:blockhound-junit-platform</test.leftOut>
+    <maven.test.dependency.excludes>io.projectreactor.tools:blockhound-junit-platform</maven.test.dependency.excludes>
   </properties>
 
   <dependencies>

@@ -17,6 +17,8 @@
     <shade.mainClass>io.fluxkeeper.client.cli.Main</shade.mainClass>
     <!-- The second compiler would take a third more processor time than it saves here. Simulations and passwords need it. -->
     <test.unitArgLine>-XX:TieredStopAtLevel=1</test.unitArgLine>
+    <test.forks>2</test.forks>
+    <maven.test.dependency.excludes>io.projectreactor.tools:blockhound-junit-platform</maven.test.dependency.excludes>
   </properties>
 
   <dependencies>

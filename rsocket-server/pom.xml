@@ -16,7 +16,8 @@
     <shade.jarName>fluxkeeper-server.jar</shade.jarName>
     <shade.mainClass>io.fluxkeeper.server.Main</shade.mainClass>
     <test.forks>2</test.forks>
-    <test.leftOut>io.projectreactor.tools:blockhound-junit-platform</test.leftOut>
+    <test.unitForks>3</test.unitForks>
+    <maven.test.dependency.excludes>io.projectreactor.tools:blockhound-junit-platform</maven.test.dependency.excludes>
   </properties>
 
   <dependencies>

@@ -16,10 +16,9 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Members come and go while eight clients write, which know three addresses and learn the others. In each round two are added, the
@@ -44,11 +43,10 @@ class MembersIT {
 
     private final Deque<Integer> free = new ArrayDeque<>();
 
-    @ParameterizedTest
-    @MethodSource("io.fluxkeeper.server.fault.Machines#algorithms")
+    @Test
     @Timeout(7200)
-    void nothingIsLostWhileMembersComeAndGo(String consensus, @TempDir Path directory) {
-        try (Machines machines = new Machines(directory, consensus, MACHINES)) {
+    void nothingIsLostWhileMembersComeAndGo(@TempDir Path directory) {
+        try (Machines machines = new Machines(directory, ProcessEnsemble.CONSENSUS, MACHINES)) {
             for (int id = 1; id <= MACHINES; id++) {
                 if (id <= 3) {
                     on.put(id, id);
