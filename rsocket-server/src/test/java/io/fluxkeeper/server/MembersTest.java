@@ -12,13 +12,18 @@ import io.fluxkeeper.server.config.ConfigKey;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import reactor.core.Disposable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 /** Members of an ensemble in this process come, go, and follow without a vote, while a client goes on. */
 @Timeout(120)
@@ -30,7 +35,8 @@ class MembersTest {
 
     @BeforeEach
     void start() {
-        ensemble = EmbeddedEnsemble.start(3).block(SOON);
+        ensemble = EmbeddedEnsemble.start(3, peer -> peer.set(ConfigKey.READ_WAIT, "10m"))
+                .block(SOON);
         ensemble.ready().block(SOON);
         client = connect(ensemble.addresses().toString().replaceAll("[\\[\\] ]", ""));
         await().atMost(SOON) // a new ensemble takes today's rules a moment after it serves
@@ -47,6 +53,7 @@ class MembersTest {
     private static FluxkeeperClient connect(String addresses) {
         return FluxkeeperClient.builder()
                 .addresses(addresses.split(","))
+                .sessionTimeout(Duration.ofSeconds(60)) // so that no missing heartbeat moves it before its calls fail
                 .connect()
                 .block(SOON);
     }
@@ -70,6 +77,34 @@ class MembersTest {
         assertThat(voters()).hasSize(3).doesNotContain(leader.value());
         assertThat(client.get("/a").block(SOON).data()).containsExactly(1);
         client.set("/a", new byte[] {2}).block(SOON);
+    }
+
+    /** It is not stopped, and would otherwise let them wait for a leader, here for ten minutes. */
+    @Test
+    void clientsOfARemovedPeerGoOnElsewhere() {
+        List<FluxkeeperClient> writers = Stream.generate(
+                        () -> connect(ensemble.addresses().toString().replaceAll("[\\[\\] ]", "")))
+                .limit(15)
+                .toList();
+        client.create("/count", null).block(SOON);
+        AtomicBoolean removed = new AtomicBoolean();
+        CompletableFuture<Long> written = Flux.fromIterable(writers)
+                .flatMap(writer -> Mono.defer(() -> writer.set("/count", null))
+                        .repeat(() -> !removed.get())
+                        .concatWith(Mono.defer(() -> writer.set("/count", null))))
+                .count()
+                .toFuture();
+
+        PeerId going = ensemble.leader().orElseThrow();
+        client.members().change(Map.of(going.value(), "none")).block(SOON);
+        await().atMost(SOON)
+                .until(() -> !ensemble.peer(going).orElseThrow().status().serving());
+        removed.set(true);
+
+        assertThat(written).succeedsWithin(SOON);
+        client.sync().block(SOON);
+        assertThat((long) client.get("/count").block(SOON).stat().version()).isEqualTo(written.join());
+        Flux.fromIterable(writers).flatMap(FluxkeeperClient::close).blockLast(SOON);
     }
 
     @Test

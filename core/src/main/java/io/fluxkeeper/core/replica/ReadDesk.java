@@ -233,7 +233,7 @@ final class ReadDesk implements Desk {
     }
 
     private long deadline() {
-        return context.tick + context.config.bounds().readWaitTicks();
+        return context.tick + context.leaderWaitTicks();
     }
 
     private void await(Caller from, ReadRequest request, Zxid atLeast, long deadlineTick) {

@@ -4,6 +4,7 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.consensus.AtomicBroadcast;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Effects;
+import io.fluxkeeper.core.consensus.Ensemble;
 import io.fluxkeeper.core.consensus.Role;
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage;
@@ -60,10 +61,22 @@ final class ReplicaContext {
         return status.role() == Role.FOLLOWING && status.serving();
     }
 
+    /** Whether an operator has taken this peer off the list of members, and it has left: no leader will come. */
+    boolean hasLeft() {
+        Ensemble ensemble = config.ensemble();
+        return !status.serving()
+                && ensemble.isWritten()
+                && !ensemble.addresses().containsKey(ensemble.self());
+    }
+
+    /** How long a client's request waits for a leader before the client is sent elsewhere. */
+    int leaderWaitTicks() {
+        return hasLeft() ? 0 : config.bounds().readWaitTicks();
+    }
+
     /** Local reads are answered while serving, and for a while after. */
     boolean mayRead() {
-        return status.serving()
-                || everServed && tick - notServingSinceTick <= config.bounds().readWaitTicks();
+        return status.serving() || everServed && tick - notServingSinceTick <= leaderWaitTicks();
     }
 
     /** Of what this peer proposes by itself, and no client waits for. */

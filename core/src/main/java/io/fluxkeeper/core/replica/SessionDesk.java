@@ -275,7 +275,7 @@ final class SessionDesk implements Desk {
 
     /** A client whose heartbeats are not confirmed is better off at another peer. */
     private void refuseLateHeartbeats() {
-        long before = context.tick - context.config.bounds().readWaitTicks();
+        long before = context.tick - context.leaderWaitTicks();
         while (!counted.isEmpty() && counted.peek().heartbeat().takenAtTick() <= before) {
             refuseLate(counted.poll().heartbeat());
         }

@@ -36,6 +36,9 @@ final class WriteDesk implements Desk {
     private final BinaryWriter scratch = new BinaryWriter();
 
     private long lastNumber;
+    /** The end of serving after which clients were last sent away. */
+    private long sentAwayFor = -1;
+
     private boolean handedInAll = true;
 
     /** Whether some that may have a place are to be handed in again with the next tick. */
@@ -287,11 +290,24 @@ final class WriteDesk implements Desk {
         if (handedInAll) {
             return;
         }
-        long before = context.tick - context.config.bounds().readWaitTicks();
+        long before = context.tick - context.leaderWaitTicks();
         refuseAll(
                 s -> !s.wasEverHandedIn() && s.takenAtTick <= before,
                 ErrorCode.NOT_SERVING,
                 "this peer is not part of a quorum now; nothing was applied, try another peer");
+        if (context.hasLeft() && sentAwayFor != context.notServingSinceTick) {
+            sentAwayFor = context.notServingSinceTick;
+            sendAway();
+        }
+    }
+
+    /** A peer that has left never learns what became of the writes that it handed in: their clients ask another one. */
+    private void sendAway() {
+        submissions.all().stream()
+                .map(submission -> submission.connection)
+                .distinct()
+                .toList()
+                .forEach(connection -> context.output.closeConnection(connection, "this peer is no member any more"));
     }
 
     /** This peer stops: what no leader was given goes elsewhere. */
