@@ -106,7 +106,7 @@ public final class Electorate {
     /** What an operator should know of a peer that is wanted no more; empty for nothing. */
     String goneNote() {
         PeerId self = ensemble.self();
-        return ensemble.isWritten() && !ensemble.addresses().containsKey(self)
+        return ensemble.isSelfRemoved()
                 ? "peer " + self + " is no member any more: stop it, or bring it back with `fluxkeeper ensemble " + self
                         + "=HOST:PEERPORT:CLIENTPORT`"
                 : "";

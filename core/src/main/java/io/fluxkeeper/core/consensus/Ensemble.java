@@ -63,6 +63,11 @@ public final class Ensemble {
         return written;
     }
 
+    /** Whether an operator has written them down without this peer. */
+    public boolean isSelfRemoved() {
+        return written && !addresses.containsKey(self);
+    }
+
     /** What an operator is told about other peers, and where these are. */
     @Nullable String withAddresses(@Nullable String note) {
         if (note == null || addresses.isEmpty() || others().isEmpty()) {

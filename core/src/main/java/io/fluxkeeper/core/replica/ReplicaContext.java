@@ -4,7 +4,6 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.consensus.AtomicBroadcast;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Effects;
-import io.fluxkeeper.core.consensus.Ensemble;
 import io.fluxkeeper.core.consensus.Role;
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage;
@@ -63,10 +62,7 @@ final class ReplicaContext {
 
     /** Whether an operator has taken this peer off the list of members, and it has left: no leader will come. */
     boolean hasLeft() {
-        Ensemble ensemble = config.ensemble();
-        return !status.serving()
-                && ensemble.isWritten()
-                && !ensemble.addresses().containsKey(ensemble.self());
+        return !status.serving() && config.ensemble().isSelfRemoved();
     }
 
     /** How long a client's request waits for a leader before the client is sent elsewhere. */

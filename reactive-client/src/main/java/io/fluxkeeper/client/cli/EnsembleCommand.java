@@ -59,7 +59,7 @@ final class EnsembleCommand extends ServiceCommand {
         if (!changes.isEmpty()) {
             EnsembleMembers members = client.members();
             try {
-                service.awaitWrite((all ? members.replace(changes) : members.change(changes)).thenReturn(true));
+                service.awaitDone(all ? members.replace(changes) : members.change(changes));
             } catch (IllegalArgumentException wrong) {
                 throw mistake(String.valueOf(wrong.getMessage()));
             }
