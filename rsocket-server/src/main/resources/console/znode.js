@@ -11,6 +11,7 @@ const SOON_MILLIS = 300;
 let timer = null;
 let lines = 0; // how often a line was asked for: the last answer counts
 let chosen = null; // the path that was asked for last
+let seen = null; // the chosen path, once its znode has been shown
 let at = null; // the znode as it was read; null for none
 
 export function start() {
@@ -46,6 +47,7 @@ export async function show(path) {
     return;
   }
   chosen = path;
+  seen = null;
   mark(path);
   await read(path);
 }
@@ -109,11 +111,20 @@ async function readAgain() {
       line(now);
     }
   } catch (failed) {
-    if (failed.status === GONE && isStillShown() && isEdited()) {
-      say("This znode has been deleted.");
-    } else if (failed.status === GONE && isStillShown()) {
-      empty(path, "This znode has been deleted.");
+    if (failed.status === GONE && isStillShown()) {
+      missing(path, failed.message);
     }
+  }
+}
+
+/** Only a znode that was seen here is known to have been deleted. */
+function missing(path, why) {
+  if (seen !== path) {
+    empty(path, why);
+  } else if (isEdited()) {
+    say("This znode has been deleted.");
+  } else {
+    empty(path, "This znode has been deleted.");
   }
 }
 
@@ -131,6 +142,7 @@ function fill(znode) {
     $("line").hidden = true;
   }
   at = znode;
+  seen = znode.path;
   say("");
   $("content").hidden = false;
   $("path").textContent = shown(znode.path);

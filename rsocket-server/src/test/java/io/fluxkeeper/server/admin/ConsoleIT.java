@@ -266,6 +266,26 @@ class ConsoleIT {
     }
 
     @Test
+    void onlyAZnodeThatWasShownIsSaidToBeDeleted() throws Exception {
+        set("/doomed", "");
+        choose("/doomed");
+        client.delete("/doomed").block(SOON);
+        browser.awaitText("#news", "has been deleted");
+
+        browser.run(
+                """
+                performance.clearResourceTimings();
+                return import(new URL("znode.js", document.querySelector("script").src)).then(znode => {
+                  znode.again(); // as after a change of the znode that is left
+                  return znode.show("/never");
+                });
+                """);
+        String readings = "return performance.getEntries().filter(read => read.name.endsWith('never')).length";
+        await().atMost(SOON).until(() -> browser.run(readings).asInt() >= 2);
+        assertThat(browser.text("#news")).contains("does not exist");
+    }
+
+    @Test
     void theTreeIsWalkedByKeys() throws Exception {
         client.createWithParents("/!keys/below", null).block(SOON);
         browser.awaitText("#tree", "!keys");
