@@ -13,6 +13,9 @@ import org.junit.jupiter.api.Test;
 public abstract class MembersContract {
     protected abstract BroadcastCluster cluster(int peers);
 
+    /** How long peers wait before one of them leads, when the link to their leader has closed. */
+    protected abstract int electionTicksMax();
+
     private static TreeSet<PeerId> peers(int... ids) {
         return new TreeSet<>(IntStream.of(ids).mapToObj(PeerId::new).toList());
     }
@@ -73,6 +76,48 @@ public abstract class MembersContract {
             cluster.host(id).handle(new Input.MembersWritten(voters, places));
         }
         cluster.connectAll();
+    }
+
+    @Test
+    void nobodyWaitsForTheVoteOfALeaderThatWasRemoved() {
+        BroadcastCluster cluster = serving(3, 3);
+        BroadcastHost removed = cluster.leader();
+        TreeSet<PeerId> others = peers(1, 2, 3);
+        others.remove(removed.id());
+        write(cluster, others, 1, 2, 3);
+
+        cluster.runUntil("it leads no more", () -> removed.role() != Role.LEADING);
+        cluster.settle();
+
+        assertThat(others).allMatch(peer -> cluster.host(peer).isServing());
+    }
+
+    @Test
+    void anObserverDoesNotDelayAnElection() {
+        BroadcastCluster observed = serving(4, 3);
+        restart(observed, peers(1, 2, 3, 4), 4);
+        TreeMap<PeerId, String> places = new TreeMap<>();
+        observed.ids.forEach(peer -> places.put(peer, "peer" + peer + ":1:2"));
+        observed.hosts().forEach(host -> host.handle(new Input.MembersWritten(peers(1, 2, 3), places)));
+        observed.connectAll();
+        observed.runUntil("the observer serves", observed::allServe);
+        observed.ticks(100);
+
+        assertThat(ticksForANewLeader(observed)).isLessThanOrEqualTo(electionTicksMax());
+    }
+
+    private static int ticksForANewLeader(BroadcastCluster cluster) {
+        cluster.crash(cluster.leader());
+        cluster.settle();
+        int ticks = 0;
+        for (; ticks < 1_000 && cluster.hosts().stream().noneMatch(MembersContract::leads); ticks++) {
+            cluster.ticks(1);
+        }
+        return ticks;
+    }
+
+    private static boolean leads(BroadcastHost host) {
+        return host.isUp() && host.isServing() && host.role() == Role.LEADING;
     }
 
     @Test

@@ -188,9 +188,10 @@ final class Looking implements ZabRole {
                 && candidate.id().equals(id);
     }
 
+    /** Not observers, nor a leader that was just removed: they never vote, so waiting for them would be in vain. */
     private Set<PeerId> reachableVoters() {
         Set<PeerId> reachable = new TreeSet<>(peer.linked());
-        reachable.removeIf(id -> !peer.founding.isVoter(id));
+        reachable.removeIf(id -> !peer.founding.isVoter(id) || !peer.electorate.counts(id));
         return reachable;
     }
 

@@ -8,4 +8,9 @@ class PaxosMembersTest extends MembersContract {
     protected BroadcastCluster cluster(int peers) {
         return new PaxosCluster(peers);
     }
+
+    @Override
+    protected int electionTicksMax() {
+        return PaxosCluster.TIMING.electionTicks();
+    }
 }

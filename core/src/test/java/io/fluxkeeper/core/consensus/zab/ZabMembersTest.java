@@ -8,4 +8,9 @@ class ZabMembersTest extends MembersContract {
     protected BroadcastCluster cluster(int peers) {
         return new ZabCluster(peers);
     }
+
+    @Override
+    protected int electionTicksMax() {
+        return 0;
+    }
 }
