@@ -272,8 +272,7 @@ class ConsoleIT {
         client.delete("/doomed").block(SOON);
         browser.awaitText("#news", "has been deleted");
 
-        browser.run(
-                """
+        browser.run("""
                 performance.clearResourceTimings();
                 return import(new URL("znode.js", document.querySelector("script").src)).then(znode => {
                   znode.again(); // as after a change of the znode that is left

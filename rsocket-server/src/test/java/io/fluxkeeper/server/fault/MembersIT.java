@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -43,6 +44,9 @@ class MembersIT {
 
     private final Deque<Integer> free = new ArrayDeque<>();
 
+    /** For each kind of step, how long writes stood still each time, in milliseconds. */
+    private final Map<String, List<Long>> pauses = new LinkedHashMap<>();
+
     @Test
     @Timeout(7200)
     void nothingIsLostWhileMembersComeAndGo(@TempDir Path directory) {
@@ -57,16 +61,13 @@ class MembersIT {
             on.keySet().forEach(id -> start(machines, id));
             machines.awaitServing(1, 2, 3);
             Writers writers = Writers.started(machines.addresses(1, 2, 3));
-            List<Long> changes = new ArrayList<>();
-            List<Long> deaths = new ArrayList<>();
             for (int round = 1; round <= rounds; round++) {
-                changes.add(round(machines, writers));
+                round(machines, writers);
                 if (round % ROUNDS_A_DEATH == 0) {
-                    deaths.add(leaderDies(machines, writers));
+                    leaderDies(machines, writers);
                 }
-                System.out.printf(
-                        "members: round %d, now %s; longest pause of writes in a round: %s; when the leader dies: %s%n",
-                        round, on, inWords(changes), inWords(deaths));
+                System.out.printf("members: round %d, now %s; longest pause of a client's writes:%n", round, on);
+                pauses.forEach((step, millis) -> System.out.printf("  %s: %s%n", step, inWords(millis)));
             }
             writers.awaitProgress(WRITES);
             writers.stopAndCheck(on.values().stream()
@@ -76,63 +77,39 @@ class MembersIT {
         }
     }
 
-    /** @return how long writes stood still at most, in milliseconds */
-    private long round(Machines machines, Writers writers) {
-        writers.awaitProgress(WRITES);
-        writers.takeLongestGapMillis();
+    private void round(Machines machines, Writers writers) {
         int first = add(machines);
         int second = add(machines);
-        change(machines, Map.of(first, place(machines, first), second, place(machines, second)));
-        writers.awaitProgress(WRITES);
-        waitUntilClientsKnow();
-
-        int leader = leader(machines);
-        change(machines, Map.of(leader, EnsembleMembers.NONE));
-        leave(machines, leader);
-        writers.awaitProgress(WRITES);
-
-        int dead = anyOf(on.keySet().stream().toList());
-        int lost = on.get(dead);
-        machines.get(lost).kill();
-        machines.get(lost).emptyData();
-        on.put(dead, free.remove());
-        free.add(lost);
-        start(machines, dead);
-        change(machines, Map.of(dead, place(machines, dead)));
-        machines.awaitVote(on.get(dead));
-        writers.awaitProgress(WRITES);
-
-        int moving = anyOf(on.keySet().stream().toList());
-        move(machines, moving);
-        change(machines, Map.of(moving, place(machines, moving)));
-        machines.awaitServing(on.get(moving));
-        writers.awaitProgress(WRITES);
-
-        int last = anyOf(on.keySet().stream().toList());
-        change(machines, Map.of(last, EnsembleMembers.NONE));
-        leave(machines, last);
-        writers.awaitProgress(WRITES);
-        return writers.takeLongestGapMillis();
+        step(
+                writers,
+                "two are added",
+                () -> change(machines, Map.of(first, place(machines, first), second, place(machines, second))));
+        step(writers, "nothing happens", MembersIT::waitUntilClientsKnow);
+        step(writers, "the leader is removed", () -> remove(machines, leader(machines)));
+        step(writers, "a machine is replaced", () -> replace(machines, anyMember()));
+        step(writers, "a peer moves", () -> move(machines, anyMember()));
+        step(writers, "a peer is removed", () -> remove(machines, anyMember()));
     }
 
-    /** To compare with. @return how long writes stood still, in milliseconds */
-    private long leaderDies(Machines machines, Writers writers) {
+    /** To compare with. */
+    private void leaderDies(Machines machines, Writers writers) {
         int leader = leader(machines);
-        writers.takeLongestGapMillis();
-        machines.get(on.get(leader)).kill();
-        writers.awaitProgress(WRITES);
-        long pause = writers.takeLongestGapMillis();
+        step(writers, "the leader dies", () -> machines.get(on.get(leader)).kill());
         start(machines, leader);
         machines.awaitServing(on.get(leader));
-        return pause;
+    }
+
+    private void step(Writers writers, String name, Runnable what) {
+        writers.takeLongestGapMillis();
+        what.run();
+        writers.awaitProgress(WRITES);
+        pauses.computeIfAbsent(name, first -> new ArrayList<>()).add(writers.takeLongestGapMillis());
     }
 
     private static String inWords(List<Long> millis) {
         List<Long> sorted = millis.stream().sorted().toList();
-        return sorted.isEmpty()
-                ? "not measured yet"
-                : "%d ms (%d to %d)"
-                        .formatted(sorted.get(sorted.size() / 2), sorted.get(0), sorted.get(sorted.size() - 1));
+        return "%d ms (%d to %d)"
+                .formatted(sorted.get(sorted.size() / 2), sorted.get(0), sorted.get(sorted.size() - 1));
     }
 
     private static void waitUntilClientsKnow() {
@@ -140,8 +117,8 @@ class MembersIT {
         Awaitility.await().atMost(PATIENCE).until(() -> System.nanoTime() > until);
     }
 
-    private int anyOf(List<Integer> ids) {
-        return ids.get(random.nextInt(ids.size()));
+    private int anyMember() {
+        return List.copyOf(on.keySet()).get(random.nextInt(on.size()));
     }
 
     private int add(Machines machines) {
@@ -161,7 +138,19 @@ class MembersIT {
         machines.get(on.get(id)).run(Machines.server(id, line));
     }
 
-    private void leave(Machines machines, int id) {
+    private void replace(Machines machines, int id) {
+        int lost = on.get(id);
+        machines.get(lost).kill();
+        machines.get(lost).emptyData();
+        on.put(id, free.remove());
+        free.add(lost);
+        start(machines, id);
+        change(machines, Map.of(id, place(machines, id)));
+        machines.awaitVote(on.get(id));
+    }
+
+    private void remove(Machines machines, int id) {
+        change(machines, Map.of(id, EnsembleMembers.NONE));
         int machine = on.remove(id);
         machines.stop(machine);
         machines.get(machine).emptyData();
@@ -177,6 +166,8 @@ class MembersIT {
         free.add(from);
         on.put(id, to);
         start(machines, id);
+        change(machines, Map.of(id, place(machines, id)));
+        machines.awaitServing(to);
     }
 
     private String place(Machines machines, int id) {
