@@ -409,6 +409,7 @@ final class Simulation {
             withWatch(end.subscription(), (client, watch) -> watch.lost());
         } else if (effect instanceof ReplicaEffect.CloseConnection close) {
             peer.take(new ReplicaInput.ConnectionClosed(close.connection()));
+            writtenMembers.closed(peer, close.connection());
             clients.stream().filter(c -> c.owns(close.connection())).forEach(SimulatedClient::gone);
             clientsInLine.stream().filter(c -> c.owns(close.connection())).forEach(LineClient::gone);
         }

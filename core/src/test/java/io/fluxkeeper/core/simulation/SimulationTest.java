@@ -111,10 +111,12 @@ class SimulationTest {
         "zab, 5388",
         "zab, 3000060",
         "zab, 3000239",
+        "zab, 6004672",
         "multi-paxos, 1136",
         "multi-paxos, 1304",
         "multi-paxos, 1471",
         "multi-paxos, 5400",
+        "multi-paxos, 6002446",
         "multi-paxos, 13000148",
         "multi-paxos, 13000320",
         "multi-paxos, 13000359"

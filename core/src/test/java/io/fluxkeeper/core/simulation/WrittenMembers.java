@@ -36,6 +36,7 @@ final class WrittenMembers {
     static final long FIRST_SEED = 6_000_000;
 
     private static final int COME_UP_MAX = 20;
+    private static final long CONNECTION = 0;
 
     private static final ZnodePath PATH = ZnodePath.of(MemberList.PATH);
 
@@ -56,6 +57,9 @@ final class WrittenMembers {
 
     /** The sets that were begun. */
     private final Set<MemberSet> seen = new HashSet<>();
+
+    /** The writes that have no answer yet. */
+    private final List<Asked> underWay = new ArrayList<>();
 
     private boolean founded;
     private int moves;
@@ -116,7 +120,7 @@ final class WrittenMembers {
             changeMind();
         }
         boolean again =
-                simulation.isHealing() && !isDone() && random.nextInt(10) == 0; // an older one may have come later
+                simulation.isHealing() && !areAllBack() && random.nextInt(10) == 0; // an older one may have come later
         MemberList list = wanted;
         if (list != null && (again || due && random.nextInt(5) == 0)) {
             write(list);
@@ -131,8 +135,20 @@ final class WrittenMembers {
         }
     }
 
-    /** Whether everybody votes again, and knows where the others are. */
+    /** Whether all are members again, and no older list can still arrive and remove one. */
     boolean isDone() {
+        return areAllBack()
+                && underWay.stream()
+                        .allMatch(asked -> asked.list.equals(wanted) || asked.process != asked.peer.incarnation());
+    }
+
+    /** That peer answers none of the writes that it has taken so far. */
+    void closed(SimulatedPeer peer, long connection) {
+        underWay.removeIf(asked -> connection == CONNECTION && asked.peer == peer);
+    }
+
+    /** Whether everybody votes again, and knows where the others are. */
+    private boolean areAllBack() {
         MemberList list = wanted;
         return !atWork
                 || list == null
@@ -162,7 +178,8 @@ final class WrittenMembers {
         simulation.trace().event("operator", members.size(), () -> "wants " + members);
     }
 
-    private record Asked(WrittenMembers operator, MemberList list) implements ReplyHandle {
+    private record Asked(WrittenMembers operator, MemberList list, SimulatedPeer peer, int process)
+            implements ReplyHandle {
         @Override
         public void deliver(ServerReply reply, Zxid applied) {
             operator.answered(this, reply);
@@ -182,10 +199,13 @@ final class WrittenMembers {
         if (comeUp.size() > COME_UP_MAX) {
             comeUp.remove();
         }
-        peer.take(new ReplicaInput.Requested(0, new Asked(this, list), request, new byte[0], List.of(Identity.SUPER)));
+        Asked asked = new Asked(this, list, peer, peer.incarnation());
+        underWay.add(asked);
+        peer.take(new ReplicaInput.Requested(CONNECTION, asked, request, new byte[0], List.of(Identity.SUPER)));
     }
 
     private void answered(Asked asked, ServerReply reply) {
+        underWay.remove(asked);
         simulation.trace().event("operator", reply.zxid().value(), () -> asked.list.peers() + " -> " + reply);
         if (!(reply instanceof ServerReply.Refused) && asked.list.equals(wanted)) {
             due = false;
