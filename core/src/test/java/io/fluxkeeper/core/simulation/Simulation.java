@@ -32,6 +32,7 @@ import io.fluxkeeper.core.simulation.check.Model;
 import io.fluxkeeper.core.simulation.check.MultiAtomic;
 import io.fluxkeeper.core.simulation.check.OneLeader;
 import io.fluxkeeper.core.simulation.check.OnePromise;
+import io.fluxkeeper.core.simulation.check.OnlyVotersLead;
 import io.fluxkeeper.core.simulation.check.ParentCounts;
 import io.fluxkeeper.core.simulation.check.QueueBounds;
 import io.fluxkeeper.core.simulation.check.Reads;
@@ -175,6 +176,7 @@ final class Simulation {
                 new EqualDigests(),
                 oneLeader,
                 new OnePromise(disks),
+                new OnlyVotersLead(),
                 new WriteOutcomes(model),
                 new RealTimeOrder(),
                 new SessionOrder(model),

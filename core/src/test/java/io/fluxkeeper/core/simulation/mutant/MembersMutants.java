@@ -83,7 +83,7 @@ final class MembersMutants {
                     .whereMembersAreWritten(),
             Mutant.of(
                             "a peer whose vote counts for nothing stands for election",
-                            DISAGREEMENT + ", liveness",
+                            "only voters lead",
                             "consensus/LinkedPeer",
                             " && electorate.counts(self())",
                             "")

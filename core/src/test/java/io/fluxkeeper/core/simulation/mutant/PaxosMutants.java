@@ -180,10 +180,8 @@ public final class PaxosMutants {
      * Of what both share, those that only Zab makes a breakage, by its records, or by whom it lets decide: here, whoever has the
      * promises of a majority of the voters may lead, whether it votes or not.
      */
-    private static final Set<String> OF_ZAB_ALONE = Set.of(
-            "epoch before history",
-            "uncommitted tail applied at restart",
-            "a peer whose vote counts for nothing stands for election");
+    private static final Set<String> OF_ZAB_ALONE =
+            Set.of("epoch before history", "uncommitted tail applied at restart");
 
     /** Those of Multi-Paxos itself first. */
     public static final List<Mutant> ALL = Stream.concat(

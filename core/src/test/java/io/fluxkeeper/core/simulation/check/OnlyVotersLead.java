@@ -1,0 +1,47 @@
+package io.fluxkeeper.core.simulation.check;
+
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.Effect;
+import io.fluxkeeper.core.consensus.Members;
+import io.fluxkeeper.core.consensus.RecoveredLog;
+import io.fluxkeeper.core.consensus.Role;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** A peer that has followed a leader, knowing that it has no vote, does not lead until it has one again. */
+public final class OnlyVotersLead implements Checker {
+    private final Set<PeerId> withoutVote = new TreeSet<>();
+
+    /** Those of them that have followed since, and so have no candidacy left from before. */
+    private final Set<PeerId> aside = new TreeSet<>();
+
+    @Override
+    public void started(PeerId peer, RecoveredLog log) {
+        mayLead(peer); // its disk may not know what its last process knew
+    }
+
+    @Override
+    public void knows(PeerId peer, Members members) {
+        if (members.quorum().voters().contains(peer)) {
+            mayLead(peer);
+        } else {
+            withoutVote.add(peer);
+        }
+    }
+
+    private void mayLead(PeerId peer) {
+        withoutVote.remove(peer);
+        aside.remove(peer);
+    }
+
+    @Override
+    public void statusChanged(PeerId peer, Effect.Status status, Zxid lastLogged) {
+        if (status.role() == Role.LEADING && aside.contains(peer)) {
+            throw new Violation("only voters lead", "%s leads, though it knows that it has no vote", peer);
+        }
+        if (status.role() == Role.FOLLOWING && status.serving() && withoutVote.contains(peer)) {
+            aside.add(peer);
+        }
+    }
+}
