@@ -15,6 +15,9 @@ public interface Journal extends AutoCloseable {
     /**
      * Called when there was nothing to append for a while: writes the committed position and the number of the last
      * durable batch to the sidecar if they are not there yet.
+     *
+     * @param committed no further than this peer has applied. Under Multi-Paxos, a later slot may be decided while the
+     *     journal still holds an older vote for it, which the next start would take for the decision
      */
     void idle(Zxid committed) throws IOException;
 

@@ -502,7 +502,7 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         if (stopping) {
             event(9, () -> "stops");
             disk.append(List.copyOf(unsynced));
-            disk.close(view().committed());
+            disk.close(view().applied());
             gone();
             simulation.faults().stopped(id);
         }

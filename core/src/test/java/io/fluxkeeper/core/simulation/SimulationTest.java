@@ -117,6 +117,7 @@ class SimulationTest {
         "multi-paxos, 1471",
         "multi-paxos, 5400",
         "multi-paxos, 6002446",
+        "multi-paxos, 6005641",
         "multi-paxos, 13000148",
         "multi-paxos, 13000320",
         "multi-paxos, 13000359"

@@ -113,7 +113,7 @@ public final class JournalThread implements PlainThread.Work {
         thread.wake();
     }
 
-    /** Everything up to {@code zxid} is committed; written down when the journal is idle, so nobody is woken for it. */
+    /** Everything up to {@code zxid} is applied; written down when the journal is idle, so nobody is woken for it. */
     public void committed(Zxid zxid) {
         committed = zxid;
     }
