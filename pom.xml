@@ -88,8 +88,8 @@
     <test.unitArgLine />
     <!-- AllowRedefinitionToAddDeleteMethods lets BlockHound instrument the JDK; the JVM's own notices go to
          standard error, since standard output is how a test JVM talks to Maven. -->
-    <test.argLine>-XX:+AllowRedefinitionToAddDeleteMethods -XX:+DisplayVMOutputToStderr -Xshare:off -Xmx768m -Dio.netty.leakDetection.level=${test.leakDetection}</test.argLine>
-    <!-- A stack trace for every touch of every buffer; "disabled" for runs that print times. -->
+    <test.argLine>-XX:+AllowRedefinitionToAddDeleteMethods -XX:+DisplayVMOutputToStderr -Xshare:off -Xmx768m -XX:+UseParallelGC -Dio.netty.leakDetection.level=${test.leakDetection} -Dio.netty.leakDetection.acquireAndReleaseOnly=true</test.argLine>
+    <!-- Every buffer is tracked, with a stack trace wherever it is retained or released; "disabled" for runs that print times. -->
     <test.leakDetection>paranoid</test.leakDetection>
     <!-- Without tests there are no integration tests either; -DskipITs leaves out these alone. -->
     <skipTests>false</skipTests>

@@ -15,6 +15,7 @@
   <properties>
     <shade.jarName>fluxkeeper-server.jar</shade.jarName>
     <shade.mainClass>io.fluxkeeper.server.Main</shade.mainClass>
+    <test.unitArgLine>-XX:TieredStopAtLevel=1</test.unitArgLine>
     <test.forks>2</test.forks>
     <test.unitForks>3</test.unitForks>
     <maven.test.dependency.excludes>io.projectreactor.tools:blockhound-junit-platform</maven.test.dependency.excludes>

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.awaitility.Awaitility;
+import org.jspecify.annotations.Nullable;
 
 /** One peer as an operator runs it: the packaged jar in a process of its own, its output in a file. */
 final class ServerProcess {
@@ -40,6 +41,7 @@ final class ServerProcess {
     private final List<String> command;
     private List<String> launcher = List.of();
     private UnaryOperator<FluxkeeperClientBuilder> ofClients = UnaryOperator.identity();
+    private @Nullable List<String> classes;
     private Process process;
     private long outputBefore;
 
@@ -93,6 +95,11 @@ final class ServerProcess {
         current.addAll(program);
     }
 
+    /** From its next start on, with these options of the JVM in the place of {@link ArchivedClasses#options}. */
+    void classesBy(List<String> options) {
+        classes = options;
+    }
+
     /** What it is started with. */
     List<String> flags() {
         return List.copyOf(command.subList(command.indexOf(ID), command.size()));
@@ -103,6 +110,7 @@ final class ServerProcess {
             outputBefore = Files.exists(output) ? Files.size(output) : 0;
             List<String> whole = new ArrayList<>(launcher);
             whole.addAll(command);
+            whole.addAll(launcher.size() + 1, classOptions());
             process = new ProcessBuilder(whole)
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()))
@@ -110,6 +118,14 @@ final class ServerProcess {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Runs that print times compare programs, so there none starts from an archive. */
+    private List<String> classOptions() throws IOException {
+        if (classes != null) {
+            return classes;
+        }
+        return TIERS.endsWith("=1") && command.containsAll(PROGRAM) ? ArchivedClasses.options() : List.of();
     }
 
     /** SIGKILL, and waits until the process is gone. */
