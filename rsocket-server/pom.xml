@@ -15,7 +15,8 @@
   <properties>
     <shade.jarName>fluxkeeper-server.jar</shade.jarName>
     <shade.mainClass>io.fluxkeeper.server.Main</shade.mainClass>
-    <test.unitArgLine>-XX:TieredStopAtLevel=1</test.unitArgLine>
+    <!-- The second compiler pays off only for hashing passwords, where it gains a factor of six. -->
+    <test.unitArgLine>-XX:+UnlockDiagnosticVMOptions -XX:CompilerDirectivesFile=src/test/resources/compilers.json -XX:CompileCommand=quiet</test.unitArgLine>
     <test.forks>2</test.forks>
     <test.unitForks>3</test.unitForks>
     <maven.test.dependency.excludes>io.projectreactor.tools:blockhound-junit-platform</maven.test.dependency.excludes>

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -87,6 +88,7 @@ class FullDiskIT {
     }
 
     @Test
+    @Tag("slow")
     void aFollowerWithAFullDiskStandsAsideUntilThereIsRoomAndTheOthersGoOn() throws IOException {
         try (ProcessEnsemble ensemble = ensembleWithFloor(FLOOR, 1)) {
             ensemble.awaitServing();
@@ -108,6 +110,7 @@ class FullDiskIT {
     }
 
     @Test
+    @Tag("slow")
     void aLeaderWithAFullDiskHandsOverAndItsClientsGoOn() throws IOException {
         int leaderToBe = 3; // of those that hold everything the highest id takes over
         try (ProcessEnsemble ensemble = ensembleWithFloor(FLOOR, leaderToBe)) {
@@ -141,6 +144,7 @@ class FullDiskIT {
     }
 
     @Test
+    @Tag("slow")
     void withoutAFloorThePeerStopsAndSaysWhyAndTheOthersGoOn() throws IOException {
         try (ProcessEnsemble ensemble = ensembleWithFloor("0", 1)) {
             ensemble.awaitServing();

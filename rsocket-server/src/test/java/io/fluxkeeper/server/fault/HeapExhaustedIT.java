@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -82,6 +83,7 @@ class HeapExhaustedIT {
 
     /** Beside a full tree its heap has room for what it is sent, be that transactions or another tree. */
     @Test
+    @Tag("slow")
     void aPeerThatWasAwayForManyLargeWritesTakesThemOrTheState() {
         try (ProcessEnsemble ensemble = ProcessEnsemble.of("zab", directory)) {
             ensemble.awaitServing();
@@ -146,6 +148,7 @@ class HeapExhaustedIT {
 
     /** A process that lives on would keep its sockets, and its place. */
     @Test
+    @Tag("slow")
     void aPeerWhoseHeapIsExhaustedEndsAndSaysWhy() throws Exception {
         Path output = directory.resolve("output");
         Path unbounded = Files.writeString(directory.resolve("fluxkeeper.yaml"), "replica: {treeBytesMax: 0}");

@@ -32,6 +32,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.zookeeper.ZooKeeper;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -116,6 +117,7 @@ class LargeValuesIT {
 
     /** One peer loses a value while it runs: it serves nothing wrong, stops, and gets all of the tree from another. */
     @Test
+    @Tag("slow")
     void aTreeLargerThanTheHeapIsServedAndHealed() throws IOException {
         int[] versions = new int[Integer.getInteger("values.megabytes", 200) * (1_000_000 / VALUE_BYTES)];
         try (ProcessEnsemble ensemble = ProcessEnsemble.prepared(directory).started(peer -> {

@@ -17,6 +17,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,6 +50,7 @@ class MembersIT {
 
     @Test
     @Timeout(7200)
+    @Tag("slow")
     void nothingIsLostWhileMembersComeAndGo(@TempDir Path directory) {
         try (Machines machines = new Machines(directory, ProcessEnsemble.CONSENSUS, MACHINES)) {
             for (int id = 1; id <= MACHINES; id++) {

@@ -2,6 +2,7 @@ package io.fluxkeeper.server.fault;
 
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -13,6 +14,7 @@ class OperatorsIT {
     private Path directory;
 
     @Test
+    @Tag("slow")
     void aPeerMovesToAnotherAddress() {
         try (Machines machines = new Machines(directory, ProcessEnsemble.CONSENSUS, 4)) {
             OwedWrites owed = OperatorWays.three(machines);
