@@ -7,12 +7,14 @@ import io.fluxkeeper.core.consensus.Ensemble;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.MemberSet;
 import io.fluxkeeper.core.consensus.Members;
+import io.fluxkeeper.core.consensus.Role;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.znode.MemberList;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -48,7 +50,8 @@ final class MembersDesk implements Desk {
             wanted = MemberList.of(znode.data()); // it was checked before it was logged
             context.broadcast.handle(new Input.MembersWritten(wanted.voters(), wanted.addresses()), context.effects);
         }
-        Known now = new Known(wanted, context.broadcast.members(), context.status.serving());
+        PeerId followed = context.status.role() == Role.FOLLOWING ? context.status.leader() : null;
+        Known now = new Known(wanted, context.broadcast.members(), context.status.serving(), followed);
         if (!now.isThatOf(told)) {
             told = now;
             effects.accept(new ReplicaEffect.PeersWanted(links(now)));
@@ -57,17 +60,24 @@ final class MembersDesk implements Desk {
 
     /** What links follow from. */
     private record Known(
-            @Nullable MemberList list, @Nullable Members members, boolean serves) {
+            @Nullable MemberList list,
+            @Nullable Members members,
+            boolean serves,
+            @Nullable PeerId followed) {
         /** Compares what is there, not what it says: this is asked all the time. */
         @SuppressWarnings("ReferenceEquality")
         boolean isThatOf(@Nullable Known other) {
-            return other != null && list == other.list && members == other.members && serves == other.serves;
+            return other != null
+                    && list == other.list
+                    && members == other.members
+                    && serves == other.serves
+                    && Objects.equals(followed, other.followed);
         }
     }
 
     /**
-     * Whoever is leaving has a say until the others have settled it; where it is, the host knows. A peer that does not serve
-     * may have missed who is there now, so it also tries those that it was started with.
+     * Whoever is leaving has a say until the others have settled it, and a leader until it has handed over; where it is, the
+     * host knows. A peer that does not serve may have missed who is there now, so it also tries those that it was started with.
      */
     private SortedMap<PeerId, String> links(Known known) {
         Ensemble ensemble = context.config.ensemble();
@@ -78,6 +88,9 @@ final class MembersDesk implements Desk {
         }
         if (known.members != null) {
             known.members.quorum().voters().forEach(voter -> links.putIfAbsent(voter, ""));
+        }
+        if (known.followed != null) {
+            links.putIfAbsent(known.followed, "");
         }
         if (known.list != null) {
             known.list.peers().forEach((peer, member) -> links.put(peer, member.forPeers()));

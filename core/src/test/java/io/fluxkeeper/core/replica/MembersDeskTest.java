@@ -86,6 +86,23 @@ class MembersDeskTest {
     }
 
     @Test
+    void aLeaderThatWasRemovedStaysLinkedUntilItHasHandedOver() {
+        peer.leads();
+        raise();
+        ask(ANYBODY, write("1=a:1:2\n3=c:1:2\n"));
+        Map<PeerId, String> listed = Map.of(new PeerId(1), "a:1", new PeerId(3), "c:1");
+
+        peer.follows();
+        assertThat(peer.asked(PeersWanted.class))
+                .last()
+                .isEqualTo(new PeersWanted(
+                        new TreeMap<>(Map.of(new PeerId(1), "a:1", ReplicaHarness.OTHER, "", new PeerId(3), "c:1"))));
+
+        peer.leads();
+        assertThat(peer.asked(PeersWanted.class)).last().isEqualTo(new PeersWanted(new TreeMap<>(listed)));
+    }
+
+    @Test
     void aListInALoadedStateCounts() {
         peer.leads();
         raise();
