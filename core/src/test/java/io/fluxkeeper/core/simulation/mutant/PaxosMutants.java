@@ -176,10 +176,7 @@ public final class PaxosMutants {
                     "if (!serving && peer.log.decided().compareTo(foundLast) >= 0) {",
                     "if (!serving) {"));
 
-    /**
-     * Of what both share, those that only Zab makes a breakage, by its records, or by whom it lets decide: here, whoever has the
-     * promises of a majority of the voters may lead, whether it votes or not.
-     */
+    /** Mutants of shared code that break only Zab, because of the records that it writes. */
     private static final Set<String> OF_ZAB_ALONE =
             Set.of("epoch before history", "uncommitted tail applied at restart");
 
