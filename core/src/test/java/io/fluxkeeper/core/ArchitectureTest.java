@@ -120,6 +120,7 @@ class ArchitectureTest {
     @Test
     void eachPackageStandsOnThoseBeforeIt() {
         List<String> order = List.of(
+                "memory",
                 "binary",
                 "value",
                 "znode",

@@ -1,0 +1,41 @@
+package io.fluxkeeper.core.memory;
+
+/**
+ * The admission rule for every budget that clients share. One client may take up to seven eighths of a budget. The last
+ * eighth is a reserve for clients that hold little, so that a greedy client cannot starve the others.
+ *
+ * <p>The unit of a budget may be bytes or items. The caller keeps the counters.
+ */
+public final class FairShare {
+
+    /** The reserve is this fraction of a budget. */
+    private static final int RESERVE_DIVISOR = 8;
+
+    /** The reserve has room for this many clients that each take as much of it as they may. */
+    private static final int RESERVE_CLIENTS = 128;
+
+    private FairShare() {}
+
+    /**
+     * Whether a client may take more of a budget.
+     *
+     * @param budget the size of the budget
+     * @param used how much all clients hold
+     * @param held how much of that this client holds
+     * @param wanted how much more this client asks for
+     */
+    public static boolean admits(long budget, long used, long held, long wanted) {
+        long after = used + wanted;
+        return after <= unreserved(budget) || (after <= budget && held + wanted <= smallHolding(budget));
+    }
+
+    /** The part of a budget that any client may take. */
+    public static long unreserved(long budget) {
+        return budget - budget / RESERVE_DIVISOR;
+    }
+
+    /** The most that a client may hold and still draw on the reserve. */
+    public static long smallHolding(long budget) {
+        return Math.max(1, budget / RESERVE_DIVISOR / RESERVE_CLIENTS);
+    }
+}
