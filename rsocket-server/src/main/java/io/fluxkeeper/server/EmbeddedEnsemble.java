@@ -2,13 +2,16 @@ package io.fluxkeeper.server;
 
 import io.fluxkeeper.client.EnsembleMembers;
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.FluxkeeperClientBuilder;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.consensus.Role;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.server.config.ConfigKey;
 import io.fluxkeeper.server.config.HostPort;
 import io.fluxkeeper.server.config.PeerAddress;
+import io.fluxkeeper.server.front.Operators;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,6 +27,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 import reactor.util.retry.Retry;
 
 /**
@@ -93,11 +97,10 @@ public final class EmbeddedEnsemble {
 
     /** @param votes whether it does in the end */
     private Mono<Void> change(PeerId peer, String wanted, boolean votes) {
-        String[] places = running.values().stream()
-                .map(server -> server.clientAddress().toString())
-                .toArray(String[]::new);
         return Mono.usingWhen(
-                FluxkeeperClient.builder().addresses(places).connect(),
+                Mono.fromCallable(() -> operatorOfAnotherPeer(peer))
+                        .subscribeOn(Schedulers.boundedElastic())
+                        .flatMap(FluxkeeperClientBuilder::connect),
                 client -> client.members()
                         .change(Map.of(peer.value(), wanted))
                         .then(client.members()
@@ -106,6 +109,20 @@ public final class EmbeddedEnsemble {
                                 .repeatWhenEmpty(CHANGE_LOOKS_MAX, looks -> looks.delayElements(LOOK)))
                         .then(),
                 FluxkeeperClient::close);
+    }
+
+    /** A token is valid at one peer only, so this picks one: preferably a peer that serves and is not the one that changes. */
+    private FluxkeeperClientBuilder operatorOfAnotherPeer(PeerId changing) throws IOException {
+        Map.Entry<PeerId, FluxkeeperServer> chosen = running.entrySet().stream()
+                .min(Comparator.comparing((Map.Entry<PeerId, FluxkeeperServer> peer) ->
+                                peer.getKey().equals(changing))
+                        .thenComparing(peer -> !peer.getValue().status().serving()))
+                .orElseThrow(
+                        () -> new IllegalStateException("no peer is running; start one before changing the members"));
+        String token = Files.readString(chosen.getValue().dataDirectory().resolve(Operators.TOKEN_FILE));
+        return FluxkeeperClient.builder()
+                .addresses(chosen.getValue().clientAddress().toString())
+                .authenticate("super", token.strip());
     }
 
     private static boolean votes(ServerReply.Members list, PeerId peer) {

@@ -46,6 +46,12 @@ final class ListenAddress {
         return new InetSocketAddress(configured.port());
     }
 
+    /** Whether a socket for this configured address accepts connections from other machines. */
+    boolean isReachableFromOtherMachines(HostPort configured) {
+        String host = configured.host();
+        return !isLoopback(host) || (isLoopbackByName(host) && isForOthers(host));
+    }
+
     /** 127.0.0.1 and localhost are taken literally. */
     private boolean isLoopbackByName(String host) {
         boolean isAddress = host.indexOf(':') >= 0 || host.matches("[0-9.]+");

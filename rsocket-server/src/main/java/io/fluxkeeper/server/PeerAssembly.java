@@ -20,6 +20,8 @@ import io.fluxkeeper.core.journal.DiskFiles;
 import io.fluxkeeper.core.journal.JournalApart;
 import io.fluxkeeper.core.journal.JournalSettings;
 import io.fluxkeeper.core.replica.Replica;
+import io.fluxkeeper.core.replica.contract.FoldBounds;
+import io.fluxkeeper.core.replica.contract.PeerAccess;
 import io.fluxkeeper.core.replica.contract.PeerFrameCodec;
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
 import io.fluxkeeper.core.replica.contract.ReplicaMessageCodec;
@@ -38,6 +40,8 @@ import io.fluxkeeper.server.config.HostPort;
 import io.fluxkeeper.server.config.PeerAddress;
 import io.fluxkeeper.server.config.SaslSettings;
 import io.fluxkeeper.server.config.ServerConfig;
+import io.fluxkeeper.server.config.TlsSettings;
+import io.fluxkeeper.server.config.TlsUse;
 import io.fluxkeeper.server.front.ClientLimits;
 import io.fluxkeeper.server.front.FrontPort;
 import io.fluxkeeper.server.front.FrontServices;
@@ -119,7 +123,9 @@ final class PeerAssembly implements PeerParts {
                 (int) config.timing().tickTime().toMillis(),
                 config.replica(),
                 Flags.version(),
-                true);
+                true,
+                FoldBounds.DEFAULT,
+                new PeerAccess(config.access().isRestricted(), isPeerPortExposed(config)));
         Replica replica = new Replica(
                 replicaConfig,
                 broadcast(config, ensemble, config.found(), recovered.log()),
@@ -144,6 +150,20 @@ final class PeerAssembly implements PeerParts {
                     loops.disposeLater(Duration.ZERO, Duration.ofSeconds(1)).subscribe();
                     lock.close();
                 });
+    }
+
+    private static boolean isPeerPortExposed(ServerConfig config) {
+        TlsSettings tls = config.tls();
+        boolean authenticated = tls != null && tls.peers() == TlsUse.REQUIRED;
+        return hasPeerPort(config)
+                && !authenticated
+                && new ListenAddress(config, ListenAddress.Names.OF_THIS_MACHINE)
+                        .isReachableFromOtherMachines(config.peers());
+    }
+
+    /** A single peer listens only if its configuration says where others would reach it. */
+    private static boolean hasPeerPort(ServerConfig config) {
+        return config.peers().port() != 0 || !config.isAlone();
     }
 
     /** From the clock and a random number, not from the disk: wiping it must not bring an incarnation back. */
@@ -292,7 +312,7 @@ final class PeerAssembly implements PeerParts {
     public Peers peers(Host host) {
         ServerConfig config = host.config();
         HostPort own = config.peers();
-        if (own.port() == 0 && config.isAlone()) { // nobody has said where others would reach it
+        if (!hasPeerPort(config)) {
             return new Peers(new NoPeers(), null, Mono.empty());
         }
         NavigableMap<PeerId, InetSocketAddress> addresses = new TreeMap<>();

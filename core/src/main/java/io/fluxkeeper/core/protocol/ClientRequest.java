@@ -763,7 +763,7 @@ public sealed interface ClientRequest {
 
     /** What concerns the peer that gets it, for those who look after the ensemble. */
     sealed interface PeerRequest extends ClientRequest {
-        /** Whether everybody may ask; else only operators may, once there are users. */
+        /** Whether everybody may ask; else only operators may, once the ensemble is closed. */
         default boolean needsNoOperator() {
             return false;
         }

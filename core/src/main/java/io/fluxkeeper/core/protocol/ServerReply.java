@@ -218,6 +218,7 @@ public sealed interface ServerReply {
      * @param treeBytes what the tree takes of the heap, about
      * @param followers that serve, of a leader
      * @param timeoutMillisMin of sessions that clients of ZooKeeper open, and {@code timeoutMillisMax}
+     * @param mayListClients whether the client that asked may see the connections of other clients
      */
     record Overview(
             Zxid zxid,
@@ -227,8 +228,21 @@ public sealed interface ServerReply {
             long treeBytes,
             int followers,
             int timeoutMillisMin,
-            int timeoutMillisMax)
+            int timeoutMillisMax,
+            boolean mayListClients)
             implements ForZooKeeper {
+        public Overview(
+                Zxid zxid,
+                Status status,
+                int sessions,
+                int ephemerals,
+                long treeBytes,
+                int followers,
+                int timeoutMillisMin,
+                int timeoutMillisMax) {
+            this(zxid, status, sessions, ephemerals, treeBytes, followers, timeoutMillisMin, timeoutMillisMax, false);
+        }
+
         @Override
         public long readBytes() {
             return 0;

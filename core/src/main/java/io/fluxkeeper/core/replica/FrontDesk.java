@@ -9,12 +9,12 @@ import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
 import io.fluxkeeper.core.protocol.WriteStamp;
 import io.fluxkeeper.core.replica.Attachments.Attachment;
+import io.fluxkeeper.core.replica.OperatorPolicy.Action;
 import io.fluxkeeper.core.replica.contract.Caller;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.replica.contract.ReplicaInput.Requested;
 import io.fluxkeeper.core.replica.contract.ReplyHandle;
 import io.fluxkeeper.core.session.Setting;
-import io.fluxkeeper.core.znode.AccessRules;
 import io.fluxkeeper.core.znode.Identity;
 import java.util.List;
 import java.util.function.Supplier;
@@ -155,42 +155,27 @@ final class FrontDesk implements ClientRequest.Handler<Requested> {
 
     @Override
     public void onChangeSettings(Requested from, ClientRequest.ChangeSettings request) {
-        if (!isOpen(from)) {
-            return;
-        }
-        if (AccessRules.isSuper(from.identities())) {
-            writes.change(from, request);
-        } else if (request.changes().containsKey(Setting.ENFORCE_ACLS)) {
-            refuse( // whoever can lock others out can let them in again
-                    from.handle(),
-                    ErrorCode.NO_AUTH,
-                    "only an operator, who has proved to be one with the scheme super, may change "
-                            + Setting.ENFORCE_ACLS);
-        } else if (context.state.hasUsers()) {
-            refuse(
-                    from.handle(),
-                    ErrorCode.NO_AUTH,
-                    "this ensemble has users, so only an operator, who has proved to be one with the scheme super, may"
-                            + " change settings");
-        } else {
+        boolean enforcement = request.changes().containsKey(Setting.ENFORCE_ACLS);
+        if (isOpen(from) && authorize(from, enforcement ? Action.CHANGE_ACL_ENFORCEMENT : Action.CHANGE_SETTINGS)) {
             writes.change(from, request);
         }
     }
 
     @Override
     public void onPeerRequest(Requested from, ClientRequest.PeerRequest request) {
-        if (!isOpen(from)) {
-            return;
-        }
-        if (request.needsNoOperator() || AccessRules.isSuper(from.identities()) || !context.state.hasUsers()) {
+        Action action = request instanceof ClientRequest.HandOver ? Action.TRANSFER_LEADERSHIP : Action.LIST_CLIENTS;
+        if (isOpen(from) && (request.needsNoOperator() || authorize(from, action))) {
             peer.take(from, request);
-        } else {
-            refuse(
-                    from.handle(),
-                    ErrorCode.NO_AUTH,
-                    "this ensemble has users, so only an operator, who has proved to be one with the scheme super, may"
-                            + " ask for this");
         }
+    }
+
+    /** Refuses the request unless its client may perform the action. */
+    private boolean authorize(Requested from, Action action) {
+        OperatorPolicy.Denial denial = context.operators.whyNot(action, from.identities());
+        if (denial != null) {
+            refuse(from.handle(), denial.code(), denial.message());
+        }
+        return denial == null;
     }
 
     /** What is proved is the connection's matter, and settled by now. */

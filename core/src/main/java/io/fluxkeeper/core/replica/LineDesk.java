@@ -22,7 +22,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /**
  * Serves clients that count on the order of their requests: each connection has a {@link Line}. A write is numbered and
@@ -36,7 +36,7 @@ final class LineDesk implements Desk, LineRequest.Handler<Place>, LineRequest.Su
     private final ReplicaContext context;
     private final FrontDesk front;
     private final AnswerRoom room;
-    private final Supplier<ServerReply> status;
+    private final Function<List<Identity>, ServerReply> status;
     private final Registrations registrations;
     private final LineAnswers answers;
     private final Map<Long, Line> lines = new HashMap<>();
@@ -49,7 +49,7 @@ final class LineDesk implements Desk, LineRequest.Handler<Place>, LineRequest.Su
             ReplicaContext context,
             FrontDesk front,
             AnswerRoom room,
-            Supplier<ServerReply> status,
+            Function<List<Identity>, ServerReply> status,
             Registrations.Output events) {
         this.context = context;
         this.front = front;
@@ -85,7 +85,11 @@ final class LineDesk implements Desk, LineRequest.Handler<Place>, LineRequest.Su
 
     @Override
     public void onStatus(Place place, LineRequest.Status request) {
-        context.output.replyInLine(place.line.connection, place.input.handle(), status.get(), context.state.applied());
+        context.output.replyInLine(
+                place.line.connection,
+                place.input.handle(),
+                status.apply(place.input.identities()),
+                context.state.applied());
     }
 
     @Override

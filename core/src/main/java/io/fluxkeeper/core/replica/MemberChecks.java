@@ -9,12 +9,12 @@ import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.MemberList;
 import org.jspecify.annotations.Nullable;
 
-/** Who writes down the members of the ensemble, and what: peers act on it as soon as it is in the log. */
+/** Validates a write to the member list: peers act on it as soon as it is in the log. */
 final class MemberChecks {
     private MemberChecks() {}
 
-    /** Null for whatever leaves them alone, or may change them. @param operator whether an operator writes */
-    static @Nullable Refusal whyNot(Operation operation, StateMachine state, boolean operator) {
+    /** Null for a valid change, and for an operation on another znode. */
+    static @Nullable Refusal whyNot(Operation operation, StateMachine state) {
         String path = operation.target();
         if (!path.startsWith(MemberList.PATH)) {
             return null; // nearly always
@@ -33,10 +33,6 @@ final class MemberChecks {
                             "members can be written down from semantics version " + SemanticsVersion.MEMBERS
                                     + " on, and this ensemble has " + state.semanticsVersion())
                     : null;
-        }
-        if (!operator && state.hasUsers()) {
-            return new Refusal(
-                    ErrorCode.NO_AUTH, path, "this ensemble has users, so only operators may change its members");
         }
         String wrong = whatIsWrong(operation);
         return wrong == null ? null : new Refusal(ErrorCode.BAD_ARGUMENTS, path, wrong);

@@ -230,10 +230,20 @@ public final class Replica {
                 watches.size() + lines.watches(),
                 context.state.znodeCount(),
                 context.config.version(),
-                status.note());
+                withWarning(status.note()));
     }
 
-    private ServerReply.Overview overview() {
+    private @Nullable String withWarning(@Nullable String note) {
+        String warning = securityWarning();
+        return warning == null ? note : note == null || note.isEmpty() ? warning : note + "; " + warning;
+    }
+
+    /** Null unless access control is in use and the peer port bypasses it. */
+    public @Nullable String securityWarning() {
+        return context.operators.warning();
+    }
+
+    private ServerReply.Overview overview(List<Identity> who) {
         StateMachine state = context.state;
         ServerReply.Status status = status();
         return new ServerReply.Overview(
@@ -244,7 +254,8 @@ public final class Replica {
                 state.treeBytes(),
                 context.broadcast.servingFollowers(),
                 state.settings().zooKeeperTimeoutMillisMin(),
-                state.settings().zooKeeperTimeoutMillisMax());
+                state.settings().zooKeeperTimeoutMillisMax(),
+                context.operators.allows(OperatorPolicy.Action.LIST_CLIENTS, who));
     }
 
     private void consensus(Input input) {

@@ -18,6 +18,7 @@ final class ReplicaContext {
     final ReplicaOutput output;
     final AccessTrial accessTrial = new AccessTrial(this);
     final QuotaDesk quotas = new QuotaDesk(this);
+    final OperatorPolicy operators;
 
     /** Replaced as a whole when a state transfer is installed. */
     StateMachine state;
@@ -50,6 +51,7 @@ final class ReplicaContext {
         this.output = output;
         this.state = state;
         this.status = broadcast.status();
+        this.operators = new OperatorPolicy(config.access(), () -> this.state, () -> everServed);
     }
 
     boolean isLeading() {

@@ -9,12 +9,12 @@ import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Users;
 import org.jspecify.annotations.Nullable;
 
-/** What may be written where the users are: accounts, by operators. */
+/** Validates a write below {@code /zookeeper/users}. */
 final class UserChecks {
     private UserChecks() {}
 
-    /** Why an operation there is refused; null when it is not. @param operator whether an operator writes */
-    static @Nullable Refusal whyNot(Operation operation, int semanticsVersion, boolean operator) {
+    /** Why an operation there is refused; null when it is not. */
+    static @Nullable Refusal whyNot(Operation operation, int semanticsVersion) {
         if (semanticsVersion < SemanticsVersion.USERS) { // what somebody has planted can still be deleted
             return operation instanceof Operation.Create
                     ? refusal(
@@ -23,9 +23,6 @@ final class UserChecks {
                             "there are users from semantics version " + SemanticsVersion.USERS
                                     + " on, and this ensemble has " + semanticsVersion)
                     : null;
-        }
-        if (!operator) {
-            return refusal(ErrorCode.NO_AUTH, operation, "only operators may change or check " + Users.PATH);
         }
         String wrong = whatIsWrong(operation);
         return wrong == null ? null : refusal(ErrorCode.BAD_ARGUMENTS, operation, wrong);

@@ -5,9 +5,8 @@ import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.replica.OperatorPolicy.Action;
 import io.fluxkeeper.core.state.StateMachine;
-import io.fluxkeeper.core.tree.PlanAccess;
-import io.fluxkeeper.core.znode.AccessRules;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.Acls;
 import io.fluxkeeper.core.znode.Identity;
@@ -28,13 +27,15 @@ final class WriteChecks {
     private static final int ONE_FRAME_BYTES_MAX = 1_920 << 10;
 
     private final StateMachine state;
+    private final OperatorPolicy operators;
     private final List<Identity> who;
 
     private @Nullable String invalidOnceEnforced;
 
     /** @param who everything that was proved of whoever writes */
-    WriteChecks(StateMachine state, List<Identity> who) {
+    WriteChecks(StateMachine state, OperatorPolicy operators, List<Identity> who) {
         this.state = state;
+        this.operators = operators;
         this.who = who;
     }
 
@@ -76,8 +77,10 @@ final class WriteChecks {
         }
         for (Condition condition : request.when()) {
             String path = condition.path().value();
-            if (Users.isWithin(path) && !AccessRules.isSuper(who)) { // not even whether there is one of that name
-                return new Refusal(ErrorCode.NO_AUTH, path, "only operators may read " + Users.PATH);
+            // A condition would reveal whether a user of that name exists.
+            Refusal denied = Users.isWithin(path) ? whyNot(Action.ACCESS_USERS, path) : null;
+            if (denied != null) {
+                return denied;
             }
         }
         Refusal refusal = whyNot(request.then());
@@ -104,13 +107,15 @@ final class WriteChecks {
         if (later != null) {
             return new Refusal(ErrorCode.UNIMPLEMENTED, path, later);
         }
-        if (changesConfig(operation.permission(), path) && !AccessRules.isSuper(who)) {
-            return new Refusal(ErrorCode.NO_AUTH, path, PlanAccess.CONFIG + " is written by the ensemble alone");
+        Action action = SystemZnodeChecks.actionOf(operation, state, who);
+        Refusal denied = action == null ? null : whyNot(action, path);
+        if (denied != null) {
+            return denied;
         }
         if (Users.isWithin(path)) {
-            return UserChecks.whyNot(operation, state.semanticsVersion(), AccessRules.isSuper(who));
+            return UserChecks.whyNot(operation, state.semanticsVersion());
         }
-        Refusal members = MemberChecks.whyNot(operation, state, AccessRules.isSuper(who));
+        Refusal members = MemberChecks.whyNot(operation, state);
         if (members != null) {
             return members;
         }
@@ -123,13 +128,9 @@ final class WriteChecks {
         return wrong == null ? null : new Refusal(ErrorCode.INVALID_ACL, path, wrong);
     }
 
-    /** The znode itself, or its children; it is there for ever, so creating and deleting it fail by themselves. */
-    private static boolean changesConfig(int permission, String path) {
-        return switch (permission) {
-            case Acl.READ -> false;
-            case Acl.CREATE, Acl.DELETE -> path.startsWith(PlanAccess.CONFIG + "/");
-            default -> path.equals(PlanAccess.CONFIG);
-        };
+    private @Nullable Refusal whyNot(Action action, String path) {
+        OperatorPolicy.Denial denial = operators.whyNot(action, who);
+        return denial == null ? null : new Refusal(denial.code(), path, denial.message());
     }
 
     private @Nullable String whatIsWrong(Operation operation, List<Acl> acl) {

@@ -89,7 +89,7 @@ final class WriteDesk implements Desk {
             boolean multi,
             List<Operation> operations) {
         long generation = attachment == null ? 0 : attachment.generation;
-        WriteChecks checks = new WriteChecks(context.state, caller.identities());
+        WriteChecks checks = new WriteChecks(context.state, context.operators, caller.identities());
         WriteChecks.Refusal why = checks.whyNot(operations);
         if (why != null) {
             refuse(caller, stamp, generation, why);
@@ -106,7 +106,7 @@ final class WriteDesk implements Desk {
     void when(Caller caller, ClientRequest.When request, @Nullable Attachment attachment) {
         long generation = attachment == null ? 0 : attachment.generation;
         WriteStamp stamp = request.stamp();
-        WriteChecks checks = new WriteChecks(context.state, caller.identities());
+        WriteChecks checks = new WriteChecks(context.state, context.operators, caller.identities());
         WriteChecks.Refusal why = checks.whyNot(request);
         if (why != null) {
             refuse(caller, stamp, generation, why);

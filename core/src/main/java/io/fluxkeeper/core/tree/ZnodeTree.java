@@ -163,6 +163,11 @@ public final class ZnodeTree {
         return restricted != 0;
     }
 
+    /** How many znodes have an access control list. */
+    public int aclCount() {
+        return restricted;
+    }
+
     /** Limits of parts of the tree, and what counts for them; a view. */
     public Quotas quotas() {
         return quotas;

@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.replica.contract.PeerAccess;
+import io.fluxkeeper.core.state.StateHarness;
 import io.fluxkeeper.core.znode.CreateMode;
+import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.Users;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -23,7 +27,11 @@ class UserChecksTest {
     }
 
     private static @Nullable ErrorCode code(Operation operation, int semanticsVersion, boolean operator) {
-        WriteChecks.Refusal why = UserChecks.whyNot(operation, semanticsVersion, operator);
+        StateHarness harness = new StateHarness();
+        WriteChecksTest.raise(harness, semanticsVersion);
+        OperatorPolicy policy = new OperatorPolicy(PeerAccess.DEFAULT, () -> harness.state, () -> true);
+        WriteChecks.Refusal why = new WriteChecks(harness.state, policy, operator ? List.of(Identity.SUPER) : List.of())
+                .whyNot(List.of(operation));
         return why == null ? null : why.code();
     }
 
@@ -53,7 +61,7 @@ class UserChecksTest {
             assertThat(code(wrong, SemanticsVersion.USERS, true)).isEqualTo(ErrorCode.BAD_ARGUMENTS);
         }
         assertThat(Objects.requireNonNull(UserChecks.whyNot(
-                                create(Users.pathOf("a b"), CreateMode.PERSISTENT), SemanticsVersion.USERS, true))
+                                create(Users.pathOf("a b"), CreateMode.PERSISTENT), SemanticsVersion.USERS))
                         .message())
                 .contains("64 letters");
     }

@@ -7,12 +7,14 @@ import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.replica.contract.PeerAccess;
 import io.fluxkeeper.core.state.StateHarness;
 import io.fluxkeeper.core.state.Transaction;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.CreateOption;
 import io.fluxkeeper.core.znode.Identity;
+import io.fluxkeeper.core.znode.MemberList;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +44,7 @@ class WriteChecksTest {
     void whatTheVersionInForceHasNoRuleForIsNotLogged(Operation operation) {
         StateHarness harness = new StateHarness();
         raise(harness, SemanticsVersion.ACCESS_CONTROL - 1L);
-        WriteChecks checks = new WriteChecks(harness.state, List.of(Identity.ANYONE));
+        WriteChecks checks = checks(harness);
 
         WriteChecks.Refusal refusal = checks.whyNot(List.of(operation));
 
@@ -57,7 +59,7 @@ class WriteChecksTest {
     void whatAnOlderPeerCouldNotTakeInOneFrameWaitsForItsVersion() {
         StateHarness harness = new StateHarness();
         raise(harness, SemanticsVersion.VALUES_IN_JOURNAL - 1L);
-        WriteChecks checks = new WriteChecks(harness.state, List.of(Identity.ANYONE));
+        WriteChecks checks = checks(harness);
         Operation half = new Operation.SetData(ZnodePath.of("/a"), new byte[1 << 20], -1);
 
         assertThat(checks.whyNot(List.of(half))).isNull();
@@ -70,7 +72,7 @@ class WriteChecksTest {
     void conditionsComeWithTheirVersionAndBothListsAreChecked() {
         StateHarness harness = new StateHarness();
         raise(harness, SemanticsVersion.ACCESS_CONTROL - 1L);
-        WriteChecks checks = new WriteChecks(harness.state, List.of(Identity.ANYONE));
+        WriteChecks checks = checks(harness);
         List<Condition> when = List.of(Condition.exists("/a"));
         Operation config = new Operation.SetData(ZnodePath.of("/zookeeper/config"), null, -1);
         assertThat(checks.whyNot(new ClientRequest.When(when, List.of(), List.of(), null))
@@ -89,7 +91,27 @@ class WriteChecksTest {
                 .isEqualTo(ErrorCode.NO_AUTH);
     }
 
-    private static void raise(StateHarness harness, long version) {
+    static void raise(StateHarness harness, long version) {
         harness.apply(new Transaction.ChangeSettings(new TreeMap<>(Map.of(SemanticsVersion.SETTING, version))));
+    }
+
+    private static WriteChecks checks(StateHarness harness) {
+        OperatorPolicy policy = new OperatorPolicy(PeerAccess.DEFAULT, () -> harness.state, () -> true);
+        return new WriteChecks(harness.state, policy, List.of(Identity.ANYONE));
+    }
+
+    /** Its state may be empty or old, and would make a closed ensemble look open. */
+    @Test
+    void aPeerThatHasNotServedYetLetsOnlyOperatorsChangeTheMembers() {
+        StateHarness harness = new StateHarness();
+        OperatorPolicy policy = new OperatorPolicy(PeerAccess.DEFAULT, () -> harness.state, () -> false);
+        List<Operation> change = List.of(new Operation.SetData(ZnodePath.of(MemberList.PATH), null, -1));
+
+        assertThat(new WriteChecks(harness.state, policy, List.of())
+                        .whyNot(change)
+                        .code())
+                .isEqualTo(ErrorCode.NOT_SERVING);
+        assertThat(new WriteChecks(harness.state, policy, List.of(Identity.SUPER)).whyNot(change))
+                .isNull();
     }
 }

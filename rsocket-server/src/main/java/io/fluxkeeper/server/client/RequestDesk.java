@@ -6,7 +6,6 @@ import io.fluxkeeper.core.protocol.MalformedRequestException;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.replica.contract.AnswerSize;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
-import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.Users;
 import io.fluxkeeper.server.audit.Oversight;
 import io.fluxkeeper.server.audit.SlowRequests;
@@ -130,14 +129,6 @@ final class RequestDesk {
         ServerReply.Refused turnedAway = connection.whyTurnedAway();
         if (turnedAway != null) {
             return turnedAway;
-        }
-        boolean isForOperators = pending.request instanceof ClientRequest.ChangeSettings
-                || pending.request instanceof ClientRequest.PeerRequest ofPeer && !ofPeer.needsNoOperator();
-        if (isForOperators
-                && !listener.front().operators().leaveSettingsOpen()
-                && !connection.identities.known().contains(Identity.SUPER)) {
-            return Refusal.because(
-                    ErrorCode.NO_AUTH, "only operators may ask for this here, as access.super names some");
         }
         return pass(pending);
     }

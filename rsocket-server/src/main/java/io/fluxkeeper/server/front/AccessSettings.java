@@ -26,4 +26,9 @@ public record AccessSettings(Set<Identity> operators, boolean plain, Set<String>
                 || proved.stream()
                         .anyMatch(identity -> identity.equals(Identity.SUPER) || required.contains(identity.scheme()));
     }
+
+    /** Whether these settings reserve administration for operators. */
+    public boolean isRestricted() {
+        return !operators.isEmpty() || !required.isEmpty();
+    }
 }

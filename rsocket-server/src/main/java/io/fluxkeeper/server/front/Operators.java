@@ -72,11 +72,6 @@ public final class Operators {
         return token.length > 0 && MessageDigest.isEqual(token, proof);
     }
 
-    /** Whether somebody else may change settings of the ensemble: as long as no operator has a name. */
-    public boolean leaveSettingsOpen() {
-        return named.isEmpty();
-    }
-
     boolean include(Identity identity) {
         return named.contains(identity);
     }

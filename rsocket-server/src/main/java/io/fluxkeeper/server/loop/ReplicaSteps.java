@@ -16,6 +16,8 @@ public interface ReplicaSteps {
     /** @param size is told of the tree, now and after each drain */
     static ReplicaSteps of(Replica replica, StateSize size) {
         size.publish(replica);
+        SecurityWarning warning = new SecurityWarning();
+        warning.check(replica);
         return new ReplicaSteps() {
             @Override
             public void handle(ReplicaInput input, long nowMillis, List<ReplicaEffect> effects) {
@@ -25,6 +27,7 @@ public interface ReplicaSteps {
             @Override
             public void endOfDrain(List<ReplicaEffect> effects) {
                 replica.endOfDrain(effects);
+                warning.check(replica);
                 size.publish(replica);
             }
 

@@ -27,6 +27,8 @@ final class FourLetterWords {
             return status.serving() ? "rw" : "null";
         } else if (!status.serving()) {
             return "This ZooKeeper instance is not currently serving requests\n";
+        } else if (word.equals("cons") && !overview.mayListClients()) {
+            return "cons is not executed because only operators may list clients; use /commands/cons at the admin port.\n";
         }
         FourLetterWords words = new FourLetterWords(overview, services);
         switch (word) {
@@ -89,7 +91,9 @@ final class FourLetterWords {
 
     /** One line each, and an empty one behind them. */
     private void connections(boolean brief) {
-        services.connections().forEach(connection -> line(ConnectionLine.of(connection, brief)));
+        if (overview.mayListClients()) {
+            services.connections().forEach(connection -> line(ConnectionLine.of(connection, brief)));
+        }
         line("");
     }
 

@@ -270,6 +270,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     }
 
     private void word(String word) {
+        identities.certified(PortTls.subject(channel));
         deadline.cancel(false);
         connecting = true;
         List<String> answered = services.settings().words();

@@ -14,6 +14,7 @@ import io.fluxkeeper.core.consensus.Ensemble;
  * @param raisesNew whether the first leader of a new ensemble raises the semantics version to what all its peers know: nobody
  *     has data yet that an older program should read
  * @param folds when the store is told of changes
+ * @param access what this peer's configuration says about access control
  */
 public record ReplicaConfig(
         Ensemble ensemble,
@@ -22,7 +23,19 @@ public record ReplicaConfig(
         Bounds bounds,
         String version,
         boolean raisesNew,
-        FoldBounds folds) {
+        FoldBounds folds,
+        PeerAccess access) {
+    public ReplicaConfig(
+            Ensemble ensemble,
+            long incarnation,
+            int tickMillis,
+            Bounds bounds,
+            String version,
+            boolean raisesNew,
+            FoldBounds folds) {
+        this(ensemble, incarnation, tickMillis, bounds, version, raisesNew, folds, PeerAccess.DEFAULT);
+    }
+
     public ReplicaConfig(
             Ensemble ensemble, long incarnation, int tickMillis, Bounds bounds, String version, boolean raisesNew) {
         this(ensemble, incarnation, tickMillis, bounds, version, raisesNew, FoldBounds.DEFAULT);

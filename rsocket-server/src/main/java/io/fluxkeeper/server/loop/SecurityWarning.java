@@ -1,0 +1,21 @@
+package io.fluxkeeper.server.loop;
+
+import io.fluxkeeper.core.replica.Replica;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs the replica's security warning once: at start, or when access control comes into use. */
+final class SecurityWarning {
+    private static final Logger LOG = LoggerFactory.getLogger(SecurityWarning.class);
+
+    /** Never reset, or a client could fill the log by setting and removing an ACL. */
+    private boolean logged;
+
+    void check(Replica replica) {
+        String warning = logged ? null : replica.securityWarning();
+        if (warning != null) {
+            logged = true;
+            LOG.warn("{}", warning);
+        }
+    }
+}
