@@ -24,58 +24,58 @@
     <project.build.outputTimestamp>2025-01-01T00:00:00Z</project.build.outputTimestamp>
 
     <!-- Reactor and Netty move together: reactor-netty of the BOM is built for this line of Netty. -->
-    <reactor-bom.version>2025.0.7</reactor-bom.version>
-    <reactor-netty.version>1.3.7</reactor-netty.version>
-    <netty.version>4.2.17.Final</netty.version>
+    <reactor-bom.version>2026.0.1</reactor-bom.version>
+    <netty.version>4.2.22.Final</netty.version>
     <rsocket.version>1.1.5</rsocket.version>
-    <jackson.version>2.22.4</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
+    <!-- 2.5.252 fails StateFileCrashTest: it recovers the wrong version after a power failure or damage. -->
     <h2-mvstore.version>2.4.240</h2-mvstore.version>
-    <micrometer.version>1.17.2</micrometer.version>
-    <!-- The one that Micrometer's registry is built with. -->
-    <prometheus-metrics.version>1.7.0</prometheus-metrics.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.5.38</logback.version>
+    <logback.version>1.6.10</logback.version>
     <picocli.version>4.7.7</picocli.version>
-    <jline.version>3.30.15</jline.version>
+    <jline.version>4.7.1</jline.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jspecify.version>1.0.1</jspecify.version>
 
     <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <archunit.version>1.5.0</archunit.version>
-    <blockhound.version>1.0.17.RELEASE</blockhound.version>
-    <zookeeper.version>3.9.5</zookeeper.version>
+    <awaitility.version>4.4.0</awaitility.version>
+    <archunit.version>1.5.1</archunit.version>
+    <blockhound.version>1.0.18.RELEASE</blockhound.version>
+    <!-- The tests compare the ZooKeeper port with a server of the line whose protocol it implements. -->
+    <zookeeper.version>3.9.7</zookeeper.version>
     <curator.version>5.9.0</curator.version>
-    <!-- As that version of ZooKeeper has them. -->
-    <metrics-core.version>4.1.12.1</metrics-core.version>
-    <commons-cli.version>1.5.0</commons-cli.version>
-    <snappy-java.version>1.1.10.5</snappy-java.version>
+    <!-- ZooKeeper's server and command line need these three. -->
+    <metrics-core.version>4.2.40</metrics-core.version>
+    <commons-cli.version>1.11.0</commons-cli.version>
+    <snappy-java.version>1.1.10.12</snappy-java.version>
     <kerby.version>2.1.2</kerby.version>
     <spring.version>6.2.19</spring.version>
 
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <!-- The last Error Prone that runs on JDK 17. -->
     <errorprone.version>2.42.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <nullaway.version>0.14.4</nullaway.version>
 
-    <maven-assembly-plugin.version>3.7.1</maven-assembly-plugin.version>
+    <!-- The newest that run on Maven 3.8. -->
+    <maven-assembly-plugin.version>3.8.0</maven-assembly-plugin.version>
     <maven-clean-plugin.version>3.5.0</maven-clean-plugin.version>
-    <maven-compiler-plugin.version>3.15.0</maven-compiler-plugin.version>
-    <maven-dependency-plugin.version>3.9.0</maven-dependency-plugin.version>
-    <maven-deploy-plugin.version>3.1.4</maven-deploy-plugin.version>
+    <maven-compiler-plugin.version>3.16.0</maven-compiler-plugin.version>
+    <maven-dependency-plugin.version>3.11.0</maven-dependency-plugin.version>
+    <maven-deploy-plugin.version>3.2.0</maven-deploy-plugin.version>
     <maven-enforcer-plugin.version>3.7.0</maven-enforcer-plugin.version>
-    <maven-install-plugin.version>3.1.4</maven-install-plugin.version>
+    <maven-install-plugin.version>3.2.0</maven-install-plugin.version>
     <maven-invoker-plugin.version>3.10.1</maven-invoker-plugin.version>
     <maven-javadoc-plugin.version>3.12.0</maven-javadoc-plugin.version>
-    <maven-jar-plugin.version>3.5.0</maven-jar-plugin.version>
-    <maven-resources-plugin.version>3.4.0</maven-resources-plugin.version>
+    <maven-jar-plugin.version>3.5.1</maven-jar-plugin.version>
+    <maven-resources-plugin.version>3.5.0</maven-resources-plugin.version>
     <maven-shade-plugin.version>3.6.2</maven-shade-plugin.version>
-    <maven-site-plugin.version>3.21.0</maven-site-plugin.version>
+    <maven-site-plugin.version>3.22.0</maven-site-plugin.version>
     <maven-source-plugin.version>3.4.0</maven-source-plugin.version>
     <maven-surefire-plugin.version>3.6.1</maven-surefire-plugin.version>
-    <flatten-maven-plugin.version>1.7.3</flatten-maven-plugin.version>
-    <spotless-maven-plugin.version>3.11.0</spotless-maven-plugin.version>
+    <flatten-maven-plugin.version>1.8.0</flatten-maven-plugin.version>
+    <spotless-maven-plugin.version>3.12.0</spotless-maven-plugin.version>
 
     <!-- A warning that may stay hides the next one. -->
     <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
@@ -228,67 +228,23 @@
         <version>${project.version}</version>
       </dependency>
 
-      <!-- RSocket asks for a line of Netty and of Reactor Netty that is years older: it gets those that the modules
-           declare themselves. -->
+      <!-- Avoid exclusions on dependencies that are published. Maven keeps one occurrence of an artifact, with the exclusions
+           of that occurrence, so ours would also remove jars from the application's own use of the library. The shade plugin
+           leaves unused jars out of the executables instead. -->
       <dependency>
         <groupId>io.rsocket</groupId>
         <artifactId>rsocket-core</artifactId>
         <version>${rsocket.version}</version>
-        <exclusions>
-          <exclusion>
-            <groupId>io.netty</groupId>
-            <artifactId>*</artifactId>
-          </exclusion>
-        </exclusions>
       </dependency>
+      <!-- The one exception: RSocket would bring a Reactor Netty HTTP that does not work with our Reactor Netty core. -->
       <dependency>
         <groupId>io.rsocket</groupId>
         <artifactId>rsocket-transport-netty</artifactId>
         <version>${rsocket.version}</version>
         <exclusions>
           <exclusion>
-            <groupId>io.netty</groupId>
-            <artifactId>*</artifactId>
-          </exclusion>
-          <exclusion>
             <groupId>io.projectreactor.netty</groupId>
-            <artifactId>*</artifactId>
-          </exclusion>
-        </exclusions>
-      </dependency>
-      <!-- No SOCKS proxy is ever used, and names are not looked up by macOS's own library. -->
-      <dependency>
-        <groupId>io.projectreactor.netty</groupId>
-        <artifactId>reactor-netty-core</artifactId>
-        <version>${reactor-netty.version}</version>
-        <exclusions>
-          <exclusion>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-handler-proxy</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-resolver-dns-native-macos</artifactId>
-          </exclusion>
-        </exclusions>
-      </dependency>
-      <!-- For WebSocket: HTTP/3 would add only its native libraries. -->
-      <dependency>
-        <groupId>io.projectreactor.netty</groupId>
-        <artifactId>reactor-netty-http</artifactId>
-        <version>${reactor-netty.version}</version>
-        <exclusions>
-          <exclusion>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-codec-http3</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-handler-proxy</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-resolver-dns-native-macos</artifactId>
+            <artifactId>reactor-netty-http</artifactId>
           </exclusion>
         </exclusions>
       </dependency>
@@ -529,6 +485,17 @@
               <configuration>
                 <outputFile>${project.build.directory}/${shade.jarName}</outputFile>
                 <createDependencyReducedPom>false</createDependencyReducedPom>
+                <artifactSet>
+                  <!-- The executables use no proxy, HTTP/3, macOS resolver or Protocol Buffers. -->
+                  <excludes>
+                    <exclude>io.netty:netty-handler-proxy</exclude>
+                    <exclude>io.netty:netty-codec-socks</exclude>
+                    <exclude>io.netty:netty-codec-http3</exclude>
+                    <exclude>io.netty:netty-codec-*-quic</exclude>
+                    <exclude>io.netty:netty-resolver-dns-*-macos</exclude>
+                    <exclude>io.prometheus:prometheus-metrics-exposition-formats</exclude>
+                  </excludes>
+                </artifactSet>
                 <filters>
                   <filter>
                     <artifact>*:*</artifact>

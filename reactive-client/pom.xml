@@ -161,7 +161,7 @@
             <configuration>
               <rules>
                 <bannedDependencies>
-                  <message>An application that uses the client would get this jar too. If the client cannot do without it, add it to the list in reactive-client/pom.xml; else exclude it or make it optional.</message>
+                  <message>An application that uses the client would get this jar too. If the client cannot do without it, add it to the list in reactive-client/pom.xml; otherwise make it optional.</message>
                   <excludes>
                     <exclude>*:*:*:*:compile</exclude>
                     <exclude>*:*:*:*:runtime</exclude>
@@ -184,6 +184,13 @@
                     <include>io.netty:netty-transport-classes-epoll</include>
                     <include>io.netty:netty-transport-native-epoll</include>
                     <include>io.netty:netty-transport-native-unix-common</include>
+                    <!-- Unused, but part of Reactor Netty, which the application may use too. -->
+                    <include>io.netty:netty-handler-proxy</include>
+                    <include>io.netty:netty-codec-socks</include>
+                    <include>io.netty:netty-codec-http</include>
+                    <include>io.netty:netty-codec-compression</include>
+                    <include>io.netty:netty-resolver-dns-classes-macos</include>
+                    <include>io.netty:netty-resolver-dns-native-macos</include>
                     <include>com.fasterxml.jackson.core:*</include>
                     <include>com.fasterxml.jackson.dataformat:jackson-dataformat-cbor</include>
                     <include>org.jspecify:jspecify</include>

@@ -16,8 +16,9 @@
   <properties>
     <!-- Compiled for the older line. An application's own versions take the place of these. -->
     <spring-boot.version>3.5.16</spring-boot.version>
-    <spring-boot-4.version>4.2.0</spring-boot-4.version>
-    <spring-cloud.version>4.3.0</spring-cloud.version>
+    <spring-boot-4.version>4.2.1</spring-boot-4.version>
+    <spring-cloud.version>4.3.3</spring-cloud.version>
+    <spring-cloud-zookeeper.version>4.3.0</spring-cloud-zookeeper.version>
     <shedlock.version>6.10.0</shedlock.version>
     <shedlock-zookeeper.version>4.42.0</shedlock-zookeeper.version>
     <!-- Spring Cloud would ask a name server about the addresses of the machine. -->
@@ -128,7 +129,7 @@
     <dependency>
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-zookeeper-discovery</artifactId>
-      <version>${spring-cloud.version}</version>
+      <version>${spring-cloud-zookeeper.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -180,8 +181,9 @@
       <id>spring-boot-4</id>
       <properties>
         <spring-boot.version>${spring-boot-4.version}</spring-boot.version>
-        <spring-cloud.version>5.1.0</spring-cloud.version>
-        <shedlock.version>7.7.0</shedlock.version>
+        <spring-cloud.version>5.1.1</spring-cloud.version>
+        <spring-cloud-zookeeper.version>${spring-cloud.version}</spring-cloud-zookeeper.version>
+        <shedlock.version>7.10.1</shedlock.version>
         <maven.test.dependency.excludes />
       </properties>
       <dependencyManagement>

@@ -47,7 +47,7 @@
           <localRepositoryPath>${project.build.directory}/repository</localRepositoryPath>
           <!-- So that they are downloaded once, and not at each build. -->
           <extraArtifacts>
-            <extraArtifact>io.netty:netty-bom:4.1.135.Final:pom</extraArtifact>
+            <extraArtifact>io.netty:netty-bom:4.1.142.Final:pom</extraArtifact>
             <extraArtifact>org.springframework.boot:spring-boot-dependencies:${spring-boot.version}:pom</extraArtifact>
             <extraArtifact>org.springframework.boot:spring-boot-starter-webflux:${spring-boot.version}:jar</extraArtifact>
           </extraArtifacts>

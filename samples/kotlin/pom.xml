@@ -13,9 +13,9 @@
   <description>Uses the client with coroutines and Kotlin's null checks</description>
 
   <properties>
-    <kotlin.version>2.2.21</kotlin.version>
+    <kotlin.version>2.5.0</kotlin.version>
     <kotlin.compiler.daemon>false</kotlin.compiler.daemon>
-    <coroutines.version>1.10.2</coroutines.version>
+    <coroutines.version>1.11.0</coroutines.version>
   </properties>
 
   <dependencyManagement>
