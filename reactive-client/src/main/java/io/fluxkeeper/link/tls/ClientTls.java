@@ -5,6 +5,7 @@ import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
@@ -29,6 +30,10 @@ public record ClientTls(CurrentTls current, @Nullable String serverName) {
     public SslHandler begin(Channel channel, InetSocketAddress host, Duration patience) {
         String name = serverName == null ? host.getHostString() : serverName;
         SslHandler handler = current.context().newHandler(channel.alloc(), name, host.getPort());
+        // Netty 4.1, which an application may bring, does not verify the host name by default.
+        SSLParameters parameters = handler.engine().getSSLParameters();
+        parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        handler.engine().setSSLParameters(parameters);
         handler.setHandshakeTimeout(patience.toNanos(), TimeUnit.NANOSECONDS);
         channel.pipeline().addFirst("fluxkeeper.tls", handler);
         return handler;

@@ -59,7 +59,7 @@ public record TlsFiles(
     private record Own(PrivateKey key, X509Certificate[] chain) {}
 
     /**
-     * For who connects: TLS 1.3, with a server that proves the name it is called by.
+     * A client context for TLS 1.3. The caller must enable host name verification, as {@link ClientTls} does.
      *
      * @throws TlsFileException if a file cannot be used
      */
