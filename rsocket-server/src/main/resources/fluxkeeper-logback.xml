@@ -4,7 +4,6 @@
 <configuration>
   <!-- The appender "stderr", as the key log.format says. -->
   <include resource="fluxkeeper-log-${fluxkeeper.log.format:-text}.xml"/>
-  <include resource="fluxkeeper-audit-${fluxkeeper.audit:-off}.xml"/>
   <logger name="io.fluxkeeper" level="${fluxkeeper.log:-INFO}"/>
   <!-- Whoever sends the WebSocket port what is not even HTTP could fill the log: it is answered 400 and closed. -->
   <logger name="reactor.netty.http.server" level="OFF"/>
@@ -15,4 +14,6 @@
   <root level="WARN">
     <appender-ref ref="stderr"/>
   </root>
+  <!-- Last, so that a failure to open the audit log can be logged. -->
+  <include resource="fluxkeeper-audit-${fluxkeeper.audit:-off}.xml"/>
 </configuration>

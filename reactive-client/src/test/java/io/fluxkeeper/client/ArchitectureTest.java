@@ -9,6 +9,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import java.io.PrintStream;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,6 +39,15 @@ class ArchitectureTest {
                     "io.fluxkeeper.core.session..",
                     "io.fluxkeeper.core.watch..",
                     "io.fluxkeeper.server.."));
+
+    /** A command that printed to a stream directly would pass other clients' escape sequences to the terminal. */
+    @ArchTest
+    static final ArchRule commandsPrintThroughTerminalOutput = noClasses()
+            .that()
+            .haveSimpleNameEndingWith("Command")
+            .should()
+            .dependOnClassesThat()
+            .belongToAnyOf(PrintStream.class);
 
     @ArchTest
     static final ArchRule linksKnowNothingOfWhatTheyCarry = noClasses()

@@ -15,7 +15,7 @@ final class AuditFile {
 
     private AuditFile() {}
 
-    /** Before the first logger is made, which opens the file. @param data the peer's directory */
+    /** Takes effect with {@link ProcessLogging#reload}, which opens the file. @param data the peer's directory */
     static void announce(AuditTarget target, Path data) {
         if (!target.on()) {
             return;

@@ -2,6 +2,7 @@ package io.fluxkeeper.server;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.fluxkeeper.core.TerminalOutput;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.link.tls.TlsFiles;
 import io.fluxkeeper.server.migration.NewFile;
@@ -10,7 +11,6 @@ import io.netty.handler.ssl.JdkSslContext;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.PrintStream;
 import java.net.HttpURLConnection;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
@@ -80,7 +80,7 @@ final class BackupCommand extends Tool {
 
     /** Blocks until it is written, checked and on the disk. Until then, the file has another name. */
     @Override
-    public void run(PrintStream out) throws IOException, InterruptedException {
+    public void run(TerminalOutput out) throws IOException, InterruptedException {
         NewFile.requireNone(file);
         AtomicReference<StateMeta> meta = new AtomicReference<>();
         NewFile.write(file, unfinished -> {

@@ -4,21 +4,21 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fluxkeeper.core.TerminalOutput;
 import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.store.StateTable;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.znode.AclFormat;
 import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.server.migration.Tool;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -47,7 +47,7 @@ final class ExtractCommand extends Tool {
     private boolean found;
 
     @Override
-    public void run(PrintStream out) throws IOException {
+    public void run(TerminalOutput out) throws IOException {
         ZnodePath subtree = ZnodePath.of(top);
         BackupFile backup = new BackupFile(file);
         try (BackupValues values = new BackupValues()) {
@@ -80,10 +80,10 @@ final class ExtractCommand extends Tool {
         return Collections.unmodifiableMap(znodes);
     }
 
-    private void print(Map<ZnodePath, Znode> znodes, BackupValues values, PrintStream out) throws IOException {
+    private void print(Map<ZnodePath, Znode> znodes, BackupValues values, TerminalOutput out) throws IOException {
         for (Map.Entry<ZnodePath, Znode> each : znodes.entrySet()) {
             byte[] data = values.dataOf(each.getKey(), each.getValue());
-            out.writeBytes((line(each.getKey(), data, each.getValue().acl()) + "\n").getBytes(UTF_8));
+            out.writeVerbatim((line(each.getKey(), data, each.getValue().acl()) + "\n").getBytes(UTF_8));
             found = true;
         }
         if (out.checkError()) {
@@ -100,7 +100,7 @@ final class ExtractCommand extends Tool {
         } else {
             line.put("dataBase64", data);
         }
-        return acl == null ? line : line.put("acl", acl.stream().map(Acl::text).collect(Collectors.joining(",")));
+        return acl == null ? line : line.put("acl", AclFormat.format(acl));
     }
 
     private static boolean isText(byte[] data) {

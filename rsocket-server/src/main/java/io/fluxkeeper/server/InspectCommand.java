@@ -1,6 +1,7 @@
 package io.fluxkeeper.server;
 
 import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.TerminalOutput;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.MalformedBytesException;
 import io.fluxkeeper.core.consensus.EnsembleMemory;
@@ -17,11 +18,11 @@ import io.fluxkeeper.core.state.TransactionCodec;
 import io.fluxkeeper.core.store.MvStateStores;
 import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.core.znode.Identity;
+import io.fluxkeeper.core.znode.IdentityFormat;
 import io.fluxkeeper.server.Outcomes.Outcome;
 import io.fluxkeeper.server.migration.Tool;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -67,7 +68,7 @@ final class InspectCommand extends Tool {
     private @Nullable String path;
 
     @Override
-    public void run(PrintStream out) throws IOException {
+    public void run(TerminalOutput out) throws IOException {
         if (!Files.isDirectory(directory)) {
             throw new IOException("there is no directory " + directory);
         }
@@ -100,7 +101,7 @@ final class InspectCommand extends Tool {
     }
 
     /** Null if the state is of no use, which is said. */
-    private static @Nullable Outcomes outcomes(MvStateStores stores, JournalRecovery journal, PrintStream out) {
+    private static @Nullable Outcomes outcomes(MvStateStores stores, JournalRecovery journal, TerminalOutput out) {
         if (journal.base().equals(Zxid.ZERO)) {
             return Outcomes.fromTheBeginning();
         }
@@ -203,7 +204,7 @@ final class InspectCommand extends Tool {
     private static String who(List<Identity> identities) {
         return identities.stream()
                 .map(Identity::withoutSecret)
-                .map(identity -> StrangersText.safe(identity.scheme() + ":" + identity.id(), TEXT_MAX))
+                .map(identity -> StrangersText.safe(IdentityFormat.format(identity), TEXT_MAX))
                 .collect(Collectors.joining(",", "[", "]"));
     }
 }

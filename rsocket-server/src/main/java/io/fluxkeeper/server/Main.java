@@ -1,5 +1,6 @@
 package io.fluxkeeper.server;
 
+import io.fluxkeeper.core.TerminalOutput;
 import io.fluxkeeper.server.config.ConfigException;
 import io.fluxkeeper.server.config.ConfigKey;
 import io.fluxkeeper.server.config.ConfigText;
@@ -28,8 +29,6 @@ public final class Main {
     static final int NOT_REACHED = 3;
     /** Was running, and a part of it failed; EX_SOFTWARE of sysexits.h. */
     static final int FAILED = 70;
-
-    private static final String LOGGING = "logback.configurationFile";
 
     /** Names the file that the logging's own one includes. */
     private static final String LOG_FORMAT = "fluxkeeper.log.format";
@@ -63,7 +62,7 @@ public final class Main {
     }
 
     public static void main(String[] args) {
-        setUnlessGiven(LOGGING, "fluxkeeper-logback.xml");
+        setUnlessGiven(ProcessLogging.CONFIGURATION_FILE, "fluxkeeper-logback.xml");
         setUnlessGiven(LEAK_DETECTION, "disabled");
         HeapExhausted.endsTheProcess();
         System.exit(execute(args));
@@ -115,13 +114,16 @@ public final class Main {
                 return OK;
             }
             ConfigText text = flags.toText();
+            setUnlessGiven(LOG_FORMAT, text.get(ConfigKey.LOG_FORMAT)); // also for warnings about the configuration
             ServerConfig config = ServerConfig.of(text);
-            setUnlessGiven(LOG_FORMAT, text.get(ConfigKey.LOG_FORMAT)); // before the first logger is made
+            if (backup == null) {
+                AuditFile.announce(text.get(ConfigKey.AUDIT), config.data());
+            }
+            ProcessLogging.reload();
             if (backup != null) {
-                out.println("fluxkeeper: " + new RestoreCommand(config).run(backup));
+                new TerminalOutput(out).println("fluxkeeper: " + new RestoreCommand(config).run(backup));
                 return OK;
             }
-            AuditFile.announce(text.get(ConfigKey.AUDIT), config.data());
             return run(config, flags.isBare());
         } catch (ParameterException wrong) {
             return say(oneLine(wrong) + " (--help lists all flags)", WRONG_CONFIGURATION);
@@ -194,7 +196,7 @@ public final class Main {
     }
 
     private int say(String line, int code) {
-        err.println("fluxkeeper: " + line);
+        new TerminalOutput(err).println("fluxkeeper: " + line);
         err.flush();
         return code;
     }

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server;
 
+import io.fluxkeeper.core.TerminalOutput;
 import io.fluxkeeper.server.migration.ImportCommand;
 import io.fluxkeeper.server.migration.Tool;
 import java.io.IOException;
@@ -69,7 +70,7 @@ final class Tools {
             if (commandLine.isUsageHelpRequested()) {
                 commandLine.usage(out);
             } else {
-                tool.run(out);
+                tool.run(new TerminalOutput(out));
             }
         } catch (ParameterException wrong) {
             throw new FailedException(wrong.getMessage() + " (--help lists all options)", Main.WRONG_CONFIGURATION);

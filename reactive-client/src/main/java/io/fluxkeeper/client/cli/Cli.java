@@ -40,7 +40,7 @@ public final class Cli {
             return execute(root, console, args);
         } finally {
             console.out().flush();
-            console.err().flush();
+            console.stderr().flush();
         }
     }
 
@@ -55,8 +55,8 @@ public final class Cli {
         commandLine.setUnmatchedOptionsArePositionalParams(false);
         commandLine.setCaseInsensitiveEnumValuesAllowed(true);
         commandLine.setUsageHelpAutoWidth(true);
-        commandLine.setOut(new PrintWriter(console.out(), true, StandardCharsets.UTF_8));
-        commandLine.setErr(new PrintWriter(console.err(), true, StandardCharsets.UTF_8));
+        commandLine.setOut(new PrintWriter(console.stdout(), true, StandardCharsets.UTF_8));
+        commandLine.setErr(new PrintWriter(console.stderr(), true, StandardCharsets.UTF_8));
         commandLine.setParameterExceptionHandler(
                 (wrong, args) -> refuse(wrong.getCommandLine(), Mistakes.inWords(wrong, args), console));
         commandLine.setExecutionStrategy(parsed -> {

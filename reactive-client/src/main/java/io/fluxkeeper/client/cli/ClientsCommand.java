@@ -4,9 +4,11 @@ import io.fluxkeeper.client.cli.Service.Answer;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.protocol.ServerReply.ConnectedClient;
 import io.fluxkeeper.core.znode.Identity;
+import io.fluxkeeper.core.znode.IdentityFormat;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
 @Command(
@@ -41,12 +43,21 @@ final class ClientsCommand extends ServiceCommand {
         return PeerFailures.tell(peers, surroundings().console());
     }
 
-    /** Without the address, which has a column of its own. */
+    /** For JSON. */
     static List<String> identities(ConnectedClient client) {
-        return client.identities().stream()
-                .filter(who -> !who.scheme().equals("ip"))
-                .map(ClientsCommand::inWords)
-                .toList();
+        return withoutAddress(client).map(ClientsCommand::inWords).toList();
+    }
+
+    /** For a table. */
+    static String identitiesCell(ConnectedClient client) {
+        return orNone(withoutAddress(client)
+                .map(who -> who.id().isEmpty() ? who.scheme() : IdentityFormat.format(who))
+                .toList());
+    }
+
+    /** The address has its own column. */
+    private static Stream<Identity> withoutAddress(ConnectedClient client) {
+        return client.identities().stream().filter(who -> !who.scheme().equals("ip"));
     }
 
     private static String inWords(Identity who) {
@@ -70,7 +81,7 @@ final class ClientsCommand extends ServiceCommand {
                 orNone(sessions(client)),
                 Long.toString(client.requests()),
                 Integer.toString(client.watches()),
-                orNone(identities(client)));
+                identitiesCell(client));
     }
 
     private static JsonLine json(String peer, ConnectedClient client) {

@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.cli;
 
+import io.fluxkeeper.core.TerminalOutput;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -11,15 +12,21 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * @param ending set once no further command should start
  * @param silence how long a command waits before it says what for
  */
-record Console(InputStream in, PrintStream out, PrintStream err, AtomicBoolean ending, Duration silence) {
+record Console(InputStream in, PrintStream stdout, PrintStream stderr, AtomicBoolean ending, Duration silence) {
     /** People start to wonder after that. */
     static final Duration SILENCE = Duration.ofSeconds(1);
 
+    /** Commands print through this and {@link #complain}, which keep other clients' text from controlling the terminal. */
+    TerminalOutput out() {
+        return new TerminalOutput(stdout);
+    }
+
     /** Prints the first line of the message to standard error. */
     void complain(String message) {
-        out.flush();
-        err.println(
-                "fluxkeeper: " + message.lines().findFirst().orElse("failed").strip());
-        err.flush();
+        stdout.flush();
+        new TerminalOutput(stderr)
+                .println("fluxkeeper: "
+                        + message.lines().findFirst().orElse("failed").strip());
+        stderr.flush();
     }
 }

@@ -102,7 +102,9 @@ final class ContextCommand implements Callable<Integer> {
             Context context = file.get(name);
             boolean used = name.equals(file.used());
             if (root().json()) {
-                print(json(context).put("used", used).toString());
+                root().console()
+                        .out()
+                        .printlnVerbatim(json(context).put("used", used).toString());
             }
             rows.add(List.of(
                     used ? "*" : "", name, orNone(context.get(Context.CONNECT)), orNone(context.get(Context.AUTH))));
@@ -122,7 +124,10 @@ final class ContextCommand implements Callable<Integer> {
         }
         Context context = file.get(name);
         if (root().json()) {
-            print(json(context).put("used", name.equals(file.used())).toString());
+            root().console()
+                    .out()
+                    .printlnVerbatim(
+                            json(context).put("used", name.equals(file.used())).toString());
             return;
         }
         print("[" + name + "]");

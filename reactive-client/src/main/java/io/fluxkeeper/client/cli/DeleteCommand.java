@@ -62,8 +62,8 @@ final class DeleteCommand extends ServiceCommand {
                         : client.delete(path.value(), extent.version));
         Previous deleted = reply.previous();
         if (surroundings().json() || deleted != null) {
-            print(
-                    () -> deleted == null ? "" : Text.shown(deleted.data()),
+            printData(
+                    deleted == null ? null : deleted.data(),
                     () -> new JsonLine()
                             .put("path", path.value())
                             .put("zxid", reply.zxid().toString())

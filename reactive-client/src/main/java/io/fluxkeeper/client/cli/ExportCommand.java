@@ -70,7 +70,7 @@ final class ExportCommand extends ServiceCommand {
             if (failure.isPresent()) {
                 throw failure.get();
             }
-            lines.forEach(surroundings().console().out()::println);
+            lines.forEach(surroundings().console().out()::printlnVerbatim);
             return Cli.OK;
         } catch (IOException cannot) {
             surroundings().console().complain("the export needs a temporary file of its size: " + cannot.getMessage());

@@ -1,6 +1,7 @@
 package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.znode.AclFormat;
 import io.fluxkeeper.core.znode.ZnodePath;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -17,8 +18,8 @@ final class GetAclCommand extends ServiceCommand {
     int run(Service service) throws InterruptedException {
         ServerReply.Access reply = service.await(service.forReads().acl(path.value()));
         String acl = AclText.of(reply.acl());
-        print(
-                () -> acl.replace(",", System.lineSeparator()),
+        printLines(
+                () -> AclFormat.formatLines(AclText.orOpen(reply.acl())),
                 () -> new JsonLine()
                         .put("path", path.value())
                         .put("zxid", reply.zxid().toString())

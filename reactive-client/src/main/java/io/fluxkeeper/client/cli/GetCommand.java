@@ -44,18 +44,14 @@ final class GetCommand extends ServiceCommand {
         ServerReply.Data reply = service.await(service.forReads().get(path.value(), FreshnessChoice.of(freshness)));
         byte[] data = reply.data();
         if (!raw) {
-            print(() -> text(reply), () -> json(reply));
+            printData(data, () -> json(reply));
+            if (withStat && !surroundings().json()) {
+                Lines.of(reply.stat()).forEach(surroundings().console().out()::println);
+            }
         } else if (data != null) {
-            surroundings().console().out().write(data, 0, data.length);
+            surroundings().console().out().writeVerbatim(data);
         }
         return Cli.OK;
-    }
-
-    private String text(ServerReply.Data reply) {
-        String shown = Text.shown(reply.data());
-        return withStat
-                ? shown + System.lineSeparator() + String.join(System.lineSeparator(), Lines.of(reply.stat()))
-                : shown;
     }
 
     private JsonLine json(ServerReply.Data reply) {

@@ -127,7 +127,6 @@ final class HoldersCommand extends ServiceCommand {
     }
 
     private static List<String> row(Place place, @Nullable Found found) {
-        List<String> identities = found == null ? List.of() : ClientsCommand.identities(found.client());
         return List.of(
                 place.holds() ? "holds" : "waits",
                 Instant.ofEpochMilli(place.since()).toString(),
@@ -135,7 +134,7 @@ final class HoldersCommand extends ServiceCommand {
                 place.owner().toString(),
                 found == null ? "not connected" : String.valueOf(found.client().address()),
                 found == null ? "-" : found.peer(),
-                identities.isEmpty() ? "-" : String.join(",", identities));
+                found == null ? "-" : ClientsCommand.identitiesCell(found.client()));
     }
 
     private static JsonLine json(Place place, @Nullable Found found) {

@@ -11,6 +11,7 @@ import io.fluxkeeper.client.NodeExistsException;
 import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.znode.AclFormat;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,7 +31,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-import picocli.CommandLine.TypeConversionException;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.SynchronousSink;
@@ -156,7 +156,7 @@ final class ImportCommand extends ServiceCommand {
             }
         } catch (JsonProcessingException noJson) {
             unreadable = place(lines) + "this is no JSON object: " + noJson.getOriginalMessage();
-        } catch (IOException | IllegalArgumentException | TypeConversionException wrong) {
+        } catch (IOException | IllegalArgumentException wrong) {
             unreadable = place(lines) + wrong.getMessage();
         }
         sink.complete();
@@ -194,10 +194,7 @@ final class ImportCommand extends ServiceCommand {
                 ? Base64.getDecoder().decode(base64.textValue())
                 : text.isTextual() ? text.textValue().getBytes(StandardCharsets.UTF_8) : null;
         JsonNode acl = json.path("acl");
-        List<Acl> who = acl.isTextual()
-                ? Objects.requireNonNull(new AclText.Converter().convert(acl.textValue()))
-                        .unlessOpen()
-                : null;
+        List<Acl> who = acl.isTextual() ? new AclText(AclFormat.parse(acl.textValue())).unlessOpen() : null;
         return new Wanted(moved(new ZnodePath(path.textValue()).value()), data, who, acl.isTextual());
     }
 

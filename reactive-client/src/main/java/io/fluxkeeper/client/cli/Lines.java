@@ -1,6 +1,7 @@
 package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.core.SessionId;
+import io.fluxkeeper.core.TerminalOutput;
 import io.fluxkeeper.core.znode.Stat;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -39,7 +40,11 @@ final class Lines {
     }
 
     /** Aligns the columns, without trailing blanks. */
-    static List<String> table(List<List<String>> rows) {
+    static List<String> table(List<List<String>> cells) {
+        // Escaped first, because escaping changes the widths.
+        List<List<String>> rows = cells.stream()
+                .map(row -> row.stream().map(TerminalOutput::escape).toList())
+                .toList();
         int[] widths = new int[rows.get(0).size()];
         for (List<String> row : rows) {
             for (int i = 0; i < widths.length; i++) {

@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -70,22 +71,29 @@ final class LsCommand extends ServiceCommand {
         Iterator<ListedChild> children = new Pulled<>(client.list(spec, false), AHEAD);
         while (children.hasNext() && !isOutputClosed()) {
             ListedChild child = children.next();
-            print(
-                    () -> line(child),
-                    () -> new JsonLine()
-                            .put("name", child.name())
-                            .put("path", path.child(child.name()).value())
-                            .putStat(child.stat()));
+            if (surroundings().json()) {
+                print(
+                        () -> "",
+                        () -> new JsonLine()
+                                .put("name", child.name())
+                                .put("path", path.child(child.name()).value())
+                                .putStat(child.stat()));
+            } else {
+                surroundings().console().out().printlnFields(fields(child));
+            }
         }
     }
 
-    /** Columns that programs can split at tabs. */
-    private static String line(ListedChild child) {
+    private static List<String> fields(ListedChild child) {
         Stat stat = child.stat();
         return stat == null
-                ? "-\t-\t-\t-\t" + child.name()
-                : Instant.ofEpochMilli(stat.mtime()) + "\t" + stat.version() + "\t" + stat.dataLength() + "\t"
-                        + stat.numChildren() + "\t" + child.name();
+                ? List.of("-", "-", "-", "-", child.name())
+                : List.of(
+                        Instant.ofEpochMilli(stat.mtime()).toString(),
+                        Integer.toString(stat.version()),
+                        Integer.toString(stat.dataLength()),
+                        Integer.toString(stat.numChildren()),
+                        child.name());
     }
 
     /** Prints parents before children. Keeps some names for each level. @return whether it was all of them */

@@ -107,27 +107,17 @@ final class QuotaCommand extends ServiceCommand {
             surroundings().console().complain("NO_NODE: " + path + " has no quota");
             return Cli.REFUSED;
         }
-        print(() -> table(quota), () -> json(quota));
+        printLines(() -> table(quota), () -> json(quota));
         return Cli.OK;
     }
 
-    private static String table(Quota quota) {
+    private static List<String> table(Quota quota) {
         QuotaLimits limits = quota.limits();
         QuotaUse use = quota.use();
-        return String.join(
-                System.lineSeparator(),
-                Lines.table(List.of(
-                        HEADER,
-                        List.of(
-                                "znodes",
-                                Long.toString(use.count()),
-                                text(limits.softCount()),
-                                text(limits.hardCount())),
-                        List.of(
-                                "bytes",
-                                Long.toString(use.bytes()),
-                                text(limits.softBytes()),
-                                text(limits.hardBytes())))));
+        return Lines.table(List.of(
+                HEADER,
+                List.of("znodes", Long.toString(use.count()), text(limits.softCount()), text(limits.hardCount())),
+                List.of("bytes", Long.toString(use.bytes()), text(limits.softBytes()), text(limits.hardBytes()))));
     }
 
     private static String text(@Nullable Long limit) {

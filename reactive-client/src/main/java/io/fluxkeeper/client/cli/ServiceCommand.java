@@ -1,6 +1,8 @@
 package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.client.SessionExpiredException;
+import io.fluxkeeper.core.TerminalOutput;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -36,12 +38,26 @@ abstract class ServiceCommand implements Callable<Integer> {
         return surroundings;
     }
 
-    /** Prints the answer as text or JSON, as asked for. */
+    /** Prints the answer as one line of text or as JSON, as asked for. */
     final void print(Supplier<String> text, Supplier<JsonLine> json) {
+        printLines(() -> List.of(text.get()), json);
+    }
+
+    final void printLines(Supplier<List<String>> lines, Supplier<JsonLine> json) {
+        TerminalOutput out = surroundings().console().out();
+        if (surroundings().json()) {
+            out.printlnVerbatim(json.get().toString());
+        } else {
+            lines.get().forEach(out::println);
+        }
+    }
+
+    /** Prints a znode's data unescaped, because scripts read it. Data with escape sequences is printed as base64. */
+    final void printData(byte @Nullable [] data, Supplier<JsonLine> json) {
         surroundings()
                 .console()
                 .out()
-                .println(surroundings().json() ? json.get().toString() : text.get());
+                .printlnVerbatim(surroundings().json() ? json.get().toString() : Text.shown(data));
     }
 
     /** Flushes, and tells whether the reader has gone, as with {@code | head}. */

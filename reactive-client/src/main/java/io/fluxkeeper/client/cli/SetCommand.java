@@ -6,6 +6,7 @@ import io.fluxkeeper.core.protocol.Previous;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -63,13 +64,16 @@ final class SetCommand extends ServiceCommand {
         ServerReply.DataSet reply = service.awaitWrite(
                 previous ? client.getAndSet(path.value(), value, version) : client.set(path.value(), value, version));
         Previous replaced = reply.previous();
-        print(
-                () -> replaced == null ? "version " + reply.stat().version() : Text.shown(replaced.data()),
-                () -> new JsonLine()
-                        .put("path", path.value())
-                        .put("zxid", reply.zxid().toString())
-                        .putStat(reply.stat())
-                        .putPrevious(replaced));
+        Supplier<JsonLine> json = () -> new JsonLine()
+                .put("path", path.value())
+                .put("zxid", reply.zxid().toString())
+                .putStat(reply.stat())
+                .putPrevious(replaced);
+        if (replaced == null) {
+            print(() -> "version " + reply.stat().version(), json);
+        } else {
+            printData(replaced.data(), json);
+        }
         return Cli.OK;
     }
 }

@@ -2,6 +2,7 @@ package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.FluxkeeperException;
+import io.fluxkeeper.core.TerminalOutput;
 import java.util.ArrayList;
 import java.util.List;
 import org.jline.reader.Candidate;
@@ -50,7 +51,8 @@ final class ShellCompleter implements Completer {
             COMMANDS.forEach(command -> candidates.add(new Candidate(command)));
         } else if (line.word().startsWith("/")) {
             paths(line.word())
-                    .forEach(path -> candidates.add(new Candidate(path, path, null, null, null, null, false)));
+                    .forEach(path -> candidates.add(
+                            new Candidate(path, TerminalOutput.escape(path), null, null, null, null, false)));
         }
     }
 

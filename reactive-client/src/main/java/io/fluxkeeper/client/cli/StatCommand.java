@@ -28,8 +28,8 @@ final class StatCommand extends ServiceCommand {
             surroundings().console().complain("NO_NODE: " + path + " does not exist");
             return Cli.REFUSED;
         }
-        print(
-                () -> String.join(System.lineSeparator(), Lines.of(stat)),
+        printLines(
+                () -> Lines.of(stat),
                 () -> new JsonLine()
                         .put("path", path.value())
                         .put("zxid", reply.zxid().toString())

@@ -4,6 +4,7 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.Identity;
+import io.fluxkeeper.core.znode.IdentityFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -24,7 +25,7 @@ final class WhoAmICommand extends ServiceCommand {
         List<Identity> identities = service.await(client.whoAmI());
         for (Identity identity : identities) {
             print(
-                    () -> identity.scheme() + ":" + identity.id(),
+                    () -> IdentityFormat.format(identity),
                     () -> new JsonLine().put("scheme", identity.scheme()).put("id", identity.id()));
         }
         String open = surroundings().json() ? null : whatIsOpen(client, service);

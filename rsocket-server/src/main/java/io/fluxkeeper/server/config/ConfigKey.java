@@ -81,7 +81,7 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
     public static final ConfigKey<Set<Identity>> SUPER = key(
             "access.super",
             "",
-            "identities as SCHEME:ID with commas between them, as in sasl:admin,digest:admin:xQJmxLMiHGwaqBvst5y6rkB6HQs=",
+            "identities as SCHEME:ID, in a list or with commas between them, as in sasl:admin,digest:admin:xQJmxLMiHGwaqBvst5y6rkB6HQs=",
             ConfigValues::identities);
     public static final ConfigKey<Boolean> PLAIN = key("access.plain", "false", "true or false", ConfigValues::yesOrNo);
     public static final ConfigKey<Set<String>> REQUIRED = key(

@@ -1,6 +1,7 @@
 package io.fluxkeeper.server.config;
 
 import io.fluxkeeper.core.binary.TypedText;
+import io.fluxkeeper.core.znode.IdentityFormat;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
@@ -16,7 +17,7 @@ import java.util.TreeMap;
 /** Values by key, as text: what a file says, overlaid by what flags say. */
 public final class ConfigText {
     private static final Set<ConfigKey<?>> LISTS =
-            Set.of(ConfigKey.FOUND, ConfigKey.WEBSOCKET_ORIGINS, ConfigKey.ZOOKEEPER_WORDS);
+            Set.of(ConfigKey.FOUND, ConfigKey.REQUIRED, ConfigKey.WEBSOCKET_ORIGINS, ConfigKey.ZOOKEEPER_WORDS);
 
     private final Map<String, SaidValue> values = new TreeMap<>();
 
@@ -126,7 +127,7 @@ public final class ConfigText {
         }
 
         /**
-         * Members of an ensemble may be written as a map or a list, and ids, origins and words as a list; both become what a flag would say.
+         * Members of an ensemble may be written as a map or a list, and ids, identities, origins and words as a list; both become what a flag would say.
          *
          * @param typed whether as typed, with variables; else as a version that knew no such difference took it
          */
@@ -136,6 +137,8 @@ public final class ConfigText {
                 members.nodes().forEach((id, member) -> parts.add(id + "=" + scalar(key, member, typed)));
             } else if (node instanceof TypedYaml.Items items && key.equals(ConfigKey.ENSEMBLE)) {
                 items.nodes().forEach(item -> parts.add(textOf(key, item, typed)));
+            } else if (node instanceof TypedYaml.Items items && key.equals(ConfigKey.SUPER)) {
+                items.nodes().forEach(item -> parts.add(IdentityFormat.quote(scalar(key, item, typed))));
             } else if (node instanceof TypedYaml.Items items && LISTS.contains(key)) {
                 items.nodes().forEach(item -> parts.add(scalar(key, item, typed)));
             } else {

@@ -4,6 +4,7 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.Acls;
 import io.fluxkeeper.core.znode.Identity;
+import io.fluxkeeper.core.znode.IdentityFormat;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -151,10 +152,7 @@ final class ConfigValues {
 
     static Set<Identity> identities(String text) {
         Set<Identity> identities = new LinkedHashSet<>();
-        for (String part : text.split(",", -1)) {
-            String[] schemeAndId = part.strip().split(":", 2);
-            require(schemeAndId.length == 2);
-            Identity identity = new Identity(schemeAndId[0], schemeAndId[1]);
+        for (Identity identity : IdentityFormat.parseList(text)) {
             require(PROVABLE.contains(identity.scheme())
                     && Acls.whatIsWrong(List.of(new Acl(Acl.ALL, identity)), List.of()) == null);
             identities.add(identity);

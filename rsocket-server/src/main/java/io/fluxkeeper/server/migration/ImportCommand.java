@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.migration;
 
+import io.fluxkeeper.core.TerminalOutput;
 import io.fluxkeeper.core.backup.BackupReader;
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
 import java.io.BufferedInputStream;
@@ -7,7 +8,6 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -58,7 +58,7 @@ public final class ImportCommand extends Tool {
     private boolean skip;
 
     @Override
-    public void run(PrintStream told) throws IOException, InterruptedException {
+    public void run(TerminalOutput told) throws IOException, InterruptedException {
         if (Files.isRegularFile(data)) {
             if (out != null) {
                 throw new IOException(data + " is a file: to write a backup, name the dataDir of ZooKeeper");

@@ -1,7 +1,7 @@
 package io.fluxkeeper.server.migration;
 
+import io.fluxkeeper.core.TerminalOutput;
 import java.io.IOException;
-import java.io.PrintStream;
 import picocli.CommandLine.Option;
 
 /** A command that runs no peer. Its options are picocli's. */
@@ -15,5 +15,5 @@ public abstract class Tool {
     private boolean help;
 
     /** @throws IOException that says in one line why it cannot be done */
-    public abstract void run(PrintStream out) throws IOException, InterruptedException;
+    public abstract void run(TerminalOutput out) throws IOException, InterruptedException;
 }

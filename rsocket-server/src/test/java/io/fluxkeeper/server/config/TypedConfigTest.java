@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.znode.Identity;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -134,6 +135,28 @@ class TypedConfigTest {
         assertThat(ServerConfig.of(text).data()).isEqualTo(set);
         Files.createDirectory(directory.resolve("new"));
         assertThat(ServerConfig.of(text).data()).isEqualTo(directory.resolve("new"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "x509:CN=ann,O=Example, digest:doe,john:hash,user:bob",
+                "['x509:CN=ann,O=Example', 'digest:doe,john:hash', 'user:bob']"
+            })
+    void operatorsMayHaveCommasInTheirIds(String value) {
+        ConfigText text = ConfigText.ofYaml("access.super: " + value, "file.yaml", Map.of());
+
+        assertThat(text.get(ConfigKey.SUPER))
+                .containsExactly(
+                        new Identity("x509", "CN=ann,O=Example"),
+                        new Identity("digest", "doe,john:hash"),
+                        new Identity("user", "bob"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"sasl:ann,bob", "x509:CN=ann,sals:bob", "user:ann,"})
+    void aMistypedOperatorIsNotTakenForPartOfAnId(String value) {
+        assertThatThrownBy(() -> of("access.super: " + value)).hasMessageContaining("access.super");
     }
 
     private static ServerConfig of(String yaml) {

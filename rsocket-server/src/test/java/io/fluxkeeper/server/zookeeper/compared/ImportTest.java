@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.fluxkeeper.core.TerminalOutput;
 import io.fluxkeeper.server.FluxkeeperServer;
 import io.fluxkeeper.server.Main;
 import io.fluxkeeper.server.RestoredPeers;
@@ -222,7 +223,7 @@ class ImportTest {
         CommandLine.populateCommand(
                         new ImportCommand(),
                         Stream.of(args).map(Object::toString).toArray(String[]::new))
-                .run(new PrintStream(out, true, UTF_8));
+                .run(new TerminalOutput(new PrintStream(out, true, UTF_8)));
         return out.toString(UTF_8);
     }
 
