@@ -105,6 +105,8 @@ public final class ApiCodec implements MessageCodec {
         this.writer = mapper.writer();
         this.readers = readers(mapper);
         this.stamps = mapper(format, constraints(FRAME_BYTES_MAX, StreamReadConstraints.DEFAULT_MAX_DEPTH))
+                // Duplicate detection would keep every field name of an oversized request in the heap.
+                .disable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
                 .readerFor(WriteStamp.class)
                 .with(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
     }
@@ -162,7 +164,9 @@ public final class ApiCodec implements MessageCodec {
             while (parser.nextToken() == JsonToken.FIELD_NAME) {
                 boolean isStamp = parser.currentName().equals("stamp");
                 parser.nextToken();
-                if (isStamp) {
+                if (isStamp && stamp != null) {
+                    return null;
+                } else if (isStamp) {
                     stamp = stamps.readValue(parser);
                 } else {
                     parser.skipChildren();

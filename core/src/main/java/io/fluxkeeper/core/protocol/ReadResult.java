@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
     @JsonSubTypes.Type(value = ReadResult.Refused.class, name = "refused")
 })
 public sealed interface ReadResult {
-    /** Bytes of data or names. */
+    /** Bytes of data, names or ACL entries. */
     default long bytes() {
         return 0;
     }
@@ -51,7 +51,21 @@ public sealed interface ReadResult {
     }
 
     /** @param acl null for open to all */
-    record Access(@Nullable List<Acl> acl, Stat stat) implements ReadResult {}
+    record Access(@Nullable List<Acl> acl, Stat stat) implements ReadResult {
+        /** The permissions and field names of one entry. */
+        private static final int ENTRY_BYTES = 48;
+
+        @Override
+        public long bytes() {
+            long bytes = 0;
+            for (Acl entry : acl == null ? List.<Acl>of() : acl) {
+                bytes += ENTRY_BYTES
+                        + entry.identity().scheme().length()
+                        + entry.identity().id().length();
+            }
+            return bytes;
+        }
+    }
 
     /** This read alone was refused. {@code REPLY_TOO_LARGE} also when those before it left no room for its answer. */
     record Refused(ErrorCode code, String message) implements ReadResult {}

@@ -163,7 +163,7 @@ public sealed interface ServerReply {
     record Access(Zxid zxid, @Nullable List<Acl> acl, Stat stat) implements ForZooKeeper {
         @Override
         public long readBytes() {
-            return 0;
+            return new ReadResult.Access(acl, stat).bytes();
         }
     }
 

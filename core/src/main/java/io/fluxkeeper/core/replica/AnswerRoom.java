@@ -1,9 +1,9 @@
 package io.fluxkeeper.core.replica;
 
+import io.fluxkeeper.core.memory.FairShare;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.replica.contract.AnswerSize;
-import io.fluxkeeper.core.tree.Znode;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -14,7 +14,8 @@ import java.util.Set;
 /**
  * Bounds the answers that clients have not taken: of each connection, and of all together. A larger one is made only when
  * there is room for it, and until then its request waits here, which takes next to nothing. So answers are made as fast as
- * they are taken. Small ones, and those to writes, never wait.
+ * they are taken. Small ones, and those to writes, never wait. The reserve of the budget ({@link FairShare}) is for
+ * answers of some KiB, such as the listing of a lock, to connections that have read their earlier ones.
  */
 final class AnswerRoom implements Desk {
     /** A connection with so many untaken bytes gets its next larger answer when it has taken some. */
@@ -22,9 +23,6 @@ final class AnswerRoom implements Desk {
 
     /** While others wait for room, a connection that takes nothing of what it has for so long is closed. */
     static final int STALL_MILLIS = 20_000;
-
-    /** So many short names are not worth counting. */
-    private static final int UNCOUNTED_NAMES_MAX = 32;
 
     private static final class Untaken {
         final long connection;
@@ -40,18 +38,25 @@ final class AnswerRoom implements Desk {
     private final ReplicaContext context;
     private final ValueDesk values;
     private final long max;
-    private final TakesMore takesMore = new TakesMore();
+    private final ReplyEstimate estimate;
+    private final ScanThrottle scans;
     private final Map<Long, Untaken> connections = new HashMap<>();
 
     /** Those with few untaken bytes of their own, which others leave no room; who has waited for longest is first. */
     private final Set<Untaken> crowdedOut = new LinkedHashSet<>();
 
     private long bytes;
+
+    /** The part of {@link #bytes} of connections that hold little enough to draw on the reserve. */
+    private long smallHoldings;
+
     private int waiting;
 
     AnswerRoom(ReplicaContext context, ValueDesk values) {
         this.values = values;
         this.context = context;
+        this.estimate = new ReplyEstimate(context);
+        this.scans = new ScanThrottle(context);
         this.max = context.config.bounds().answerBytesMax();
     }
 
@@ -65,66 +70,38 @@ final class AnswerRoom implements Desk {
         return bytes;
     }
 
-    /** Whether the answer would count, without making it. */
-    boolean mayCount(ClientRequest.ReadRequest request) {
-        return request.readBy(takesMore, AnswerSize.UNCOUNTED_BYTES_MAX);
+    /** Requests of one connection that wait. */
+    int sizeOf(long connection) {
+        Untaken untaken = connections.get(connection);
+        return untaken == null ? 0 : untaken.waiting.size();
     }
 
-    /** Whether an answer may take more bytes than that. */
-    private final class TakesMore implements ClientRequest.Reader<Boolean> {
-        @Override
-        public Boolean onGetData(ClientRequest.GetData request, int bytes) {
-            Znode znode = context.state.tree().get(request.path().value());
-            return znode != null && znode.dataLength() > bytes;
-        }
-
-        @Override
-        public Boolean onExists(ClientRequest.Exists request, int bytes) {
+    /** Whether a read has to wait while {@link #isFor} is false. */
+    boolean mustWait(long connection, ClientRequest.ReadRequest request) {
+        if (!estimate.mayExceed(request, AnswerSize.UNCOUNTED_BYTES_MAX)) {
             return false;
         }
-
-        @Override
-        public Boolean onChildren(ClientRequest.Children request, int bytes) {
-            Znode znode = context.state.tree().get(request.path().value());
-            return request.pin() != null || znode != null && znode.stat().numChildren() > UNCOUNTED_NAMES_MAX;
-        }
-
-        @Override
-        public Boolean onGetAcl(ClientRequest.GetAcl request, int bytes) {
-            return false;
-        }
-
-        @Override
-        public Boolean onMultiRead(ClientRequest.MultiRead request, int bytes) {
-            return true;
-        }
-
-        @Override
-        public Boolean onListChildren(ClientRequest.ListChildren request, int bytes) {
-            return true;
-        }
-
-        @Override
-        public Boolean onListOwned(ClientRequest.ListOwned request, int bytes) {
-            return context.state.tree().ephemeralCount(request.session()) > UNCOUNTED_NAMES_MAX;
-        }
-
-        @Override
-        public Boolean onSync(ClientRequest.Sync request, int bytes) {
-            return false;
-        }
+        Untaken untaken = connections.get(connection);
+        long held = untaken == null ? 0 : untaken.bytes;
+        long wanted = FairShare.smallHolding(max) - held;
+        // The last large answer may have overshot, since its size was not known. That does not shrink the reserve.
+        long used = Math.min(bytes - smallHoldings, FairShare.unreserved(max)) + smallHoldings;
+        return wanted <= 0
+                || !values.hasRoom()
+                || !FairShare.admits(max, used, held, wanted)
+                || estimate.mayExceed(request, (int) Math.min(wanted, CONNECTION_BYTES_MAX));
     }
 
     /** Whether a larger answer may be made now. */
     boolean isFor(long connection) {
-        if (!values.hasRoom()) {
+        if (!values.hasRoom() || scans.isThrottled(connection)) {
             return false;
         }
         if (bytes == 0) {
             return true; // nearly always
         }
         Untaken untaken = connections.get(connection);
-        return bytes < max && (untaken == null || untaken.bytes < CONNECTION_BYTES_MAX);
+        return bytes < FairShare.unreserved(max) && (untaken == null || untaken.bytes < CONNECTION_BYTES_MAX);
     }
 
     /** @param then done when there is room; never if the connection is closed before */
@@ -132,21 +109,33 @@ final class AnswerRoom implements Desk {
         Untaken untaken = connections.computeIfAbsent(connection, Untaken::new);
         untaken.waiting.add(then);
         waiting++;
-        if (untaken.bytes < CONNECTION_BYTES_MAX) {
+        if (waitsForOthers(untaken)) {
             crowdedOut.add(untaken);
         }
     }
 
+    private boolean waitsForOthers(Untaken untaken) {
+        return untaken.bytes < CONNECTION_BYTES_MAX && !scans.isThrottled(untaken.connection);
+    }
+
+    private void add(Untaken untaken, long size) {
+        long small = FairShare.smallHolding(max);
+        smallHoldings -= untaken.bytes <= small ? untaken.bytes : 0;
+        untaken.bytes += size;
+        smallHoldings += untaken.bytes <= small ? untaken.bytes : 0;
+        bytes += size;
+    }
+
     /** The answer leaves for its client. */
     void answered(long connection, ServerReply reply) {
+        scans.record(connection, reply);
         long size = AnswerSize.counted(reply);
         if (size > 0) {
             Untaken untaken = connections.computeIfAbsent(connection, Untaken::new);
             if (untaken.bytes == 0) {
                 untaken.progressTick = context.tick;
             }
-            untaken.bytes += size;
-            bytes += size;
+            add(untaken, size);
         }
     }
 
@@ -156,9 +145,7 @@ final class AnswerRoom implements Desk {
         if (untaken == null) {
             return; // the connection was closed meanwhile
         }
-        long known = Math.min(size, untaken.bytes);
-        untaken.bytes -= known;
-        bytes -= known;
+        add(untaken, -Math.min(size, untaken.bytes));
         untaken.progressTick = context.tick;
         letIn();
         letIn(untaken);
@@ -166,7 +153,7 @@ final class AnswerRoom implements Desk {
 
     /** There may be room again. */
     void letIn() {
-        while (bytes < max && values.hasRoom() && !crowdedOut.isEmpty()) {
+        while (bytes < FairShare.unreserved(max) && values.hasRoom() && !crowdedOut.isEmpty()) {
             Untaken first = crowdedOut.iterator().next();
             crowdedOut.remove(first);
             letIn(first);
@@ -183,7 +170,7 @@ final class AnswerRoom implements Desk {
             if (untaken.bytes == 0) {
                 connections.remove(untaken.connection, untaken);
             }
-        } else if (untaken.bytes < CONNECTION_BYTES_MAX) {
+        } else if (waitsForOthers(untaken)) {
             crowdedOut.add(untaken);
         }
     }
@@ -192,7 +179,7 @@ final class AnswerRoom implements Desk {
     public void connectionClosed(long connection) {
         Untaken untaken = connections.remove(connection);
         if (untaken != null) {
-            bytes -= untaken.bytes;
+            add(untaken, -untaken.bytes);
             waiting -= untaken.waiting.size();
             crowdedOut.remove(untaken);
             letIn();
@@ -202,6 +189,12 @@ final class AnswerRoom implements Desk {
     /** Nobody keeps others from their answers by not taking its own. */
     @Override
     public void tick() {
+        for (long connection : scans.reset()) {
+            Untaken untaken = connections.get(connection);
+            if (untaken != null) {
+                letIn(untaken);
+            }
+        }
         if (crowdedOut.isEmpty()) {
             return;
         }

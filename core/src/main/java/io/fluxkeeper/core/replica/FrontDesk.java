@@ -33,6 +33,7 @@ final class FrontDesk implements ClientRequest.Handler<Requested> {
     private final VersionDesk versions;
     private final MembersDesk members;
     private final PeerDesk peer;
+    private final RepeatedReplies repeats;
 
     FrontDesk(
             ReplicaContext context,
@@ -53,6 +54,7 @@ final class FrontDesk implements ClientRequest.Handler<Requested> {
         this.versions = versions;
         this.members = members;
         this.peer = peer;
+        this.repeats = new RepeatedReplies(context);
     }
 
     void requested(Requested requested) {
@@ -77,7 +79,7 @@ final class FrontDesk implements ClientRequest.Handler<Requested> {
             return;
         }
         Attachment attachment = attachedOrRefuse(from.connection(), from.handle(), stamp.session());
-        if (attachment != null && !isAnswered(from.handle(), stamp)) {
+        if (attachment != null && !isAnswered(from.connection(), from.handle(), stamp)) {
             writes.write(from, stamp, attachment, request.listsResults(), request.operations());
         }
     }
@@ -92,7 +94,7 @@ final class FrontDesk implements ClientRequest.Handler<Requested> {
             return;
         }
         Attachment attachment = attachedOrRefuse(from.connection(), from.handle(), stamp.session());
-        if (attachment != null && !isAnswered(from.handle(), stamp)) {
+        if (attachment != null && !isAnswered(from.connection(), from.handle(), stamp)) {
             writes.when(from, request, attachment);
         }
     }
@@ -101,7 +103,7 @@ final class FrontDesk implements ClientRequest.Handler<Requested> {
     public void onCloseSession(Requested from, ClientRequest.CloseSession request) {
         WriteStamp stamp = request.stamp();
         Attachment attachment = attachedOrRefuse(from.connection(), from.handle(), stamp.session());
-        if (attachment != null && !isAnswered(from.handle(), stamp)) {
+        if (attachment != null && !isAnswered(from.connection(), from.handle(), stamp)) {
             writes.close(from, stamp, attachment);
         }
     }
@@ -206,7 +208,7 @@ final class FrontDesk implements ClientRequest.Handler<Requested> {
     void invalidWrite(ReplicaInput.InvalidWrite invalid) {
         Attachment attachment = attachedOrRefuse(
                 invalid.connection(), invalid.handle(), invalid.stamp().session());
-        if (attachment != null && !isAnswered(invalid.handle(), invalid.stamp())) {
+        if (attachment != null && !isAnswered(invalid.connection(), invalid.handle(), invalid.stamp())) {
             writes.refuseForGood(invalid, attachment);
         }
     }
@@ -270,8 +272,18 @@ final class FrontDesk implements ClientRequest.Handler<Requested> {
      * Whether a numbered write is answered here and now: it was executed before, or this peer takes none. In that order,
      * since what was executed cannot be refused as not applied.
      */
-    private boolean isAnswered(ReplyHandle handle, WriteStamp stamp) {
-        if (wasExecuted(handle, stamp)) {
+    private boolean isAnswered(long connection, ReplyHandle handle, WriteStamp stamp) {
+        boolean throttled = repeats.isThrottled(connection);
+        ServerReply recorded = throttled ? null : context.state.recordedReply(stamp.session(), stamp.cxid());
+        if (recorded != null && repeats.admit(connection, recorded)) {
+            context.output.reply(handle, recorded);
+            return true;
+        }
+        if (recorded != null || throttled) {
+            refuse(
+                    handle,
+                    ErrorCode.TOO_BUSY,
+                    "too many large replies are being repeated; this write may have been applied, so send it again with the same cxid");
             return true;
         }
         if (context.shuttingDown) {

@@ -5,6 +5,7 @@ import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
 import io.fluxkeeper.core.replica.contract.LineRequest;
+import io.fluxkeeper.core.state.ReadAllowance;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.watch.Registrations;
 import io.fluxkeeper.core.znode.AccessRules;
@@ -52,12 +53,10 @@ final class LineAnswers implements LineRequest.Answerer<Line> {
     @Override
     public ServerReply readAll(Line line, LineRequest.ReadAll request) {
         List<ServerReply> replies = new ArrayList<>();
-        long left = REPLY_BYTES_MAX;
+        ReadAllowance allowance = new ReadAllowance(context.state, REPLY_BYTES_MAX, line.who);
         for (ClientRequest.ReadRequest read : request.requests()) {
             context.accessTrial.read(read, line.who);
-            ServerReply reply = context.state.read(read, (int) Math.max(0, left), line.who);
-            replies.add(reply);
-            left -= reply.readBytes();
+            replies.add(allowance.read(read));
         }
         return new ServerReply.AllRead(context.state.applied(), replies);
     }

@@ -236,7 +236,7 @@ final class LineDesk implements Desk, LineRequest.Handler<Place>, LineRequest.Su
         Line line = head.line;
         if (!context.mayRead()) {
             end(line, "this peer is not part of a quorum");
-        } else if (!room.isFor(line.connection) && request.mayBeLarge(room::mayCount)) {
+        } else if (!room.isFor(line.connection) && request.mayBeLarge(read -> room.mustWait(line.connection, read))) {
             awaitRoom(line);
         } else {
             head.answer = request.answeredBy(answers, line);

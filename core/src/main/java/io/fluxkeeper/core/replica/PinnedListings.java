@@ -1,6 +1,7 @@
 package io.fluxkeeper.core.replica;
 
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.memory.FairShare;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
@@ -13,6 +14,8 @@ import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -28,8 +31,17 @@ import java.util.function.Predicate;
  * nothing, however many children there are, and holding it costs as much as changes meanwhile.
  */
 final class PinnedListings {
-    /** Listings pinned at this peer at a time; a further one is {@code LIMIT_REACHED}. */
+    /** Pinned listings of one connection; a further one is {@code LIMIT_REACHED}. */
     static final int PINS_MAX = 8;
+
+    /** Pinned listings of all connections, shared by {@link FairShare}. */
+    static final int PEER_PINS_MAX = 128;
+
+    /** Heap for the names that all pins remember. Beyond it, the pin that remembers most is ended. */
+    static final int NAME_BYTES_MAX = 6 << 20;
+
+    /** A string and its entry in a set, without the characters. */
+    private static final int NAME_OVERHEAD_BYTES = 88;
 
     /** How long a pin holds; then its next page is {@code PIN_ENDED}. */
     static final int PIN_MILLIS_MAX = 60_000;
@@ -46,6 +58,7 @@ final class PinnedListings {
         final long endTick;
         final Set<String> created = new HashSet<>();
         final TreeSet<String> deleted = new TreeSet<>();
+        long nameBytes;
 
         Pin(long id, long connection, ZnodePath path, Zxid zxid, Stat stat, long endTick) {
             this.id = id;
@@ -61,6 +74,7 @@ final class PinnedListings {
     private final Map<Long, Pin> byId = new LinkedHashMap<>();
     private final Map<ZnodePath, List<Pin>> byPath = new HashMap<>();
     private long pinsMade;
+    private long nameBytes;
 
     PinnedListings(ReplicaContext context) {
         this.context = context;
@@ -85,8 +99,12 @@ final class PinnedListings {
             ZnodePath parent = ofNames ? change.path().parent() : null;
             List<Pin> concerned = parent == null ? null : byPath.get(parent);
             if (concerned != null) {
+                String name = change.path().name();
                 for (Pin pin : List.copyOf(concerned)) {
-                    changed(pin, change.path().name(), change.type() == ChangeType.CREATED);
+                    changed(pin, name, change.type() == ChangeType.CREATED);
+                }
+                while (nameBytes > NAME_BYTES_MAX) {
+                    end(Collections.max(byId.values(), Comparator.comparingLong(pin -> pin.nameBytes)));
                 }
             }
         }
@@ -96,6 +114,7 @@ final class PinnedListings {
     void stateReplaced() {
         byId.clear();
         byPath.clear();
+        nameBytes = 0;
     }
 
     void connectionClosed(long connection) {
@@ -116,11 +135,15 @@ final class PinnedListings {
         if (!(first instanceof ServerReply.ChildNames names) || !names.more()) {
             return first; // it is whole already, or refused
         }
-        if (byId.size() >= PINS_MAX) {
+        long held = byId.values().stream()
+                .filter(pin -> pin.connection == from.connection())
+                .count();
+        if (held >= PINS_MAX || !FairShare.admits(PEER_PINS_MAX, byId.size(), held, 1)) {
             return refused(
                     ErrorCode.LIMIT_REACHED,
                     request.path(),
-                    "this peer has its " + PINS_MAX + " pinned listings; try again later, or list without a pin");
+                    "too many pinned listings (at most " + PINS_MAX + " per connection and " + PEER_PINS_MAX
+                            + " per peer); try again later, or list without a pin");
         }
         Pin pin = new Pin(
                 ++pinsMade << 8 | context.config.ensemble().self().value(), // not to be taken for another peer's
@@ -160,13 +183,14 @@ final class PinnedListings {
     }
 
     private void changed(Pin pin, String name, boolean created) {
-        if (created) {
-            if (!pin.deleted.remove(name)) { // else it is there again, as far as names go
-                pin.created.add(name);
-            }
-        } else if (!pin.created.remove(name)) {
-            pin.deleted.add(name);
+        // A change that undoes an earlier one leaves nothing to remember.
+        boolean undone = (created ? pin.deleted : pin.created).remove(name);
+        if (!undone) {
+            (created ? pin.created : pin.deleted).add(name);
         }
+        long bytes = (undone ? -1L : 1L) * (NAME_OVERHEAD_BYTES + 2L * name.length());
+        pin.nameBytes += bytes;
+        nameBytes += bytes;
         if (pin.created.size() + pin.deleted.size() > PIN_CHANGES_MAX) {
             end(pin);
         }
@@ -180,6 +204,7 @@ final class PinnedListings {
 
     private void end(Pin pin) {
         byId.remove(pin.id);
+        nameBytes -= pin.nameBytes;
         List<Pin> there = byPath.get(pin.path);
         if (there != null && there.remove(pin) && there.isEmpty()) {
             byPath.remove(pin.path);
@@ -192,7 +217,7 @@ final class PinnedListings {
                 ErrorCode.PIN_ENDED,
                 request.path(),
                 "the pin is over: it holds for " + PIN_MILLIS_MAX / 1_000 + " s and " + PIN_CHANGES_MAX
-                        + " changes, at the connection it was made on; go on without it, or with a new one, "
+                        + " changes (fewer if memory is short), at the connection it was made on; go on without it, or with a new one, "
                         + (after == null ? "from the first name" : "after " + after));
     }
 

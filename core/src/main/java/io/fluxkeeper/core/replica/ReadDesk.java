@@ -3,6 +3,7 @@ package io.fluxkeeper.core.replica;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.memory.FairShare;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ClientRequest.ReadRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
@@ -48,6 +49,9 @@ final class ReadDesk implements Desk {
 
     /** At a leader: what is to be done once a quorum has confirmed that it still led when it was asked. */
     private final Map<Long, Runnable> proofs = new HashMap<>();
+
+    /** How many entries of {@link #asked} each connection has. */
+    private final Map<Long, Integer> askedByConnection = new HashMap<>();
 
     private long lastToken;
 
@@ -133,6 +137,11 @@ final class ReadDesk implements Desk {
     @Override
     public void connectionClosed(long connection) {
         pins.connectionClosed(connection);
+        // The host stops charging a closed connection for its reads, so none may stay behind.
+        waiting.connectionClosed(connection);
+        if (askedByConnection.remove(connection) != null) {
+            asked.values().removeIf(read -> read.from().connection() == connection);
+        }
     }
 
     @Override
@@ -144,7 +153,7 @@ final class ReadDesk implements Desk {
             if (oldest.getValue().deadlineTick() > context.tick) {
                 break;
             }
-            asked.remove(oldest.getKey());
+            removeAsked(oldest.getKey());
             late(oldest.getValue().from().handle());
         }
     }
@@ -199,7 +208,7 @@ final class ReadDesk implements Desk {
 
     /** At the asker: everything committed when it asked has this zxid or a lower one. */
     void answered(long token, Zxid zxid) {
-        Asked read = asked.remove(token);
+        Asked read = removeAsked(token);
         if (read == null) {
             return; // it came too late
         }
@@ -213,13 +222,29 @@ final class ReadDesk implements Desk {
     }
 
     private void askFirst(Caller from, ReadRequest request) {
-        if (size() >= context.config.bounds().waitingReadsMax()) {
+        if (!mayWait(from.connection())) {
             tooBusy(from.handle());
             return;
         }
         long token = ++lastToken;
         asked.put(token, new Asked(from, request, deadline()));
+        askedByConnection.merge(from.connection(), 1, Integer::sum);
         ask(token);
+    }
+
+    private @Nullable Asked removeAsked(long token) {
+        Asked read = asked.remove(token);
+        if (read != null) {
+            askedByConnection.computeIfPresent(
+                    read.from().connection(), (connection, count) -> count == 1 ? null : count - 1);
+        }
+        return read;
+    }
+
+    /** Whether the connection may have another waiting read. */
+    private boolean mayWait(long connection) {
+        int held = waiting.sizeOf(connection) + askedByConnection.getOrDefault(connection, 0) + room.sizeOf(connection);
+        return FairShare.admits(context.config.bounds().waitingReadsMax(), size(), held, 1);
     }
 
     private void ask(long token) {
@@ -237,7 +262,7 @@ final class ReadDesk implements Desk {
     }
 
     private void await(Caller from, ReadRequest request, Zxid atLeast, long deadlineTick) {
-        if (size() >= context.config.bounds().waitingReadsMax()) {
+        if (!mayWait(from.connection())) {
             tooBusy(from.handle());
             return;
         }
@@ -249,9 +274,9 @@ final class ReadDesk implements Desk {
     }
 
     private void answer(Caller from, ReadRequest request) {
-        if (room.isFor(from.connection()) || !room.mayCount(request)) {
+        if (room.isFor(from.connection()) || !room.mustWait(from.connection(), request)) {
             answerNow(from, request);
-        } else if (size() >= context.config.bounds().waitingReadsMax()) {
+        } else if (!mayWait(from.connection())) {
             tooBusy(from.handle());
         } else {
             room.await(from.connection(), () -> answerLate(from, request));

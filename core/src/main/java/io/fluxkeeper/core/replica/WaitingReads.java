@@ -37,10 +37,23 @@ final class WaitingReads {
     private final TreeMap<Zxid, Set<WaitingRead>> byZxid = new TreeMap<>();
     private final Map<SessionId, Set<WaitingRead>> bySession = new HashMap<>();
     private final TreeMap<Long, Set<WaitingRead>> byDeadline = new TreeMap<>();
+    private final Map<Long, Set<WaitingRead>> byConnection = new HashMap<>();
     private int size;
 
     int size() {
         return size;
+    }
+
+    int sizeOf(long connection) {
+        return byConnection.getOrDefault(connection, Set.of()).size();
+    }
+
+    /** Drops the connection's reads without a reply. */
+    void connectionClosed(long connection) {
+        for (WaitingRead read : List.copyOf(byConnection.getOrDefault(connection, Set.of()))) {
+            forget(read);
+            finish(read, dropped -> {});
+        }
     }
 
     /** Reads still filed under what they wait for; for tests. */
@@ -56,6 +69,9 @@ final class WaitingReads {
 
     void add(WaitingRead read, StateMachine state) {
         size++;
+        byConnection
+                .computeIfAbsent(read.from.connection(), connection -> new LinkedHashSet<>())
+                .add(read);
         byDeadline
                 .computeIfAbsent(read.deadlineTick, tick -> new LinkedHashSet<>())
                 .add(read);
@@ -136,6 +152,10 @@ final class WaitingReads {
         Set<WaitingRead> withIt = byDeadline.get(read.deadlineTick);
         if (withIt != null && withIt.remove(read) && withIt.isEmpty()) {
             byDeadline.remove(read.deadlineTick);
+        }
+        Set<WaitingRead> ofConnection = byConnection.get(read.from.connection());
+        if (ofConnection != null && ofConnection.remove(read) && ofConnection.isEmpty()) {
+            byConnection.remove(read.from.connection());
         }
         size--;
         then.accept(read);

@@ -30,11 +30,9 @@ final class CombinedReads {
     /** @param bytesMax that all answers together may take; what does not fit is refused */
     ServerReply all(ClientRequest.MultiRead request, int bytesMax) {
         List<ReadResult> results = new ArrayList<>(request.reads().size());
-        long left = bytesMax;
+        ReadAllowance allowance = new ReadAllowance(state, bytesMax, who);
         for (ReadOperation read : request.reads()) {
-            ReadResult result = ReadResult.of(state.read(read.alone(), (int) Math.max(0, left), who));
-            results.add(result);
-            left -= result.bytes();
+            results.add(ReadResult.of(allowance.read(read.alone())));
         }
         return new ServerReply.ManyRead(state.applied(), results);
     }

@@ -4,18 +4,24 @@ import static io.fluxkeeper.core.replica.ReplicaHarness.asks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.memory.FairShare;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.protocol.WriteStamp;
 import io.fluxkeeper.core.replica.contract.LineRequest;
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
+import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Answers are made no faster than they are taken. */
@@ -25,7 +31,8 @@ class AnswerRoomTest {
     private static final int BYTES = 1_000_000;
 
     /** So many of them fill the share of all connections. */
-    private static final int FULL = (int) (ReplicaConfig.Bounds.DEFAULT.answerBytesMax() / BYTES) + 1;
+    private static final int FULL =
+            (int) (FairShare.unreserved(ReplicaConfig.Bounds.DEFAULT.answerBytesMax()) / BYTES) + 1;
 
     private static final ClientRequest.ReadRequest GET_BIG = new ClientRequest.GetData(BIG, ReadStamp.NONE);
     private static final ClientRequest.ReadRequest GET_SMALL = new ClientRequest.GetData(SMALL, ReadStamp.NONE);
@@ -157,5 +164,122 @@ class AnswerRoomTest {
         assertThat(all.replies().stream().filter(ServerReply.Data.class::isInstance))
                 .hasSize((16 << 20) / BYTES);
         assertThat(((ServerReply.Refused) all.replies().get(999)).code()).isEqualTo(ErrorCode.REPLY_TOO_LARGE);
+    }
+
+    @Test
+    void aConnectionThatHoldsNothingGetsAnAnswerOfSomeKibibytesWhileOthersFillTheBudget() {
+        ZnodePath medium = new ZnodePath("/medium");
+        create(medium, 3_000);
+        for (int i = 0; i < 2 * FULL; i++) {
+            ask(100 + i, "full " + i, GET_BIG);
+        }
+        connect(2);
+
+        ask(1, "bystander", new ClientRequest.GetData(medium, ReadStamp.NONE));
+        inLine(2, "bystander in line", read(new ClientRequest.GetData(medium, ReadStamp.NONE)));
+        ask(100, "greedy", new ClientRequest.GetData(medium, ReadStamp.NONE));
+
+        assertThat(peer.reply("bystander")).isInstanceOf(ServerReply.Data.class);
+        assertThat(inLine()).contains("bystander in line");
+        assertThat(peer.reply("greedy")).isNull();
+    }
+
+    @Test
+    void aFewLongNamesAndALongAclWaitLikeAnyLargeAnswer() {
+        create(SMALL.child("n".repeat(2_000)), 0);
+        List<Acl> acl = IntStream.range(0, 50)
+                .mapToObj(i -> new Acl(Acl.READ, new Identity("ip", "127.0.1." + i)))
+                .toList();
+        ask(99, "set acl", new ClientRequest.Create("/acl", null, CreateMode.PERSISTENT, acl, null));
+        peer.deliverAll();
+
+        ask(1, "first", GET_BIG);
+        ask(1, "names", new ClientRequest.Children(SMALL, null, null, ReadStamp.NONE));
+        ask(1, "acl", new ClientRequest.GetAcl(new ZnodePath("/acl"), ReadStamp.NONE));
+
+        assertThat(peer.reply("names")).isNull();
+        assertThat(peer.reply("acl")).isNull();
+        taken(1);
+        assertThat(peer.reply("names")).isInstanceOf(ServerReply.ChildNames.class);
+        assertThat(peer.reply("acl")).isNotNull();
+    }
+
+    /** A listing returns its first name whatever the limit. */
+    @Test
+    void listingsOfOneLongNameDoNotExceedTheBoundTogether() {
+        create(SMALL.child("n".repeat(2_000)), 0);
+        connect(1);
+
+        inLine(
+                1,
+                "all",
+                new LineRequest.ReadAll(
+                        Collections.nCopies(20_000, new ClientRequest.Children(SMALL, null, null, ReadStamp.NONE))));
+
+        ServerReply all = peer.asked(ReplicaEffect.ReplyInLine.class).get(1).reply();
+        assertThat(all.readBytes()).isLessThanOrEqualTo((16L << 20) + 20_000L * ServerReply.READ_BYTES);
+    }
+
+    @Test
+    void listingsThatAreTooLargeArePacedByTicks() {
+        for (int i = 0; i < 600; i++) {
+            create(SMALL.child(i + "n".repeat(2_000)), 0);
+        }
+        int perTick = ScanThrottle.ZNODES_PER_TICK / ScanThrottle.ABANDONED_SCAN_ZNODES;
+        ClientRequest list = new ClientRequest.Children(SMALL, null, null, ReadStamp.NONE);
+
+        for (int i = 0; i <= perTick; i++) {
+            ask(1, "list " + i, list);
+        }
+        ask(2, "bystander", list);
+
+        assertThat(((ServerReply.Refused) peer.reply("list 0")).code()).isEqualTo(ErrorCode.REPLY_TOO_LARGE);
+        assertThat(peer.reply("list " + perTick)).isNull();
+        assertThat(peer.reply("bystander")).isNotNull();
+        peer.ticks(1);
+        assertThat(peer.reply("list " + perTick)).isNotNull();
+    }
+
+    @Test
+    void readsThatWaitForAZxidLeaveRoomForOtherConnectionsAndEndWithTheirOwn() {
+        ClientRequest never = new ClientRequest.Exists(SMALL, new ReadStamp(null, 0, Zxid.of(1_000, 1)));
+        int max = ReplicaConfig.Bounds.DEFAULT.waitingReadsMax();
+        peer.drain(IntStream.range(0, max)
+                .mapToObj(i -> asks(1, "greedy " + i, never))
+                .toArray(ReplicaInput[]::new));
+
+        ask(2, "bystander", never);
+        ask(2, "sync", new ClientRequest.Sync(ReadStamp.NONE));
+        assertThat(peer.reply("bystander")).isNull();
+        assertThat(((ServerReply.Refused) peer.reply("greedy " + (max - 1))).code())
+                .isEqualTo(ErrorCode.TOO_BUSY);
+
+        peer.drain(new ReplicaInput.ConnectionClosed(1));
+        assertThat(peer.replica.view().waitingReads()).isEqualTo(2);
+        peer.drain(new ReplicaInput.ConnectionClosed(2));
+        assertThat(peer.replica.view().waitingReads()).isZero();
+    }
+
+    @Test
+    void aLargeRecordedReplyIsRepeatedOnlySoOftenPerTick() {
+        WriteStamp stamp = new WriteStamp(peer.session(1), 1, 0);
+        Operation create = new Operation.Create("/" + "n".repeat(500), null, CreateMode.PERSISTENT_SEQUENTIAL, null);
+        ask(1, "multi", new ClientRequest.Multi(Collections.nCopies(1_000, create), stamp));
+        peer.deliverAll();
+        ClientRequest again = new ClientRequest.Delete(SMALL, Operation.ANY_VERSION, stamp);
+        int tooOften = (int) (ReplicaConfig.Bounds.DEFAULT.answerBytesMax() / 500_000);
+
+        for (int i = 0; i <= tooOften; i++) {
+            ask(1, "again " + i, again);
+        }
+
+        assertThat(peer.reply("again 0")).isInstanceOf(ServerReply.MultiDone.class);
+        assertThat(peer.reply("again " + tooOften))
+                .isInstanceOfSatisfying(
+                        ServerReply.Refused.class,
+                        refused -> assertThat(refused.code()).isEqualTo(ErrorCode.TOO_BUSY));
+        peer.ticks(1);
+        ask(1, "later", again);
+        assertThat(peer.reply("later")).isInstanceOf(ServerReply.MultiDone.class);
     }
 }

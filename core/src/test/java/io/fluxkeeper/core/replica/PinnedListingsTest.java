@@ -175,6 +175,33 @@ class PinnedListingsTest {
         assertThat(((ChildNames) page("a", 1, pin)).names()).containsExactly("b");
     }
 
+    @Test
+    void oneConnectionCannotTakeAllPins() {
+        children("a", "b", "c");
+        for (int i = 0; i < PinnedListings.PEER_PINS_MAX; i++) {
+            page(null, 1, NEW_PIN);
+        }
+
+        harness.drain(ReplicaHarness.asks(CONNECTION + 1, "bystander", request(PARENT, null, 1, NEW_PIN)));
+
+        assertThat(harness.reply("bystander")).isInstanceOf(ChildNames.class);
+    }
+
+    @Test
+    void longNamesEndThePinThatRemembersMost() {
+        children("a", "b", "c");
+        long busy = ((ChildNames) page(null, 1, NEW_PIN)).pin();
+        ask(create("/q"));
+        long quiet = ((ChildNames) ask(request(ZnodePath.ROOT, null, 1, NEW_PIN))).pin();
+
+        for (int i = 0; i < PinnedListings.NAME_BYTES_MAX / 6_000; i++) {
+            ask(create("/p/" + i + "n".repeat(3_000)));
+        }
+
+        assertRefused(page("a", 1, busy), ErrorCode.PIN_ENDED);
+        assertThat(ask(request(ZnodePath.ROOT, "p", 1, quiet))).isInstanceOf(ChildNames.class);
+    }
+
     private void children(String... names) {
         ask(create(PARENT.value()));
         for (String name : names) {

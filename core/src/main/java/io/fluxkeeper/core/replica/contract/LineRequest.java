@@ -206,7 +206,7 @@ public sealed interface LineRequest {
 
         @Override
         public boolean mayBeLarge(Predicate<ClientRequest.ReadRequest> read) {
-            return subject == Subject.EPHEMERALS;
+            return true; // a count of descendants is small but costly, and is paced in the same way
         }
     }
 

@@ -1,0 +1,52 @@
+package io.fluxkeeper.core.state;
+
+import io.fluxkeeper.core.protocol.ClientRequest;
+import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.znode.Identity;
+import java.util.List;
+
+/** Executes the reads of one request within one limit on the size of their results, and so on the work they cause. */
+public final class ReadAllowance {
+    /** A result of this size is about as large as its refusal would be. */
+    private static final int ALWAYS_RETURNED_BYTES = 128;
+
+    private final StateMachine state;
+    private final List<Identity> who;
+    private final int bytesMax;
+    private int left;
+
+    /**
+     * The limit for the next listing. A listing is found too large only after walking that many bytes of names, so each
+     * such refusal halves the limit: all refused listings together cost at most twice {@link #bytesMax}.
+     */
+    private int listingBytesMax;
+
+    /** @param who the identities of the client */
+    public ReadAllowance(StateMachine state, int bytesMax, List<Identity> who) {
+        this.state = state;
+        this.who = who;
+        this.bytesMax = bytesMax;
+        this.left = bytesMax;
+        this.listingBytesMax = bytesMax;
+    }
+
+    /** The result, or {@code REPLY_TOO_LARGE} if it does not fit into what the earlier reads have left. */
+    public ServerReply read(ClientRequest.ReadRequest request) {
+        boolean listing = request instanceof ClientRequest.Children;
+        ServerReply reply = state.read(request, listing ? Math.min(left, listingBytesMax) : left, who);
+        if (listing && reply instanceof ServerReply.Refused refused && refused.code() == ErrorCode.REPLY_TOO_LARGE) {
+            listingBytesMax /= 2;
+        }
+        long bytes = reply.readBytes();
+        // An ACL, and the first name of a listing, are read whatever the limit.
+        if (left < bytesMax && bytes > Math.max(left, ALWAYS_RETURNED_BYTES)) {
+            return ServerReply.Refused.of(
+                    state.applied(),
+                    ErrorCode.REPLY_TOO_LARGE,
+                    "the results of these reads exceed " + bytesMax + " bytes; send fewer reads in one request");
+        }
+        left = (int) Math.max(0, left - bytes);
+        return reply;
+    }
+}
