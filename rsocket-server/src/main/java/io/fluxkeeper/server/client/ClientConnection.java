@@ -154,8 +154,8 @@ final class ClientConnection implements RSocket, FrontConnection {
 
     /** The channel is closed. RSocket cancels what was open, which may come before this or after. */
     void closed() {
-        requests.close();
+        Runnable release = requests.close();
         connection.listener.port().remove(this);
-        connection.closed();
+        connection.closed(release);
     }
 }

@@ -3,9 +3,11 @@ package io.fluxkeeper.server.client;
 import io.fluxkeeper.core.protocol.ApiCodec;
 import io.fluxkeeper.link.KeepAlive;
 import io.fluxkeeper.link.LiveConnection;
+import io.fluxkeeper.server.front.Admission;
 import io.fluxkeeper.server.tls.PortTls;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.Future;
 import io.rsocket.ConnectionSetupPayload;
@@ -37,11 +39,14 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
     private final ClientServices services;
     private final Future<?> deadline;
     private boolean handshaking = true;
-    private @Nullable InetAddress admitted;
+    private final InetAddress address;
+    private final Admission.Ticket ticket;
     /** Written on the event loop; read by the replica's thread too, which says what it has for a stream. */
     private volatile @Nullable ClientConnection connection;
 
-    private ClientHandshake(Channel channel, ClientServices services) {
+    private ClientHandshake(Channel channel, InetAddress address, ClientServices services) {
+        this.address = address;
+        this.ticket = services.front().admission().ticket(address);
         this.channel = channel;
         this.services = services;
         this.deadline = channel.eventLoop()
@@ -51,8 +56,9 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
 
     /** When a channel was accepted, before anything is read. */
     static void begin(Channel channel, ClientServices services) {
-        if (services.front().admission().beginHandshake()) {
-            channel.attr(KEY).set(new ClientHandshake(channel, services));
+        if (channel.remoteAddress() instanceof InetSocketAddress remote
+                && services.front().admission().beginHandshake(remote.getAddress())) {
+            channel.attr(KEY).set(new ClientHandshake(channel, remote.getAddress(), services));
         } else {
             closeBeforeSetup(channel, services);
         }
@@ -92,18 +98,20 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
         ApiCodec.Format format = ApiCodec.Format.ofMimeType(setup.dataMimeType());
         String wrong = whatIsWrongWith(setup, keepAlive, format);
         if (wrong == null) {
-            InetAddress address = ((InetSocketAddress) channel.remoteAddress()).getAddress();
-            wrong = services.front().admission().enter(address);
-            admitted = wrong == null ? address : null;
+            wrong = ticket.enter(Admission.RSOCKET_CONNECTION_BYTES);
+        }
+        if (wrong == null && channel.pipeline().get(SslHandler.class) != null) {
+            wrong = ticket.chargeTls();
         }
         if (wrong != null || format == null) {
+            ticket.leave();
             services.metrics().rejectedSetup();
             LOG.debug("SETUP of {} refused: {}", channel.remoteAddress(), wrong);
             return Mono.error(new RejectedSetupException(String.valueOf(wrong)));
         }
         boolean composite = COMPOSITE.equalsIgnoreCase(setup.metadataMimeType());
         ClientConnection accepted = new ClientConnection(
-                new ConnectionServices(services, channel, gate, unsent, ApiCodec.of(format)), composite);
+                new ConnectionServices(services, channel, gate, unsent, ApiCodec.of(format), ticket), composite);
         connection = accepted;
         services.port().add(accepted);
         if (!channel.isActive()) { // closed() has been here already
@@ -162,7 +170,7 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
         if (handshaking) {
             handshaking = false;
             deadline.cancel(false);
-            services.front().admission().endHandshake();
+            services.front().admission().endHandshake(address);
         }
     }
 
@@ -173,10 +181,7 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
             over.closed();
             connection = null;
         }
-        if (admitted != null) {
-            services.front().admission().leave(admitted);
-            admitted = null;
-        }
+        ticket.leave();
     }
 
     @Override

@@ -38,6 +38,7 @@ final class ClientMetrics {
         this.watchItems = counter("watch.items", "Items sent on watches");
         gauge("connections", front.admission()::connections, "Connections that finished their SETUP");
         gauge("handshakes", front.admission()::handshakes, "Connections that have not finished their SETUP");
+        gauge("connection.bytes", front.admission()::bytes, "Estimated heap of open connections");
         gauge("unanswered.bytes", front.unanswered()::counted, "Bytes of requests that are not answered yet");
         gauge("unfinished.bytes", front.unfinished()::counted, "Bytes held by frames that have not come whole yet");
         gauge("subscriptions", front.port()::subscriptions, "Watches");

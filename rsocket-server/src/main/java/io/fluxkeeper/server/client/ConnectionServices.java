@@ -6,6 +6,7 @@ import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WatchItem;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.server.audit.AuditTrail;
+import io.fluxkeeper.server.front.Admission;
 import io.fluxkeeper.server.front.FrontPort;
 import io.fluxkeeper.server.front.Identities;
 import io.fluxkeeper.server.front.Outbox;
@@ -42,6 +43,7 @@ final class ConnectionServices {
     final ClientServices listener;
     final Channel channel;
     final UnsentBytes unsent;
+    final Admission.Ticket ticket;
     final Outbox outbox;
     final ReplicaLane lane;
     final MessageEncoder encoder;
@@ -51,7 +53,14 @@ final class ConnectionServices {
     private Runnable flushPipeline = () -> {};
     private boolean closing;
 
-    ConnectionServices(ClientServices listener, Channel channel, FrameGate gate, UnsentBytes unsent, ApiCodec codec) {
+    ConnectionServices(
+            ClientServices listener,
+            Channel channel,
+            FrameGate gate,
+            UnsentBytes unsent,
+            ApiCodec codec,
+            Admission.Ticket ticket) {
+        this.ticket = ticket;
         this.number = listener.port().nextNumber();
         this.listener = listener;
         this.channel = channel;
@@ -145,10 +154,10 @@ final class ConnectionServices {
         }
     }
 
-    /** The channel is closed. */
-    void closed() {
+    /** The channel is closed. @param dropped run when the replica has dropped the requests of this connection */
+    void closed(Runnable dropped) {
         closing = true;
-        lane.tell(new ReplicaInput.ConnectionClosed(number));
+        lane.close(number, dropped);
     }
 
     boolean isClosing() {

@@ -2,9 +2,12 @@ package io.fluxkeeper.server.client;
 
 import io.fluxkeeper.server.front.UnfinishedBytes;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.websocketx.BinaryWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.ContinuationWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.PingWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.PongWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocket13FrameDecoder;
 import io.netty.handler.codec.http.websocketx.WebSocketFrame;
 import java.util.ArrayList;
@@ -48,9 +51,23 @@ final class MessageDecoder extends WebSocket13FrameDecoder {
         super.decode(context, in, decoded);
         if (!decoded.isEmpty()) {
             WebSocketFrame whole = whole(context, (WebSocketFrame) decoded.remove(0));
-            if (whole != null) {
+            if (whole instanceof PingWebSocketFrame ping) {
+                answer(context, ping);
+            } else if (whole != null) {
                 out.add(whole);
             }
+        }
+    }
+
+    /**
+     * Reactor Netty would queue a pong for every ping, outside all accounting. A client that does not read gets none
+     * (RFC 6455, 5.5.3 allows skipping pings whose predecessors are not answered yet).
+     */
+    private static void answer(ChannelHandlerContext context, PingWebSocketFrame ping) {
+        if (context.channel().isWritable()) {
+            ChannelFuture unused = context.writeAndFlush(new PongWebSocketFrame(ping.content()));
+        } else {
+            ping.release();
         }
     }
 

@@ -24,6 +24,9 @@ final class PendingRequest implements ReplyHandle, Runnable {
     /** Of everything that belongs to the request. */
     final int bytes;
 
+    /** What it is charged while the replica has it. */
+    long cost;
+
     final long startNanos;
 
     /** Null if it belongs to no trace. */
@@ -166,7 +169,7 @@ final class PendingRequest implements ReplyHandle, Runnable {
         answer = PeerAnswers.complete(answer, request, desk.connection.listener);
         reply = null; // a second answer is none
         desk.answered(this, answer);
-        if (asker.isGone()) {
+        if (asker.isGone() || desk.connection.isClosing()) { // a large answer is not worth encoding then
             desk.unwanted(answer);
         } else {
             answer(answer);

@@ -10,6 +10,7 @@ import io.fluxkeeper.core.znode.Users;
 import io.fluxkeeper.server.audit.Oversight;
 import io.fluxkeeper.server.audit.SlowRequests;
 import io.fluxkeeper.server.front.FrontConnection;
+import io.fluxkeeper.server.front.RequestCost;
 import io.fluxkeeper.server.front.UnansweredBytes;
 import io.netty.buffer.ByteBuf;
 import java.net.InetSocketAddress;
@@ -33,6 +34,9 @@ final class RequestDesk {
 
     private int unanswered;
 
+    /** The one heartbeat that is not charged: a session must not expire because its own requests fill the budget. */
+    private @Nullable PendingRequest freeHeartbeat;
+
     /** Written on the event loop alone, read by anyone. */
     private final AtomicLong asked = new AtomicLong();
 
@@ -47,7 +51,7 @@ final class RequestDesk {
         this.client = client;
         this.connection = connection;
         this.listener = connection.listener;
-        this.unansweredBytes = listener.unanswered().new OfConnection();
+        this.unansweredBytes = listener.unanswered().open(connection.channel, connection::close);
         Oversight oversight = listener.front().oversight();
         this.slow = oversight.slow();
         this.observations = oversight.observations() == null ? null : new RequestObservations(oversight.observations());
@@ -116,6 +120,11 @@ final class RequestDesk {
         if (connection.unsent.isFull() && !(pending.request instanceof ClientRequest.Heartbeat)) {
             return Refusal.because(ErrorCode.TOO_BUSY, "this connection does not read what was sent to it");
         }
+        String noMemory = connection.ticket.chargeIdentities(connection.identities.known());
+        if (noMemory != null) {
+            connection.channel.eventLoop().execute(() -> connection.close(noMemory));
+            return Refusal.because(ErrorCode.TOO_BUSY, noMemory);
+        }
         if (pending.request instanceof ClientRequest.Authenticate proof) {
             if (proof.scheme().equals(Users.SCHEME)) {
                 return proveUser(pending, proof);
@@ -134,7 +143,13 @@ final class RequestDesk {
     }
 
     private ServerReply.@Nullable Refused pass(PendingRequest pending) {
-        if (!unansweredBytes.take(pending.bytes, pending.isNumbered())) {
+        boolean free = freeHeartbeat == null && pending.request instanceof ClientRequest.Heartbeat;
+        int identityBytes = connection.ticket.identityBytes();
+        pending.cost = free
+                ? 0
+                : (long) RequestCost.base(pending.bytes, identityBytes)
+                        + RequestCost.decoded(pending.request, identityBytes);
+        if (!unansweredBytes.take(pending.cost, pending.isNumbered())) {
             return Refusal.because(
                     ErrorCode.TOO_BUSY,
                     "this peer has " + listener.unanswered().counted()
@@ -143,8 +158,11 @@ final class RequestDesk {
         boolean opens = pending.request instanceof ClientRequest.OpenSession open && open.session() == null;
         byte[] password = opens ? listener.front().passwords().next() : NO_PASSWORD;
         if (!connection.offer(pending.input(password))) {
-            unansweredBytes.giveBack(pending.bytes, pending.isNumbered());
+            unansweredBytes.giveBack(pending.cost, pending.isNumbered());
             return Refusal.mailboxFull();
+        }
+        if (free) {
+            freeHeartbeat = pending;
         }
         unanswered++;
         if (audit != null) {
@@ -181,8 +199,11 @@ final class RequestDesk {
 
     /** The answer to an accepted request, which no longer counts, whether it is wanted or not. */
     void answered(PendingRequest pending, ServerReply answer) {
+        if (pending == freeHeartbeat) {
+            freeHeartbeat = null;
+        }
         unanswered--;
-        unansweredBytes.giveBack(pending.bytes, pending.isNumbered());
+        unansweredBytes.giveBack(pending.cost, pending.isNumbered());
         over(pending, answer);
     }
 
@@ -235,13 +256,14 @@ final class RequestDesk {
         }
     }
 
-    void close() {
-        unansweredBytes.close();
+    /** @return releases the memory of the requests, once the replica has dropped them */
+    Runnable close() {
         if (audit != null) {
             audit.closed();
         }
         if (observations != null) {
             observations.closed();
         }
+        return unansweredBytes.close();
     }
 }

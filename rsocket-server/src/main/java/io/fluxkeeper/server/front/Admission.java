@@ -1,59 +1,186 @@
 package io.fluxkeeper.server.front;
 
+import io.fluxkeeper.core.memory.FairShare;
+import io.fluxkeeper.core.znode.Identity;
 import java.net.InetAddress;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Counts connections, in total and by address. Used by all event loops, when a connection begins and when it ends. */
+/**
+ * Limits handshakes and connections, by number and by the memory they take. Addresses share the handshakes and the memory
+ * by {@link FairShare}. Used by all event loops, when a connection begins, authenticates or ends.
+ */
 public final class Admission {
+    /** The heap of an idle connection with a session, as measured, and its {@link UnansweredBytes#ALLOWANCE_BYTES}. */
+    public static final int RSOCKET_CONNECTION_BYTES = 14 << 10;
+
+    /** The same at ZooKeeper's port. */
+    public static final int ZOOKEEPER_CONNECTION_BYTES = 6 << 10;
+
+    /** What TLS adds to a connection. */
+    private static final int TLS_BYTES = 8 << 10;
+
+    /** The objects of an identity, without its characters. */
+    private static final int IDENTITY_OVERHEAD_BYTES = 64;
+
+    /** The sizes of connections include the identities of an ordinary client. */
+    private static final int INCLUDED_IDENTITY_BYTES = 512;
+
+    private static final class Usage {
+        int handshakes;
+        int connections;
+        long bytes;
+    }
+
     private final ClientLimits limits;
-    private final AtomicInteger handshakes = new AtomicInteger();
-    private final AtomicInteger connections = new AtomicInteger();
-    private final ConcurrentHashMap<InetAddress, Integer> byAddress = new ConcurrentHashMap<>();
+    private final long bytesMax;
+    private final Usage total = new Usage();
+    private final Map<InetAddress, Usage> byAddress = new HashMap<>();
 
     public Admission(ClientLimits limits) {
+        this(limits, limits.connectionBytesMax());
+    }
+
+    Admission(ClientLimits limits, long bytesMax) {
         this.limits = limits;
+        this.bytesMax = bytesMax;
     }
 
     /** @return false if too many have not completed their SETUP; then it is not counted */
-    public boolean beginHandshake() {
-        if (handshakes.incrementAndGet() > limits.handshakesMax()) {
-            handshakes.decrementAndGet();
-            return false;
+    public synchronized boolean beginHandshake(InetAddress address) {
+        boolean admitted = FairShare.admits(limits.handshakesMax(), total.handshakes, usageOf(address).handshakes, 1);
+        if (admitted) {
+            add(address, 1, 0, 0);
         }
-        return true;
+        return admitted;
     }
 
-    public void endHandshake() {
-        handshakes.decrementAndGet();
+    public synchronized void endHandshake(InetAddress address) {
+        add(address, -1, 0, 0);
     }
 
-    /** @return the reason for refusing it, which is then not counted; null to accept it */
-    public @Nullable String enter(InetAddress address) {
+    /** For one connection, which counts from {@link Ticket#enter} to {@link Ticket#leave}. */
+    public Ticket ticket(InetAddress address) {
+        return new Ticket(address);
+    }
+
+    public synchronized int connections() {
+        return total.connections;
+    }
+
+    public synchronized int handshakes() {
+        return total.handshakes;
+    }
+
+    /** The memory that connections are charged. */
+    public synchronized long bytes() {
+        return total.bytes;
+    }
+
+    private Usage usageOf(InetAddress address) {
+        Usage usage = byAddress.get(address);
+        return usage == null ? new Usage() : usage;
+    }
+
+    private synchronized void add(InetAddress address, int handshakes, int connections, long bytes) {
+        Usage own = byAddress.computeIfAbsent(address, any -> new Usage());
+        for (Usage usage : List.of(total, own)) {
+            usage.handshakes += handshakes;
+            usage.connections += connections;
+            usage.bytes += bytes;
+        }
+        if (own.handshakes == 0 && own.connections == 0) {
+            byAddress.remove(address);
+        }
+    }
+
+    /** @return the reason for refusing, in which case nothing is counted; null otherwise */
+    private synchronized @Nullable String take(InetAddress address, int connections, long bytes) {
+        Usage own = usageOf(address);
         int max = limits.connectionsMax();
-        if (connections.incrementAndGet() > max && max > 0) {
-            connections.decrementAndGet();
+        if (max > 0 && total.connections + connections > max) {
             return "this peer has reached its limit of " + max + " connections; try another peer";
         }
         int perAddressMax = limits.connectionsPerAddressMax();
-        if (byAddress.merge(address, 1, Integer::sum) > perAddressMax && perAddressMax > 0) {
-            leave(address);
+        if (perAddressMax > 0 && own.connections + connections > perAddressMax) {
             return "this address has reached its limit of " + perAddressMax + " connections to this peer";
         }
+        if (!FairShare.admits(bytesMax, total.bytes, own.bytes, bytes)) {
+            return "the memory for connections is used up (" + total.connections + " connections take " + total.bytes
+                    + " of " + bytesMax + " bytes); try another peer, or give this peer a larger heap";
+        }
+        add(address, 0, connections, bytes);
         return null;
     }
 
-    public void leave(InetAddress address) {
-        connections.decrementAndGet();
-        byAddress.computeIfPresent(address, (a, count) -> count == 1 ? null : count - 1);
-    }
+    /** What one connection is charged. Used on its event loop. Each charge returns why it is refused, or null. */
+    public final class Ticket {
+        private final InetAddress address;
+        private boolean entered;
+        private long bytes;
+        private List<Identity> measured = List.of();
+        private int identityBytes;
+        private int chargedIdentityBytes = INCLUDED_IDENTITY_BYTES;
 
-    public int connections() {
-        return connections.get();
-    }
+        private Ticket(InetAddress address) {
+            this.address = address;
+        }
 
-    public int handshakes() {
-        return handshakes.get();
+        public @Nullable String enter(int connectionBytes) {
+            String refused = take(address, 1, connectionBytes);
+            if (refused == null) {
+                entered = true;
+                bytes = connectionBytes;
+            }
+            return refused;
+        }
+
+        public @Nullable String chargeTls() {
+            return grow(TLS_BYTES);
+        }
+
+        /** Charges the identities that the client has added since the last call; nearly free if there are none. */
+        @SuppressWarnings("ReferenceEquality") // the list is replaced whenever it changes
+        public @Nullable String chargeIdentities(List<Identity> identities) {
+            if (identities != measured) {
+                measured = identities;
+                identityBytes = identities.stream()
+                        .mapToInt(each -> IDENTITY_OVERHEAD_BYTES
+                                + each.scheme().length()
+                                + each.id().length())
+                        .sum();
+            }
+            if (identityBytes <= chargedIdentityBytes) {
+                return null;
+            }
+            String refused = grow(2L * (identityBytes - chargedIdentityBytes)); // a character may take two bytes
+            if (refused == null) {
+                chargedIdentityBytes = identityBytes;
+            }
+            return refused;
+        }
+
+        /** The size of the identities that were charged last. */
+        public int identityBytes() {
+            return identityBytes;
+        }
+
+        private @Nullable String grow(long more) {
+            if (!entered) {
+                return null; // closed already
+            }
+            String refused = take(address, 0, more);
+            bytes += refused == null ? more : 0;
+            return refused;
+        }
+
+        public void leave() {
+            if (entered) {
+                entered = false;
+                add(address, 0, -1, -bytes);
+            }
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.front;
 
+import io.fluxkeeper.core.memory.MemoryBudgets;
 import io.fluxkeeper.core.protocol.ApiCodec;
 import io.fluxkeeper.link.KeepAlive;
 import io.netty.util.internal.PlatformDependent;
@@ -15,7 +16,7 @@ import java.time.Duration;
  * @param handshakesMax connections that have not finished their SETUP
  * @param setupTimeout from accepting a connection to its complete SETUP
  * @param requestsMax requests of one connection that are not answered yet, given up or not
- * @param unansweredBytesMax bytes of the larger of such requests, of all connections; the default is a share of the heap
+ * @param unansweredBytesMax memory of such requests, of all connections; the default is a share of the heap
  * @param unfinishedBytesMax bytes held by frames that have not come whole yet, of all connections; the default is a share
  *     of the direct memory, which they are in
  * @param watchBytesMax bytes that the watches of all connections take of the heap, about; the default is a share of it
@@ -42,8 +43,8 @@ public record ClientLimits(
         int streamBytesHigh,
         int unsentBytesHigh,
         int unsentBytesMax) {
-    /** Of the heap, for {@code unansweredBytesMax}: a write is there several times on its way to journal, store and peers. */
-    private static final int HEAP_SHARE = 32;
+    /** The least memory for connections: 2,000 native clients fit, whatever the heap. */
+    private static final long CONNECTION_BYTES_MIN = 32 << 20;
 
     /** Of the direct memory, for {@code unfinishedBytesMax}: what is sent, and other peers, need it too. */
     private static final int DIRECT_MEMORY_SHARE = 8;
@@ -58,7 +59,7 @@ public record ClientLimits(
             1_000,
             Duration.ofSeconds(5),
             2_048,
-            Math.max(4 << 20, Runtime.getRuntime().maxMemory() / HEAP_SHARE),
+            MemoryBudgets.ofThisJvm().requests(),
             Math.max(4 << 20, PlatformDependent.maxDirectMemory() / DIRECT_MEMORY_SHARE),
             Math.max(32 << 20, Runtime.getRuntime().maxMemory() / WATCH_HEAP_SHARE),
             Duration.ofMillis(500),
@@ -167,10 +168,20 @@ public record ClientLimits(
         return a.compareTo(b) > 0 ? a : b;
     }
 
-    /** Bytes of so many requests that are not answered yet, at most: with the small ones, which are not counted. */
+    /**
+     * The memory for open connections. An operator who sets {@code connectionsMax} has sized the heap for that many, so the
+     * budget grows to hold them.
+     */
+    public long connectionBytesMax() {
+        long share = Math.max(CONNECTION_BYTES_MIN, MemoryBudgets.ofThisJvm().connections());
+        return connectionsMax == DEFAULT.connectionsMax
+                ? share
+                : Math.max(share, 2L * connectionsMax * Admission.RSOCKET_CONNECTION_BYTES);
+    }
+
+    /** The most bytes that so many unanswered requests take: the budget, one oversized request, and the allowances. */
     public long unansweredBytesMaxOf(int requests) {
-        long one = Math.max(unansweredBytesMax, requestBytesMax); // one is let in, whatever its size
-        return one + (long) requests * UnansweredBytes.UNCOUNTED_BYTES_MAX;
+        return unansweredBytesMax + requestBytesMax + (long) requests * UnansweredBytes.ALLOWANCE_BYTES;
     }
 
     private static void within(String name, long value, long min, long max) {

@@ -54,6 +54,20 @@ public final class ReplicaLane {
         }
     }
 
+    /**
+     * Reports the end of the connection, behind everything that it asked.
+     *
+     * @param dropped run when the replica has dropped the connection's requests
+     */
+    public void close(long connection, Runnable dropped) {
+        Waiting end = new Closed(new ReplicaInput.ConnectionClosed(connection), mailbox, dropped);
+        if (offer(end.input())) {
+            end.told();
+        } else {
+            hold(end);
+        }
+    }
+
     /** Like {@link #tell}, for a request that found no room. */
     public void hold(Waiting waiting) {
         held.add(waiting);
@@ -81,5 +95,12 @@ public final class ReplicaLane {
     private record Fixed(ReplicaInput input) implements Waiting {
         @Override
         public void told() {}
+    }
+
+    private record Closed(ReplicaInput input, Mailbox mailbox, Runnable dropped) implements Waiting {
+        @Override
+        public void told() {
+            mailbox.afterClientInputs(dropped);
+        }
     }
 }

@@ -1,85 +1,208 @@
 package io.fluxkeeper.server.front;
 
+import io.fluxkeeper.core.memory.FairShare;
+import io.netty.channel.Channel;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
- * Limits the memory used by unanswered requests of all connections. Their number alone does not, as one may be a
- * thousand times as large as another. Used by all event loops.
+ * The budget for unanswered requests of all connections, measured by {@link RequestCost}. Used by all event loops.
+ *
+ * <p>Each connection has a small allowance of its own, which {@link Admission} charges with the connection. So a client
+ * that sends one small request at a time is never refused, and never touches shared state. Beyond that, a connection
+ * borrows from the budget: by {@link FairShare}, and no more than it leaves free for others.
  */
 public final class UnansweredBytes {
-    /**
-     * Requests up to this size are not counted: their number limits them well enough, and counting would cost two
-     * atomic operations each.
-     */
-    public static final int UNCOUNTED_BYTES_MAX = 1024;
+    /** Enough for one request of 1 KiB. */
+    public static final int ALLOWANCE_BYTES = 1_536;
+
+    /** A connection that has borrowed and reads nothing for so long, while others are refused, is closed. */
+    static final Duration STALL = Duration.ofSeconds(20);
+
+    /** While the budget is ample, connections borrow this much ahead, to save an atomic operation per request. */
+    private static final int CHUNK_BYTES = 8 << 10;
+
+    private static final long SWEEP_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final long max;
-    private final AtomicLong bytes = new AtomicLong();
+    private final LongSupplier nanoTime;
+    private final AtomicLong borrowed = new AtomicLong();
+    private final Set<OfConnection> open = ConcurrentHashMap.newKeySet();
+    private final AtomicLong sweptNanos;
 
     public UnansweredBytes(long max) {
+        this(max, System::nanoTime);
+    }
+
+    UnansweredBytes(long max, LongSupplier nanoTime) {
         this.max = max;
+        this.nanoTime = nanoTime;
+        this.sweptNanos = new AtomicLong(nanoTime.getAsLong() - SWEEP_NANOS);
     }
 
-    /** The bytes currently counted. */
+    /** The bytes that connections have borrowed. */
     public long counted() {
-        return bytes.get();
+        return borrowed.get();
     }
 
-    /** A lone request is always accepted, or a large one might never be. */
-    private boolean take(int size) {
-        long before;
-        do {
-            before = bytes.get();
-            if (before > 0 && before + size > max) {
-                return false;
-            }
-        } while (!bytes.compareAndSet(before, before + size));
-        return true;
+    /** @param close closes the connection with a reason; called on the channel's event loop */
+    public OfConnection open(Channel channel, Consumer<String> close) {
+        OfConnection account = new OfConnection(channel, close);
+        open.add(account);
+        return account;
     }
 
-    /** The share of one connection; used on its event loop. */
+    /**
+     * A request may be larger than the budget. It is charged five eighths at most, and so is admitted only while a
+     * quarter at most is in use: there is one such request at a time, and it leaves the reserve alone.
+     */
+    private long capped(long cost) {
+        return Math.min(cost, ALLOWANCE_BYTES + max / 8 * 5);
+    }
+
+    private boolean admits(long used, long held, long wanted) {
+        boolean small = held <= Math.max(FairShare.smallHolding(max), CHUNK_BYTES);
+        return FairShare.admits(max, used, held, wanted) && (small || held + wanted <= max - used - wanted);
+    }
+
+    /**
+     * Reads that wait for their client to read earlier replies could hold the budget for ever. Runs only while
+     * connections are being refused, at most once a second.
+     */
+    private void closeStalledBorrower() {
+        long now = nanoTime.getAsLong();
+        long before = sweptNanos.get();
+        if (now - before < SWEEP_NANOS || !sweptNanos.compareAndSet(before, now)) {
+            return;
+        }
+        boolean continues = now - before < STALL.toNanos() / 2;
+        List<OfConnection> stalled =
+                open.stream().filter(each -> each.isStalled(now, continues)).toList();
+        if (stalled.stream().mapToLong(each -> each.credit).sum() >= max / 4) {
+            stalled.stream().max(Comparator.comparingLong(each -> each.credit)).ifPresent(OfConnection::evict);
+        }
+    }
+
+    /** The account of one connection; used on its event loop. */
     public final class OfConnection {
-        /** Bytes of requests that end with the connection. */
-        private long taken;
+        private final Channel channel;
+        private final Consumer<String> close;
+
+        /** The cost of its unanswered requests. */
+        private long held;
+
+        /** The part of {@link #held} that the replica keeps even if the connection ends. */
+        private long outliving;
+
+        /** Borrowed from the budget. Read by the sweep. */
+        private volatile long credit;
+
+        /** When the sweep last found it reading, or holding little. */
+        private volatile long healthyNanos = nanoTime.getAsLong();
 
         private boolean closed;
 
-        /**
-         * @param outlives whether the replica executes it even if its connection ends
-         * @return whether there was room
-         */
-        public boolean take(int size, boolean outlives) {
-            if (size <= UNCOUNTED_BYTES_MAX || closed && !outlives) { // of a closed one nothing gets to the replica
-                return true;
-            }
-            boolean room = UnansweredBytes.this.take(size);
-            taken += room && !outlives ? size : 0;
-            return room;
+        private OfConnection(Channel channel, Consumer<String> close) {
+            this.channel = channel;
+            this.close = close;
         }
 
-        /** As {@link #take}, for who waits for room: it leaves a quarter to those who are refused without any. */
-        public boolean takePatiently(int size) {
-            boolean spare = bytes.get() < max - max / 4;
-            return (size <= UNCOUNTED_BYTES_MAX || spare) && take(size, false);
+        /**
+         * @param outlives whether the replica executes the request even if its connection ends
+         * @return whether there was room
+         */
+        public boolean take(long cost, boolean outlives) {
+            long size = capped(cost);
+            long missing = held + size - ALLOWANCE_BYTES - credit;
+            if (closed || (missing > 0 && !borrow(missing))) {
+                return false;
+            }
+            held += size;
+            outliving += outlives ? size : 0;
+            return true;
+        }
+
+        /** As {@link #take}, for a client that waits for room: it leaves a quarter to clients that would be refused. */
+        public boolean takePatiently(long cost) {
+            long needed = held + capped(cost) - ALLOWANCE_BYTES;
+            if (needed > credit && needed > FairShare.smallHolding(max) && borrowed.get() >= max - max / 4) {
+                closeStalledBorrower();
+                return false;
+            }
+            return take(cost, false);
+        }
+
+        private boolean borrow(long missing) {
+            while (true) {
+                long used = borrowed.get();
+                if (!admits(used, credit, missing)) {
+                    if (credit <= FairShare.smallHolding(max)) {
+                        closeStalledBorrower();
+                    }
+                    return false;
+                }
+                long wanted = missing < CHUNK_BYTES && used + CHUNK_BYTES <= max / 4 ? CHUNK_BYTES : missing;
+                if (borrowed.compareAndSet(used, used + wanted)) {
+                    setCredit(credit + wanted);
+                    return true;
+                }
+            }
         }
 
         /** An accepted request has been answered, or did not reach the replica. */
-        public void giveBack(int size, boolean outlives) {
-            if (size > UNCOUNTED_BYTES_MAX && (outlives || !closed)) {
-                taken -= outlives ? 0 : size;
-                bytes.addAndGet(-size);
+        public void giveBack(long cost, boolean outlives) {
+            if (closed && !outlives) {
+                return; // released by close()
+            }
+            long size = capped(cost);
+            held -= size;
+            outliving -= outlives ? size : 0;
+            long needed = Math.max(0, held - ALLOWANCE_BYTES);
+            long spare = credit - needed;
+            if (spare > 0 && (needed == 0 || spare > 2 * CHUNK_BYTES)) {
+                setCredit(needed);
+                borrowed.addAndGet(-spare);
             }
         }
 
+        private void setCredit(long bytes) {
+            credit = bytes;
+        }
+
         /**
-         * When a connection ends, the replica drops its writes without a number and never answers them. So everything
-         * but the numbered writes is released here, and not again when it is answered.
+         * The replica drops the requests of a closed connection without answering them, except for numbered writes.
+         *
+         * @return releases the dropped requests; to be run once, on any thread, when the replica has dropped them
          */
-        public void close() {
-            if (!closed) {
-                closed = true;
-                bytes.addAndGet(-taken);
+        public Runnable close() {
+            closed = true;
+            open.remove(this);
+            held = outliving;
+            long dropped = credit - Math.max(0, held - ALLOWANCE_BYTES);
+            setCredit(credit - dropped);
+            return () -> borrowed.addAndGet(-dropped);
+        }
+
+        /** @param continues whether the previous sweep was recent, so that its findings still count */
+        private boolean isStalled(long now, boolean continues) {
+            if (!continues || credit <= FairShare.smallHolding(max) || channel.isWritable()) {
+                healthyNanos = now;
             }
+            return now - healthyNanos >= STALL.toNanos();
+        }
+
+        private void evict() {
+            open.remove(this);
+            channel.eventLoop()
+                    .execute(
+                            () -> close.accept(
+                                    "this connection does not read its replies, and other clients need the memory that its requests hold"));
         }
     }
 }

@@ -24,4 +24,12 @@ public interface Mailbox {
 
     /** A client's request. @return false when the lane is full: answer {@code TOO_BUSY}, nothing was taken */
     boolean client(ReplicaInput input);
+
+    /**
+     * Runs the task once the replica has handled all inputs that {@link #client} has accepted so far. Never refused. The
+     * default is for a mailbox that does not queue.
+     */
+    default void afterClientInputs(Runnable task) {
+        task.run();
+    }
 }

@@ -70,6 +70,12 @@ public final class ReplicaMailbox implements Mailbox {
         return offer(clients, input);
     }
 
+    @Override
+    public void afterClientInputs(Runnable task) {
+        clients.put(new Marker(task));
+        wakeUp.run();
+    }
+
     private boolean offer(QueueLane lane, ReplicaInput input) {
         boolean taken = lane.offer(input);
         if (taken) {
@@ -170,8 +176,13 @@ public final class ReplicaMailbox implements Mailbox {
         abstract int serve(int quota, Consumer<ReplicaInput> handler);
     }
 
+    /** A task that keeps its place among the inputs of a lane. */
+    private record Marker(Runnable task) {}
+
     private static final class QueueLane extends Lane {
-        private final ConcurrentLinkedQueue<ReplicaInput> queue = new ConcurrentLinkedQueue<>();
+        /** Inputs and markers; wrapping each input would cost an allocation per request. */
+        private final ConcurrentLinkedQueue<Object> queue = new ConcurrentLinkedQueue<>();
+
         private final int max;
 
         QueueLane(int max) {
@@ -188,17 +199,26 @@ public final class ReplicaMailbox implements Mailbox {
             return true;
         }
 
+        void put(Marker marker) {
+            size.incrementAndGet();
+            queue.add(marker);
+        }
+
         @Override
         int serve(int quota, Consumer<ReplicaInput> handler) {
             int count = 0;
             while (count < quota) {
-                ReplicaInput input = queue.poll();
+                Object input = queue.poll();
                 if (input == null) {
                     break; // a producer that has counted itself and not yet put in will wake us
                 }
                 tookOne();
-                handler.accept(input);
-                count++;
+                if (input instanceof Marker marker) {
+                    marker.task().run();
+                } else {
+                    handler.accept((ReplicaInput) input);
+                    count++;
+                }
             }
             return count;
         }

@@ -22,8 +22,12 @@ final class FrameReader extends ByteToMessageDecoder {
 
     /** Where frames go. */
     interface Gate {
-        /** Whether a frame of that size may come now; if not, {@link #readOn} is called when it may. */
-        boolean admits(int bytes);
+        /**
+         * Whether the next frame may come now; if not, {@link #readOn} is called when it may.
+         *
+         * @param in holds the frame behind its length, and must stay as it is
+         */
+        boolean admits(ByteBuf in, int offset, int bytes);
 
         /** The client sends nothing more, and all that it sent has come. */
         void inputOver();
@@ -126,7 +130,7 @@ final class FrameReader extends ByteToMessageDecoder {
                     + " bytes (zookeeper.requestBytesMax, which is jute.maxbuffer here), not " + length);
         }
         if (in.readableBytes() - LENGTH_BYTES >= length) {
-            waits = !gate.admits(length);
+            waits = !gate.admits(in, in.readerIndex() + LENGTH_BYTES, length);
             if (!waits) {
                 begun = true;
                 in.skipBytes(LENGTH_BYTES);

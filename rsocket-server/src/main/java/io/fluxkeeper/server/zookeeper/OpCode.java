@@ -45,5 +45,21 @@ final class OpCode {
         return operation == AUTH || operation == SASL || operation == PING || operation == CLOSE;
     }
 
+    /** Whether it has a list, so that its decoded form may be many times its bytes. Decoding it changes nothing. */
+    static boolean hasList(int operation) {
+        return switch (operation) {
+            case CREATE,
+                    CREATE_2,
+                    CREATE_CONTAINER,
+                    CREATE_TTL,
+                    SET_ACL,
+                    MULTI,
+                    MULTI_READ,
+                    SET_WATCHES,
+                    SET_WATCHES_2 -> true;
+            default -> false;
+        };
+    }
+
     private OpCode() {}
 }

@@ -56,14 +56,13 @@ final class RequestReader {
     }
 
     /** @throws MalformedFrameException if it is none */
-    UnansweredRequest read(JuteReader in) {
-        int bytes = in.left();
+    UnansweredRequest read(JuteReader in, int baseCost) {
         int xid = in.readInt();
         int operation = in.readInt();
         if (operation == OpCode.MULTI) {
-            return multi(xid, in, bytes);
+            return multi(xid, in, baseCost);
         } else if (operation == OpCode.MULTI_READ) {
-            return multiRead(xid, in, bytes);
+            return multiRead(xid, in, baseCost);
         }
         String path = hasPath(operation) ? in.readString() : "";
         LineRequest request;
@@ -73,7 +72,7 @@ final class RequestReader {
             request = new LineRequest.Refuse(refused.code, path);
         }
         return new UnansweredRequest(
-                connection, xid, operation, request, path, List.of(), List.of(), -1, bytes, System.nanoTime());
+                connection, xid, operation, request, path, List.of(), List.of(), -1, baseCost, System.nanoTime());
     }
 
     private static boolean hasPath(int operation) {
@@ -187,7 +186,7 @@ final class RequestReader {
     }
 
     /** All of it is read, whatever is wrong with one of them: the answer lists each. */
-    private UnansweredRequest multi(int xid, JuteReader in, int bytes) {
+    private UnansweredRequest multi(int xid, JuteReader in, int baseCost) {
         List<Integer> kinds = new ArrayList<>();
         List<String> paths = new ArrayList<>();
         List<Operation> wanted = new ArrayList<>();
@@ -218,11 +217,11 @@ final class RequestReader {
                 List.copyOf(kinds),
                 paths,
                 failed,
-                bytes,
+                baseCost,
                 System.nanoTime());
     }
 
-    private UnansweredRequest multiRead(int xid, JuteReader in, int bytes) {
+    private UnansweredRequest multiRead(int xid, JuteReader in, int baseCost) {
         List<Integer> kinds = new ArrayList<>();
         List<ClientRequest.ReadRequest> wanted = new ArrayList<>();
         LineRequest.@Nullable Refuse refused = null;
@@ -249,7 +248,7 @@ final class RequestReader {
                 List.copyOf(kinds),
                 List.of(),
                 -1,
-                bytes,
+                baseCost,
                 System.nanoTime());
     }
 }

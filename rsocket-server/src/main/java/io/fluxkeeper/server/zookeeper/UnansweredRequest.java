@@ -4,6 +4,7 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.replica.contract.LineRequest;
 import io.fluxkeeper.core.replica.contract.ReplyHandle;
+import io.fluxkeeper.server.front.RequestCost;
 import java.util.List;
 
 /**
@@ -14,7 +15,7 @@ import java.util.List;
  * @param operations those of a multi, in order; empty for others
  * @param paths of those that change something
  * @param failedOperation of a multi that was refused before it was handed in; -1 for none
- * @param bytes of its frame
+ * @param baseCost from {@link RequestCost#base}
  */
 record UnansweredRequest(
         ZooKeeperConnection connection,
@@ -25,9 +26,14 @@ record UnansweredRequest(
         List<Integer> operations,
         List<String> paths,
         int failedOperation,
-        int bytes,
+        int baseCost,
         long startNanos)
         implements ReplyHandle {
+    /** What it is charged until it is answered. */
+    long cost() {
+        return baseCost + RequestCost.decoded(request, operations.size());
+    }
+
     /** The path that it is about, the first of several; empty for none. */
     String subject() {
         return paths.isEmpty() ? path : paths.get(0);

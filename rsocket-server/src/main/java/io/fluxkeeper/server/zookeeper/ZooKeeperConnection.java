@@ -9,10 +9,12 @@ import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.watch.WatchedEvent;
 import io.fluxkeeper.server.audit.AuditTrail;
 import io.fluxkeeper.server.audit.SlowRequests;
+import io.fluxkeeper.server.front.Admission;
 import io.fluxkeeper.server.front.FrontConnection;
 import io.fluxkeeper.server.front.Identities;
 import io.fluxkeeper.server.front.Outbox;
 import io.fluxkeeper.server.front.ReplicaLane;
+import io.fluxkeeper.server.front.RequestCost;
 import io.fluxkeeper.server.front.RequestTimers;
 import io.fluxkeeper.server.front.UnansweredBytes;
 import io.fluxkeeper.server.tls.PortTls;
@@ -22,6 +24,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -46,6 +49,9 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     /** How long to wait before looking again whether there is memory for a request. */
     private static final long ROOM_RETRY_MILLIS = 5;
 
+    /** The wait doubles up to this, so that thousands of waiting connections do not keep the event loops busy. */
+    private static final long ROOM_RETRY_MILLIS_MAX = 80;
+
     private final long number;
     private final long sinceMillis = System.currentTimeMillis();
     private final Channel channel;
@@ -59,6 +65,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     private final Outflow out;
     private final ReplicaLane lane;
     private final UnansweredBytes.OfConnection unansweredBytes;
+    private final Admission.Ticket ticket;
     private final FrameReader frames;
     private final @Nullable LineAudit audit;
     private final Future<?> deadline;
@@ -69,7 +76,18 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     private boolean inputOver;
     private boolean closing;
     private boolean awaitsRoom;
+    private boolean retryScheduled;
+    private long retryMillis = ROOM_RETRY_MILLIS;
     private boolean provesUser;
+
+    /** {@link RequestCost#base} of the frame at the gate, or of the one that has just passed it. */
+    private int baseCost;
+
+    /** The whole cost of the frame at the gate; 0 until it is known. */
+    private long cost;
+
+    /** The frame that has just passed the gate, if it was decoded there. */
+    private @Nullable UnansweredRequest decoded;
 
     /** The last request that is read, since its client has not proved what it has to. */
     private @Nullable UnansweredRequest turnedAway;
@@ -78,8 +96,9 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     private volatile int unanswered;
     private volatile ServerReply.@Nullable SessionOpened session;
 
-    ZooKeeperConnection(Channel channel, ZooKeeperServices services) {
+    ZooKeeperConnection(Channel channel, ZooKeeperServices services, Admission.Ticket ticket) {
         super(Object.class);
+        this.ticket = ticket;
         this.number = services.front().port().nextNumber();
         this.channel = channel;
         this.services = services;
@@ -95,7 +114,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         this.outbox = services.front().port().outboxOf(channel.eventLoop());
         this.out = new Outflow(number, channel, services, outbox, this::readOn);
         this.lane = new ReplicaLane(channel.eventLoop(), services.front().mailbox(), this::readOn);
-        this.unansweredBytes = services.front().unanswered().new OfConnection();
+        this.unansweredBytes = services.front().unanswered().open(channel, this::abort);
         this.frames = new FrameReader(
                 services.settings().requestBytesMax(),
                 this,
@@ -177,7 +196,8 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
             traffic.received();
             if (connecting) {
                 JuteReader in = new JuteReader(frame);
-                UnansweredRequest asked = reader.read(in);
+                UnansweredRequest asked = decoded == null ? reader.read(in, baseCost) : decoded;
+                decoded = null;
                 byte[] userProof = reader.takeUserProof();
                 if (!OpCode.isOfAnybody(asked.operation())
                         && !services.front().access().letsIn(identities.known())) {
@@ -210,7 +230,11 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     private void connect(JuteReader frame) {
         connecting = true;
         identities.certified(PortTls.subject(channel));
-        int bytes = frame.left();
+        String noMemory = channel.pipeline().get(SslHandler.class) == null ? null : ticket.chargeTls();
+        if (noMemory != null) {
+            abort(noMemory);
+            return;
+        }
         frame.readInt(); // the protocol's version, always 0
         Zxid seen = new Zxid(Math.max(0, frame.readLong()));
         int timeout = Math.max(1, frame.readInt());
@@ -225,7 +249,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
                 opens ? null : new SessionId(wanted),
                 opens || password == null ? services.front().passwords().next() : password);
         ask(
-                new UnansweredRequest(this, 0, 0, connect, "", List.of(), List.of(), -1, bytes, System.nanoTime()),
+                new UnansweredRequest(this, 0, 0, connect, "", List.of(), List.of(), -1, baseCost, System.nanoTime()),
                 connect);
     }
 
@@ -284,6 +308,16 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         }
     }
 
+    /** A list of all connections is large, and is made at once; so it is charged until the connection ends. */
+    private void answerWord(String word, String answer) {
+        if (unansweredBytes.take(answer.length(), false)) {
+            closing = true;
+            out.sayAndClose(answer);
+        } else {
+            refuseWord(word, "the memory for requests is used up; try again later");
+        }
+    }
+
     private void refuseWord(Object word, String why) {
         closing = true;
         out.sayAndClose(word + " is not executed because " + why + ".\n");
@@ -319,29 +353,57 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     }
 
     @Override
-    public boolean admits(int bytes) {
-        boolean admitted = mayRead() && hasMemory(bytes);
+    public boolean admits(ByteBuf in, int offset, int bytes) {
+        boolean admitted = mayRead() && chargeIdentities() && chargeRequest(in, offset, bytes);
         if (!admitted) {
             frames.autoRead(false); // what comes behind it stays with the client
         }
         return admitted;
     }
 
-    /** Takes it, or looks again soon. */
-    private boolean hasMemory(int bytes) {
-        boolean room = unansweredBytes.takePatiently(bytes);
-        if (!room) {
-            awaitsRoom = true;
+    private boolean chargeIdentities() {
+        String noMemory = ticket.chargeIdentities(identities.known());
+        if (noMemory != null) {
+            abort(noMemory);
+        }
+        return noMemory == null;
+    }
+
+    /** A frame that has to wait does so as bytes: its decoded form, which gave its cost, is dropped. */
+    private boolean chargeRequest(ByteBuf in, int offset, int bytes) {
+        UnansweredRequest request = null;
+        if (cost == 0) {
+            baseCost = RequestCost.base(bytes, ticket.identityBytes());
+            boolean hasList =
+                    connected && bytes >= 2 * Integer.BYTES && OpCode.hasList(in.getInt(offset + Integer.BYTES));
+            request = hasList ? reader.read(new JuteReader(in.slice(offset, bytes)), baseCost) : null;
+            cost = request == null ? baseCost : request.cost();
+        }
+        if (!unansweredBytes.takePatiently(cost)) {
+            awaitRoom();
+            return false;
+        }
+        decoded = request;
+        cost = 0;
+        retryMillis = ROOM_RETRY_MILLIS;
+        return true;
+    }
+
+    private void awaitRoom() {
+        awaitsRoom = true;
+        if (!retryScheduled) {
+            retryScheduled = true;
             Future<?> unused = channel.eventLoop()
                     .schedule(
                             () -> {
+                                retryScheduled = false;
                                 awaitsRoom = false;
                                 readOn();
                             },
-                            ROOM_RETRY_MILLIS,
+                            retryMillis,
                             TimeUnit.MILLISECONDS);
+            retryMillis = Math.min(ROOM_RETRY_MILLIS_MAX, 2 * retryMillis);
         }
-        return room;
     }
 
     void readOn() {
@@ -376,11 +438,11 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
 
     void answered(UnansweredRequest asked, ServerReply reply, Zxid applied) {
         setUnanswered(unanswered - 1);
-        unansweredBytes.giveBack(asked.bytes(), false);
+        unansweredBytes.giveBack(asked.cost(), false);
+        awaitsRoom = false; // its own answers make room
         if (reply instanceof ServerReply.Overview overview) {
             int port = ((InetSocketAddress) channel.localAddress()).getPort();
-            closing = true;
-            out.sayAndClose(FourLetterWords.answer(asked.path(), overview, services, port));
+            answerWord(asked.path(), FourLetterWords.answer(asked.path(), overview, services, port));
             return;
         }
         measure(asked, reply, traffic.answered(asked, applied));
@@ -436,11 +498,10 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
 
     private void refuseSasl(Zxid applied) {
         if (sasl == null) {
-            LOG.warn(
-                    "the client at {} wants to prove its name by SASL, for which this peer has no access.jaas: it is refused;"
-                            + " configure that, or run the client without a Client section in its JAAS configuration, or"
-                            + " with -Dzookeeper.sasl.client=false",
-                    channel.remoteAddress());
+            services.warn("the client at " + channel.remoteAddress()
+                    + " wants to prove its name by SASL, for which this peer has no access.jaas: it is refused;"
+                    + " configure that, or run the client without a Client section in its JAAS configuration, or"
+                    + " with -Dzookeeper.sasl.client=false");
         }
         out.answer(writer.notAuthenticated(applied), new ServerReply.Synced(applied));
     }
@@ -476,9 +537,13 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     }
 
     private void abort(String reason) {
-        LOG.info("the connection of {} is closed: {}", channel.remoteAddress(), reason);
+        logClosing(reason);
         closing = true;
         out.abort();
+    }
+
+    private void logClosing(@Nullable String reason) {
+        services.closings().log("the connection of " + channel.remoteAddress() + " is closed: " + reason);
     }
 
     // ---- its end
@@ -487,12 +552,12 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     public void channelInactive(ChannelHandlerContext context) {
         closing = true;
         deadline.cancel(false);
-        unansweredBytes.close();
         if (audit != null) {
             audit.closed();
         }
-        services.closed(this, channel);
-        lane.tell(new ReplicaInput.ConnectionClosed(number)); // behind everything that was asked
+        services.closed(this);
+        ticket.leave();
+        lane.close(number, unansweredBytes.close());
         context.fireChannelInactive();
     }
 
@@ -500,7 +565,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         Throwable why = cause instanceof DecoderException && cause.getCause() != null ? cause.getCause() : cause;
         if (why instanceof MalformedFrameException) {
-            LOG.info("the connection of {} is closed: {}", channel.remoteAddress(), why.getMessage());
+            logClosing(why.getMessage());
         } else if (why instanceof IOException) {
             LOG.debug("the connection of {} broke: {}", channel.remoteAddress(), why.getMessage());
         } else {

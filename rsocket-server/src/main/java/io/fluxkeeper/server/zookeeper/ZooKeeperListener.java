@@ -2,8 +2,10 @@ package io.fluxkeeper.server.zookeeper;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.server.config.HostPort;
+import io.fluxkeeper.server.front.Admission;
 import io.fluxkeeper.server.front.FrontServices;
 import io.fluxkeeper.server.front.RequestTimers;
+import io.fluxkeeper.server.front.ThrottledLog;
 import io.fluxkeeper.server.loop.PeerMeters;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -14,6 +16,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 import reactor.core.publisher.Mono;
 import reactor.netty.Connection;
 import reactor.netty.DisposableServer;
@@ -26,6 +29,9 @@ public final class ZooKeeperListener {
 
     private final ZooKeeperServices services;
     private final LoopResources loops;
+
+    /** The protocol cannot tell a client why it is refused, so the operator needs it in the log. */
+    private final ThrottledLog refusals = new ThrottledLog(LOG, Level.WARN);
 
     /** @param meters for the times of requests */
     public ZooKeeperListener(FrontServices front, ZooKeeperSettings settings, PeerMeters meters, LoopResources loops) {
@@ -67,13 +73,15 @@ public final class ZooKeeperListener {
 
     private void serve(Connection connection) {
         Channel channel = connection.channel();
-        String refused = services.front().admission().enter(((InetSocketAddress) channel.remoteAddress()).getAddress());
+        Admission.Ticket ticket =
+                services.front().admission().ticket(((InetSocketAddress) channel.remoteAddress()).getAddress());
+        String refused = ticket.enter(Admission.ZOOKEEPER_CONNECTION_BYTES);
         if (refused != null) {
-            LOG.debug("refused a connection from {}: {}", channel.remoteAddress(), refused);
+            refusals.log("Refused a ZooKeeper client at " + channel.remoteAddress() + ": " + refused);
             ChannelFuture unused = channel.close();
             return;
         }
-        ZooKeeperConnection client = new ZooKeeperConnection(channel, services);
+        ZooKeeperConnection client = new ZooKeeperConnection(channel, services, ticket);
         services.opened(client);
         connection.addHandlerLast("zookeeper.frames", client.frames()).addHandlerLast("zookeeper.connection", client);
         client.readOn();

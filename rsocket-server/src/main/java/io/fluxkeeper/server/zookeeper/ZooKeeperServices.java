@@ -2,15 +2,15 @@ package io.fluxkeeper.server.zookeeper;
 
 import io.fluxkeeper.server.front.FrontServices;
 import io.fluxkeeper.server.front.RequestTimers;
-import io.netty.channel.Channel;
+import io.fluxkeeper.server.front.ThrottledLog;
 import io.netty.util.internal.PlatformDependent;
-import java.net.InetSocketAddress;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * What the connections of this port share.
@@ -20,6 +20,7 @@ import org.slf4j.LoggerFactory;
  * @param connections those that are open
  * @param builtOn when this program was built
  * @param startNanos when this port was opened
+ * @param closings logs why connections are closed
  * @param warnedNanos when a warning was last logged that may come often
  */
 record ZooKeeperServices(
@@ -31,6 +32,7 @@ record ZooKeeperServices(
         UnsentEvents unsentEvents,
         String builtOn,
         long startNanos,
+        ThrottledLog closings,
         AtomicLong warnedNanos) {
     private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperServices.class);
 
@@ -52,6 +54,7 @@ record ZooKeeperServices(
                 new UnsentEvents(PlatformDependent.maxDirectMemory() / EVENTS_SHARE),
                 BuildDate.read(),
                 System.nanoTime(),
+                new ThrottledLog(LoggerFactory.getLogger(ZooKeeperConnection.class), Level.INFO),
                 new AtomicLong(System.nanoTime() - WARNING_INTERVAL_NANOS));
     }
 
@@ -81,11 +84,10 @@ record ZooKeeperServices(
         front.port().add(connection);
     }
 
-    void closed(ZooKeeperConnection connection, Channel channel) {
+    void closed(ZooKeeperConnection connection) {
         if (connections.remove(connection)) {
             ended.add(connection.traffic());
         }
         front.port().remove(connection);
-        front.admission().leave(((InetSocketAddress) channel.remoteAddress()).getAddress());
     }
 }

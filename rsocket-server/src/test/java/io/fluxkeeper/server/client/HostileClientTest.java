@@ -426,4 +426,13 @@ class HostileClientTest {
     private double counter(String name) {
         return server.meters.get("fluxkeeper.client." + name).counter().count();
     }
+
+    @Test
+    void aWebSocketPingIsAnswered() throws Exception {
+        try (RawClient raw = new RawClient(server.listening.webSocketAddress())) {
+            raw.upgrade().webSocketFrame(0x89, 6, "ping\r\n".getBytes(UTF_8));
+
+            assertThat(raw.readLine()).isEqualTo("\u008a\u0006ping");
+        }
+    }
 }

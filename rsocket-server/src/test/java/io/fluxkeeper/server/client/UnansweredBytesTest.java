@@ -3,6 +3,7 @@ package io.fluxkeeper.server.client;
 import static io.fluxkeeper.server.client.ApiServer.ask;
 import static io.fluxkeeper.server.client.ApiServer.refusal;
 import static io.fluxkeeper.server.client.ApiServer.request;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -11,9 +12,12 @@ import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.server.front.ClientLimits;
+import io.fluxkeeper.server.front.UnansweredBytes;
 import io.rsocket.Payload;
 import io.rsocket.RSocket;
 import java.time.Duration;
+import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -44,7 +48,7 @@ class UnansweredBytesTest {
         client.requestResponse(write(60_000)).subscribe();
         ReplicaInput.Requested first = taken(1).get(0);
         long counted = counted();
-        assertThat(counted).isBetween(60_000L, 61_000L);
+        assertThat(counted).isBetween(60_000L - UnansweredBytes.ALLOWANCE_BYTES, 61_000L);
 
         ServerReply.Refused refused = refusal(other.requestResponse(write(60_000)));
         assertThat(refused.code()).isEqualTo(ErrorCode.TOO_BUSY);
@@ -67,7 +71,7 @@ class UnansweredBytesTest {
     }
 
     @Test
-    void smallOnesAreTakenAndNotCounted() {
+    void oneSmallRequestAtATimeIsAlwaysTaken() {
         client.requestResponse(write(2 * BYTES_MAX)).subscribe();
         taken(1);
         long counted = counted();
@@ -119,6 +123,54 @@ class UnansweredBytesTest {
 
         server.mailbox.drain(out -> out.reply(numbered.handle(), new ServerReply.Synced(ZXID)));
         await().until(() -> counted() == 0);
+    }
+
+    @Test
+    void manySmallRequestsAreChargedAndLeaveRoomForAnotherConnection() {
+        for (int i = 0; i < BYTES_MAX / 900; i++) {
+            client.requestResponse(write(900)).onErrorComplete().subscribe();
+        }
+
+        assertThat(refusal(client.requestResponse(write(900))).code()).isEqualTo(ErrorCode.TOO_BUSY);
+        assertThat(counted()).isBetween(BYTES_MAX / 4L, BYTES_MAX / 2L);
+        server.mailbox.answer(requested -> new ServerReply.Synced(ZXID));
+        other.requestResponse(write(20_000)).block(ApiServer.SOON);
+        ask(client, "session.heartbeat", "{\"session\":\"7\"}");
+    }
+
+    @Test
+    void aListIsChargedAsDecoded() {
+        String reads = String.join(",", Collections.nCopies(300, "{\"read\":\"get\",\"path\":\"/\"}"));
+
+        client.requestResponse(request("znode.reads", "{\"reads\":[" + reads + "]}"))
+                .onErrorComplete()
+                .subscribe();
+
+        taken(1);
+        assertThat(counted()).isGreaterThan(4L * reads.length());
+    }
+
+    /** Each write is logged with all identities of its client. */
+    @Test
+    void identitiesAreChargedToTheConnectionAndToEachRequest() {
+        server.mailbox.answer(requested -> new ServerReply.Synced(ZXID));
+        double before =
+                server.meters.get("fluxkeeper.client.connection.bytes").gauge().value();
+        for (int i = 0; i < 20; i++) {
+            String proof = Base64.getEncoder().encodeToString((i + "n".repeat(900) + ":secret").getBytes(UTF_8));
+            ask(client, "auth", "{\"scheme\":\"digest\",\"proof\":\"" + proof + "\"}");
+        }
+        holdAnswers();
+
+        client.requestResponse(write(4)).onErrorComplete().subscribe();
+
+        taken(21);
+        assertThat(counted()).isGreaterThan(16_000);
+        assertThat(server.meters
+                        .get("fluxkeeper.client.connection.bytes")
+                        .gauge()
+                        .value())
+                .isGreaterThan(before + 18_000);
     }
 
     private static Payload write(int bytes) {

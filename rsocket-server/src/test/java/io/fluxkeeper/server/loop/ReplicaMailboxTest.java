@@ -188,4 +188,17 @@ class ReplicaMailboxTest {
     private static ReplicaInput input(long number) {
         return new ReplicaInput.Cancelled(number);
     }
+
+    @Test
+    void aTaskRunsBehindTheClientInputsBeforeItEvenIfTheLaneIsFull() {
+        ReplicaMailbox mailbox = mailbox(new MailboxBounds(10, 2, 100, 10));
+        mailbox.client(input(1));
+        mailbox.client(input(2));
+
+        mailbox.afterClientInputs(() -> handled.add("task"));
+
+        assertThat(drain(mailbox)).isEqualTo(2);
+        assertThat(handled).containsExactly("1", "2", "task");
+        assertThat(mailbox.isEmpty()).isTrue();
+    }
 }

@@ -95,7 +95,7 @@ class FrameFuzzTest {
         try {
             RequestReader reader =
                     new RequestReader(null, new Identities(InetAddress.getLoopbackAddress(), Operators.NONE));
-            assertThat(reader.read(new JuteReader(frame)).request()).isNotNull();
+            assertThat(reader.read(new JuteReader(frame), 0).request()).isNotNull();
             requests++;
         } finally {
             frame.release();

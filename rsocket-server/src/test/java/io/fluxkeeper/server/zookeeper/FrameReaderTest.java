@@ -26,7 +26,7 @@ class FrameReaderTest {
             0xfffff,
             new FrameReader.Gate() {
                 @Override
-                public boolean admits(int bytes) {
+                public boolean admits(ByteBuf in, int offset, int bytes) {
                     return room-- > 0;
                 }
 
@@ -45,7 +45,7 @@ class FrameReaderTest {
     static FrameReader reader(EmbeddedChannel channel, IntPredicate admits) {
         FrameReader.Gate gate = new FrameReader.Gate() {
             @Override
-            public boolean admits(int bytes) {
+            public boolean admits(ByteBuf in, int offset, int bytes) {
                 return admits.test(bytes);
             }
 

@@ -1,0 +1,94 @@
+package io.fluxkeeper.server.front;
+
+import io.fluxkeeper.core.protocol.ClientRequest;
+import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.replica.contract.LineRequest;
+import io.fluxkeeper.core.watch.Registrations;
+import io.fluxkeeper.core.znode.Acl;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Estimates the memory that an unanswered request holds. Its bytes on the wire are only a part: a list decodes to about
+ * ten times its bytes, and each write is logged with all identities of its client.
+ */
+public final class RequestCost {
+    /** The objects that carry any request to the replica and back. */
+    private static final int REQUEST_BYTES = 256;
+
+    /** A decoded operation, condition, read or ACL entry. */
+    private static final int ENTRY_BYTES = 128;
+
+    private static final int STRING_BYTES = 48;
+
+    /** A page of clients is made at once, however slowly it is read. */
+    private static final int CLIENT_PAGE_BYTES = 256 << 10;
+
+    private RequestCost() {}
+
+    /** @param identityBytes from {@link Admission.Ticket#identityBytes} */
+    public static int base(int wireBytes, int identityBytes) {
+        return REQUEST_BYTES + wireBytes + identityBytes;
+    }
+
+    /** What the decoded request adds to {@link #base}. @param request null if it could not be decoded */
+    public static int decoded(@Nullable ClientRequest request, int identityBytes) {
+        if (request instanceof ClientRequest.Create create) {
+            return ofAcl(create.acl(), identityBytes);
+        } else if (request instanceof ClientRequest.SetAcl set) {
+            return ofAcl(set.acl(), identityBytes);
+        } else if (request instanceof ClientRequest.Multi multi) {
+            return ofOperations(multi.operations(), identityBytes);
+        } else if (request instanceof ClientRequest.When when) {
+            return when.when().size() * ENTRY_BYTES
+                    + ofOperations(when.then(), identityBytes)
+                    + ofOperations(when.otherwise(), identityBytes);
+        } else if (request instanceof ClientRequest.MultiRead reads) {
+            return reads.reads().size() * ENTRY_BYTES;
+        }
+        return request instanceof ClientRequest.ListClients ? CLIENT_PAGE_BYTES : 0;
+    }
+
+    /**
+     * The same for ZooKeeper's protocol.
+     *
+     * @param entries of a multi, which are kept for its reply even if it is refused
+     */
+    public static long decoded(LineRequest request, int entries) {
+        long bytes = (long) entries * ENTRY_BYTES;
+        if (request instanceof LineRequest.Write write) {
+            for (int i = 0; i < write.operations().size(); i++) {
+                bytes += ofAcl(write.operations().get(i).newAcl(), 0); // auth has been expanded already
+            }
+        } else if (request instanceof LineRequest.Restore restore) {
+            Registrations.Watched paths = restore.watched();
+            long count = (long) paths.data().size()
+                    + paths.absent().size()
+                    + paths.children().size()
+                    + paths.persistent().size()
+                    + paths.recursive().size();
+            bytes += count * STRING_BYTES;
+        }
+        return bytes;
+    }
+
+    private static int ofOperations(List<Operation> operations, int identityBytes) {
+        int bytes = operations.size() * ENTRY_BYTES;
+        for (Operation operation : operations) {
+            bytes += ofAcl(operation.newAcl(), identityBytes);
+        }
+        return bytes;
+    }
+
+    /** An entry of the scheme {@code auth} stands for the client's identities, up to the size limit of an ACL. */
+    private static int ofAcl(@Nullable List<Acl> acl, int identityBytes) {
+        if (acl == null) {
+            return 0;
+        }
+        int bytes = Math.min(identityBytes, 2 * Operation.ACL_CHARACTERS_MAX);
+        for (Acl entry : acl) {
+            bytes += ENTRY_BYTES + entry.identity().id().length();
+        }
+        return bytes;
+    }
+}

@@ -1,0 +1,64 @@
+package io.fluxkeeper.server.front;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxkeeper.core.znode.Identity;
+import io.netty.util.NetUtil;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class AdmissionTest {
+    private static final InetAddress GREEDY = NetUtil.createInetAddressFromIpAddressString("127.0.0.1");
+    private static final InetAddress OTHER = NetUtil.createInetAddressFromIpAddressString("127.0.0.2");
+    private static final ClientLimits ANY_PER_ADDRESS =
+            ClientLimits.DEFAULT.withConnectionsMax(ClientLimits.DEFAULT.connectionsMax(), 0);
+
+    private static List<Admission.Ticket> fill(Admission admission) {
+        List<Admission.Ticket> tickets = new ArrayList<>();
+        for (Admission.Ticket next = admission.ticket(GREEDY);
+                next.enter(Admission.RSOCKET_CONNECTION_BYTES) == null;
+                next = admission.ticket(GREEDY)) {
+            tickets.add(next);
+        }
+        return tickets;
+    }
+
+    @Test
+    void oneAddressCannotTakeAllHandshakes() {
+        Admission admission = new Admission(ClientLimits.DEFAULT);
+        for (int i = 0; i < ClientLimits.DEFAULT.handshakesMax(); i++) {
+            admission.beginHandshake(GREEDY);
+        }
+
+        assertThat(admission.beginHandshake(GREEDY)).isFalse();
+        assertThat(admission.beginHandshake(OTHER)).isTrue();
+    }
+
+    @Test
+    void connectionsAreLimitedByTheirMemoryAndOneAddressCannotTakeItAll() {
+        Admission admission = new Admission(ANY_PER_ADDRESS, 32 << 20);
+
+        List<Admission.Ticket> tickets = fill(admission);
+
+        assertThat(tickets).hasSizeBetween(2_000, 2_500);
+        assertThat(admission.ticket(GREEDY).enter(Admission.RSOCKET_CONNECTION_BYTES))
+                .contains("memory for connections", "larger heap");
+        assertThat(tickets.get(0).chargeIdentities(List.of(new Identity("digest", "n".repeat(1_000)))))
+                .contains("memory for connections");
+        Admission.Ticket other = admission.ticket(OTHER);
+        assertThat(other.enter(Admission.RSOCKET_CONNECTION_BYTES)).isNull();
+        assertThat(other.chargeTls()).isNull();
+        other.leave();
+        tickets.forEach(Admission.Ticket::leave);
+        assertThat(admission.bytes()).isZero();
+        assertThat(admission.connections()).isZero();
+    }
+
+    @Test
+    void aConfiguredNumberOfConnectionsFitsWhateverTheHeap() {
+        assertThat(fill(new Admission(ClientLimits.DEFAULT.withConnectionsMax(50_000, 0))))
+                .hasSize(50_000);
+    }
+}

@@ -1,0 +1,112 @@
+package io.fluxkeeper.server.front;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxkeeper.core.memory.FairShare;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+/** The rules by which connections share {@link UnansweredBytes}. */
+class RequestBudgetTest {
+    private static final int MAX = 8 << 20;
+
+    private long nanos;
+    private final UnansweredBytes budget = new UnansweredBytes(MAX, () -> nanos);
+    private final List<String> closed = new ArrayList<>();
+
+    private UnansweredBytes.OfConnection connect() {
+        return budget.open(new EmbeddedChannel(), closed::add);
+    }
+
+    private static void fill(UnansweredBytes.OfConnection connection, int cost) {
+        boolean taken = true;
+        while (taken) {
+            taken = connection.take(cost, false);
+        }
+    }
+
+    @Test
+    void oneConnectionLeavesRoomForTheLargestRequestOfAnother() {
+        fill(connect(), 300);
+
+        assertThat(connect().take(ClientLimits.DEFAULT.requestBytesMax(), false))
+                .isTrue();
+    }
+
+    @Test
+    void anyNumberOfConnectionsLeavesRoomForOneSmallRequest() {
+        for (int i = 0; i < 3_000; i++) {
+            fill(connect(), 300);
+        }
+
+        assertThat(budget.counted()).isBetween(FairShare.unreserved(MAX), (long) MAX);
+        assertThat(connect().take(UnansweredBytes.ALLOWANCE_BYTES, false)).isTrue();
+    }
+
+    @Test
+    void oneOversizedRequestAtATimeIsTakenBesideSmallOnes() {
+        assertThat(connect().take(100_000, false)).isTrue();
+
+        assertThat(connect().take(2L * MAX, false)).isTrue();
+
+        assertThat(connect().take(2L * MAX, false)).isFalse();
+        assertThat(connect().take(100_000, false)).isTrue();
+    }
+
+    @Test
+    void aClosedConnectionIsChargedUntilTheReplicaHasDroppedItsRequests() {
+        UnansweredBytes.OfConnection connection = connect();
+        connection.take(1 << 20, false);
+
+        Runnable dropped = connection.close();
+
+        assertThat(budget.counted()).isPositive();
+        dropped.run();
+        assertThat(budget.counted()).isZero();
+    }
+
+    @Test
+    void everythingIsReturnedInWhateverOrderRequestsEnd() {
+        record Request(int cost, boolean outlives) {}
+        SplittableRandom random = new SplittableRandom(49);
+        for (int round = 0; round < 200; round++) {
+            UnansweredBytes.OfConnection connection = connect();
+            List<Request> pending = new ArrayList<>();
+            for (int step = 0; step < 100; step++) {
+                Request request = new Request(random.nextInt(1 << random.nextInt(8, 25)), random.nextBoolean());
+                if (random.nextInt(3) == 0 && !pending.isEmpty()) {
+                    Request done = pending.remove(random.nextInt(pending.size()));
+                    connection.giveBack(done.cost(), done.outlives());
+                } else if (connection.take(request.cost(), request.outlives())) {
+                    pending.add(request);
+                }
+                assertThat(budget.counted()).isBetween(0L, (long) MAX);
+            }
+            connection.close().run();
+            pending.forEach(done -> connection.giveBack(done.cost(), done.outlives()));
+            assertThat(budget.counted()).isZero();
+        }
+    }
+
+    @Test
+    void aBorrowerThatReadsNothingIsClosedOnceOthersHaveBeenRefusedForLong() {
+        EmbeddedChannel jammed = new EmbeddedChannel();
+        jammed.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
+        fill(budget.open(jammed, closed::add), 300);
+        fill(connect(), 300);
+        UnansweredBytes.OfConnection victim = connect();
+
+        for (int second = 0; second <= UnansweredBytes.STALL.toSeconds(); second++) {
+            assertThat(closed).isEmpty();
+            assertThat(victim.take(2 << 20, false)).isFalse();
+            jammed.runPendingTasks();
+            nanos += Duration.ofSeconds(1).toNanos();
+        }
+
+        assertThat(closed).singleElement().asString().contains("does not read");
+    }
+}
