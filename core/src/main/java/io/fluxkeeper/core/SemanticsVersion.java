@@ -54,6 +54,9 @@ public final class SemanticsVersion {
     /** From it on a state file may have blocks of the change log that are newer than its state. */
     public static final int BLOCKS_AHEAD = 5;
 
+    /** From this version on, the recorded replies of all sessions together are limited. */
+    public static final int REPLY_EVICTION = 6;
+
     /** The setting that says which one is in force; it rises and never falls. */
     public static final String SETTING = "semanticsVersion";
 
@@ -61,6 +64,6 @@ public final class SemanticsVersion {
 
     /** The newest that this program knows; it knows all before. */
     public static int known() {
-        return VALUES_IN_JOURNAL;
+        return REPLY_EVICTION;
     }
 }

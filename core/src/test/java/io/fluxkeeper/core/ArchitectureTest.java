@@ -134,6 +134,7 @@ class ArchitectureTest {
                 "valuestore",
                 "state",
                 "backup",
+                "admission",
                 "replica");
         for (int i = 0; i < order.size(); i++) {
             String[] later = order.subList(i + 1, order.size()).stream()

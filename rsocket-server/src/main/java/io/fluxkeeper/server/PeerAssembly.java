@@ -19,6 +19,7 @@ import io.fluxkeeper.core.journal.DataDirectoryException;
 import io.fluxkeeper.core.journal.DiskFiles;
 import io.fluxkeeper.core.journal.JournalApart;
 import io.fluxkeeper.core.journal.JournalSettings;
+import io.fluxkeeper.core.memory.MemoryBudgets;
 import io.fluxkeeper.core.replica.Replica;
 import io.fluxkeeper.core.replica.contract.FoldBounds;
 import io.fluxkeeper.core.replica.contract.PeerAccess;
@@ -247,12 +248,16 @@ final class PeerAssembly implements PeerParts {
         long freshEnsembleId = random.nextLong() >>> 1 | 1; // positive
         if (config.consensus() == Algorithm.MULTI_PAXOS) {
             PaxosLimits limits = PaxosLimits.DEFAULT.withHistory(
-                    config.historyEntriesKept(), HistoryShare.bytesKept(), HistoryShare.bytesPinnedMax());
+                    config.historyEntriesKept(),
+                    MemoryBudgets.ofThisJvm().history(),
+                    MemoryBudgets.ofThisJvm().historyDuringTransfer());
             RandomGenerator waits = new SplittableRandom(random.nextLong()); // a SecureRandom may block
             return new MultiPaxos(ensemble, paxosTiming(config), log, limits, founders, freshEnsembleId, waits);
         }
         ZabLimits limits = ZabLimits.DEFAULT.withHistory(
-                config.historyEntriesKept(), HistoryShare.bytesKept(), HistoryShare.bytesPinnedMax());
+                config.historyEntriesKept(),
+                MemoryBudgets.ofThisJvm().history(),
+                MemoryBudgets.ofThisJvm().historyDuringTransfer());
         return new Zab(ensemble, zabTiming(config), log, limits, founders, freshEnsembleId);
     }
 

@@ -439,6 +439,11 @@ final class RunningPeer implements ReplicaListener {
     }
 
     @Override
+    public void limitReached(String message) {
+        LOG.warn("peer {}: {}", config.id(), message);
+    }
+
+    @Override
     public void quotaReached(String path, String what) {
         LOG.warn("peer {}: the quota of {} {}", config.id(), path, what);
     }

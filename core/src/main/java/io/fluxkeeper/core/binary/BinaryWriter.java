@@ -77,6 +77,18 @@ public final class BinaryWriter {
         return writeBytes(value == null ? null : value.getBytes(StandardCharsets.UTF_8));
     }
 
+    /** The length of a text in UTF-8. */
+    public static int utf8Length(String text) {
+        int bytes = text.length();
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (c >= 0x80) {
+                bytes += c < 0x800 || Character.isSurrogate(c) ? 1 : 2;
+            }
+        }
+        return bytes;
+    }
+
     /** Overwrites an int written before, for lengths known only at the end. */
     public void setInt(int position, int value) {
         if (position < 0 || position + 4 > size) {

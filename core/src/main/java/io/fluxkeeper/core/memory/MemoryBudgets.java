@@ -1,7 +1,11 @@
 package io.fluxkeeper.core.memory;
 
+import java.util.LinkedHashMap;
+import java.util.Map;
+
 /**
- * The default size of every memory budget of a peer, in bytes. {@code rsocket-server/docs/memory.md} explains them.
+ * The default size of every memory budget of a peer, in bytes. From {@link #HEAP_MIN} on, they add up to less than the heap.
+ * {@code rsocket-server/docs/memory.md} explains them.
  *
  * @param heap the maximum heap
  */
@@ -9,8 +13,50 @@ public record MemoryBudgets(long heap) {
 
     private static final long MIB = 1 << 20;
 
+    /** The smallest heap that holds all budgets. */
+    public static final long HEAP_MIN = 256 * MIB;
+
+    /** The initial value of the ensemble's setting {@code replyBytesTotalMax}. */
+    private static final long RECORDED_REPLIES = 8 * MIB;
+
+    /** The default of {@code replica.changeLogMemory}. */
+    private static final long CHANGE_LOG = 8 * MIB;
+
+    /** MVStore's page cache. */
+    private static final long STORE_CACHE = 4 * MIB;
+
+    /** Classes, threads and fixed buffers of an idle peer. */
+    private static final long BASELINE = 16 * MIB;
+
+    /** Budgets that do not shrink with the heap are paid for by the tree. */
+    private static final long TREE_DEDUCTION = 64 * MIB;
+
     public static MemoryBudgets ofThisJvm() {
         return new MemoryBudgets(Runtime.getRuntime().maxMemory());
+    }
+
+    /** Znodes. Less than half of the heap, because a peer holds two trees while it receives a snapshot. */
+    public long tree() {
+        return Math.max(heap / 8, heap / 8 * 3 - TREE_DEDUCTION);
+    }
+
+    /** The smallest heap whose {@link #tree} budget holds a tree of this size. */
+    public static long heapFor(long treeBytes) {
+        return (treeBytes + TREE_DEDUCTION + 2) / 3 * 8;
+    }
+
+    /** Room beyond the tree's budget, for locks and administration. */
+    public static long treeReserve(long treeBudget) {
+        return Math.min(8 * MIB, treeBudget / 8);
+    }
+
+    public long sessions() {
+        return Math.max(8 * MIB, heap / 32);
+    }
+
+    /** Recorded replies, while the semantics version is too old to evict them. */
+    public long unevictedReplies() {
+        return Math.max(RECORDED_REPLIES, heap / 64);
     }
 
     /** Watches and observations, at all ports together. */
@@ -31,5 +77,58 @@ public record MemoryBudgets(long heap) {
     /** The state that a peer keeps for each open connection. */
     public long connections() {
         return Math.max(8 * MIB, heap / 16);
+    }
+
+    /** The large values that were used last. */
+    public long valueCache() {
+        return Math.min(64 * MIB, heap / 16);
+    }
+
+    /** Log entries that are kept for returning peers. */
+    public long history() {
+        return Math.min(32 * MIB, heap / 8);
+    }
+
+    /** The same, while a peer receives a snapshot. Clients cannot cause that, so it is not part of {@link #all}. */
+    public long historyDuringTransfer() {
+        return Math.min(256 * MIB, heap / 4);
+    }
+
+    /** Changed rows that the replica has not passed to the store. Execution pauses at this size. */
+    public long dirtyRows() {
+        return 8 * MIB;
+    }
+
+    /** Changed rows that wait for the store's thread. */
+    public long storeQueue() {
+        return Math.max(8 * MIB, heap / 32);
+    }
+
+    /** Changed rows that the store commits at once. */
+    public long storeCommit() {
+        return Math.min(16 * MIB, storeQueue());
+    }
+
+    /** The buffer through which the store commits: at least half as large again as a commit. */
+    public long storeBuffer() {
+        return Math.min(24 * MIB, Math.max(16 * MIB, heap / 16));
+    }
+
+    /** Everything that a serving peer holds when all budgets are full, by name. */
+    public Map<String, Long> all() {
+        Map<String, Long> all = new LinkedHashMap<>();
+        all.put("tree", tree() + treeReserve(tree()));
+        all.put("sessions", sessions());
+        all.put("recorded replies", RECORDED_REPLIES);
+        all.put("watches", watches());
+        all.put("connections", connections());
+        all.put("requests", 2 * requests()); // once decoded, and once as a transaction
+        all.put("responses", responses());
+        all.put("value cache", valueCache());
+        all.put("change log", CHANGE_LOG);
+        all.put("history", history());
+        all.put("store", dirtyRows() + storeQueue() + storeCommit() + storeBuffer() + STORE_CACHE);
+        all.put("baseline", BASELINE);
+        return all;
     }
 }

@@ -3,6 +3,7 @@ package io.fluxkeeper.core.replica;
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.memory.MemoryBudgets;
 import io.fluxkeeper.core.protocol.WriteStamp;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.state.Applied;
@@ -17,6 +18,12 @@ import java.util.List;
  * peer executes.
  */
 final class Deliveries {
+
+    /**
+     * A small transaction can change far more rows than its size suggests, so execution pauses when this many bytes wait to be
+     * passed to the store.
+     */
+    private static final long SLICE_BYTES = MemoryBudgets.ofThisJvm().dirtyRows();
 
     private final ReplicaContext context;
     private final LeaderDesk leaderDesk;
@@ -34,6 +41,11 @@ final class Deliveries {
 
     /** Of the drain before. */
     private List<Entry> due = new ArrayList<>();
+
+    /** Whether the last slice left entries unexecuted. */
+    private boolean backlog;
+
+    private boolean storeBehind;
 
     /** The last transaction of which the host has been told that it is applied. */
     private Zxid told;
@@ -68,18 +80,42 @@ final class Deliveries {
 
     /** Whether there is something for the next drain to execute. */
     boolean areDue() {
-        return !due.isEmpty();
+        return !due.isEmpty() && !waitsForStore();
     }
 
-    /** What the drain before delivered. */
+    void storeBehind(boolean behind) {
+        storeBehind = behind;
+    }
+
+    private boolean waitsForStore() {
+        return backlog && storeBehind;
+    }
+
+    /** Executes one slice of the entries that earlier drains delivered. */
     void executeDue(List<ReplicaEffect> effects) {
-        execute(due, effects);
+        if (waitsForStore()) {
+            return;
+        }
+        int executed = 0;
+        while (executed < due.size() && (executed == 0 || context.state.untoldBytes() < SLICE_BYTES)) {
+            execute(due.get(executed++), effects);
+        }
+        backlog = executed < due.size();
+        due.subList(0, executed).clear();
+    }
+
+    /** The same, including the entries that this drain delivered. */
+    void executeSlice(List<ReplicaEffect> effects) {
+        due.addAll(delivered);
+        delivered.clear();
+        executeDue(effects);
     }
 
     /** All that was delivered so far, for what must find it executed. */
     void executeAll(List<ReplicaEffect> effects) {
         execute(due, effects);
         execute(delivered, effects);
+        backlog = false;
     }
 
     /** Says what was executed, and leaves what was delivered to the next drain. */
@@ -90,9 +126,14 @@ final class Deliveries {
             effects.add(new ReplicaEffect.AppliedUpTo(applied));
         }
         folds.endOfDrain(effects);
-        List<Entry> executed = due;
-        due = delivered;
-        delivered = executed;
+        if (due.isEmpty()) {
+            List<Entry> executed = due;
+            due = delivered;
+            delivered = executed;
+        } else {
+            due.addAll(delivered);
+            delivered.clear();
+        }
     }
 
     private void execute(List<Entry> entries, List<ReplicaEffect> effects) {

@@ -2,6 +2,7 @@ package io.fluxkeeper.core.replica;
 
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.admission.TreeSizeLimit;
 import io.fluxkeeper.core.consensus.AtomicBroadcast;
 import io.fluxkeeper.core.consensus.Effects;
 import io.fluxkeeper.core.protocol.ErrorCode;
@@ -47,7 +48,7 @@ final class LeaderDesk {
                     + " some and try again");
 
     private final AtomicBroadcast broadcast;
-    private final TreeRoom treeRoom;
+    private final TreeSizeLimit treeLimit;
     private final VersionDesk versions;
     private final Map<SessionId, UnderWay> underWay = new HashMap<>();
     private Zxid openAfter = Zxid.ZERO;
@@ -56,9 +57,9 @@ final class LeaderDesk {
     /** Of the last transaction that this leader gave a place; null for none. */
     private @Nullable Long lastTimeMillis;
 
-    LeaderDesk(AtomicBroadcast broadcast, TreeRoom treeRoom, VersionDesk versions) {
+    LeaderDesk(AtomicBroadcast broadcast, TreeSizeLimit treeLimit, VersionDesk versions) {
         this.broadcast = broadcast;
-        this.treeRoom = treeRoom;
+        this.treeLimit = treeLimit;
         this.versions = versions;
     }
 
@@ -125,7 +126,7 @@ final class LeaderDesk {
                 return new Refusal(ErrorCode.GAP, last + 1, "cxid " + cxid + " came before cxid " + (last + 1));
             }
         }
-        String treeFull = treeRoom.whyNot(draft, state);
+        String treeFull = treeLimit.violation(draft, state);
         if (treeFull != null && cxid == 0) {
             return new Refusal(ErrorCode.TREE_FULL, 0, treeFull);
         }

@@ -4,6 +4,7 @@ import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.admission.TreeSizeLimit;
 import io.fluxkeeper.core.consensus.AtomicBroadcast;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Effects;
@@ -86,7 +87,7 @@ public final class Replica {
         gate = new DurabilityGate(lastBatch);
         context = new ReplicaContext(config, broadcast, new Sink(), new Output(), state);
         versions = new VersionDesk(context, versionNeeded);
-        leaderDesk = new LeaderDesk(broadcast, new TreeRoom(config.bounds().treeBytesMax()), versions);
+        leaderDesk = new LeaderDesk(broadcast, new TreeSizeLimit(config.bounds().treeBytesMax()), versions);
         ForwardDesk forwards = new ForwardDesk(context, leaderDesk);
         writes = new WriteDesk(context, attachments, leaderDesk, versions);
         values = new ValueDesk(context, effect -> effects.add(effect));
@@ -307,6 +308,7 @@ public final class Replica {
     private void storeBehind(boolean behind) {
         storeBehind = behind;
         leaderDesk.storeBehind(behind);
+        deliveries.storeBehind(behind);
         if (!behind && heldBackBatch != 0) {
             long batch = heldBackBatch;
             heldBackBatch = 0;
@@ -343,7 +345,7 @@ public final class Replica {
                 && before.epoch() == next.epoch()
                 && before.link() == next.link();
         if (!sameTerm) {
-            deliveries.executeAll(effects); // else a write that is delivered would hear that its leader was lost
+            deliveries.executeSlice(effects); // else a write that is delivered would hear that its leader was lost
         }
         context.status = next;
         effects.add(new ReplicaEffect.StatusChanged(next));
@@ -630,6 +632,11 @@ public final class Replica {
         @Override
         public void wouldRefuse(String who, String what, boolean first) {
             effects.add(new ReplicaEffect.WouldRefuse(who, what, first));
+        }
+
+        @Override
+        public void limitReached(String message) {
+            effects.add(new ReplicaEffect.LimitReached(message));
         }
 
         @Override

@@ -27,6 +27,9 @@ interface ReplicaOutput {
     /** As {@link io.fluxkeeper.core.replica.contract.ReplicaEffect.QuotaReached} has it. */
     void quotaReached(String path, String what);
 
+    /** See {@link io.fluxkeeper.core.replica.contract.ReplicaEffect.LimitReached}. */
+    void limitReached(String message);
+
     /** As {@link io.fluxkeeper.core.replica.contract.ReplicaEffect.SessionExpired} has it. */
     void sessionExpired(SessionId session, Zxid zxid);
 

@@ -1,8 +1,11 @@
 package io.fluxkeeper.core.replica;
 
 import io.fluxkeeper.core.SessionId;
+import io.fluxkeeper.core.admission.Verdict;
 import io.fluxkeeper.core.replica.contract.ReplyHandle;
 import io.fluxkeeper.core.state.Draft;
+import io.fluxkeeper.core.znode.Identity;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A request taken from a client here that needs a place in the log, until it is answered. */
@@ -34,6 +37,12 @@ final class Submission {
     final byte[] password;
 
     final long takenAtTick;
+
+    /** What it holds of the budgets until it is answered. */
+    Verdict.Cost cost = Verdict.Cost.NONE;
+
+    /** The client's identities, if the request opens or attaches a session. */
+    List<Identity> opener = List.of();
 
     /** A request here for the same number of the same session, older and not answered either; null for none. */
     @Nullable Submission older;

@@ -2,6 +2,7 @@ package io.fluxkeeper.core.replica;
 
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.SessionId;
+import io.fluxkeeper.core.admission.WriteAdmission;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -22,6 +23,12 @@ final class Submissions {
     /** Those that have no cxid. */
     private final Map<Long, Set<Submission>> unnumberedByConnection = new HashMap<>();
 
+    private final WriteAdmission admission;
+
+    Submissions(WriteAdmission admission) {
+        this.admission = admission;
+    }
+
     int size() {
         return byNumber.size();
     }
@@ -29,6 +36,7 @@ final class Submissions {
     void add(Submission submission) {
         Submission before = byNumber.put(submission.number, submission);
         Invariant.check(before == null, "two requests have the number %s", submission.number);
+        admission.acquire(submission.connection, submission.cost);
         if (submission.isNumbered()) {
             submission.older = bySession
                     .computeIfAbsent(submission.session, s -> new TreeMap<>())
@@ -99,11 +107,12 @@ final class Submissions {
     void removeUnnumbered(long connection) {
         Set<Submission> gone = unnumberedByConnection.remove(connection);
         if (gone != null) {
-            gone.forEach(submission -> byNumber.remove(submission.number));
+            gone.forEach(submission -> remove(submission.number));
         }
     }
 
     private void forget(Submission submission) {
+        admission.release(submission.connection, submission.cost);
         if (!submission.isNumbered()) {
             forgetUnnumbered(submission);
             return;

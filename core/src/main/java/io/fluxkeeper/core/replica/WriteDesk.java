@@ -1,7 +1,10 @@
 package io.fluxkeeper.core.replica;
 
 import io.fluxkeeper.core.SessionId;
+import io.fluxkeeper.core.admission.Verdict;
+import io.fluxkeeper.core.admission.WriteAdmission;
 import io.fluxkeeper.core.binary.BinaryWriter;
+import io.fluxkeeper.core.memory.MemoryBudgets;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
@@ -16,6 +19,7 @@ import io.fluxkeeper.core.replica.contract.ReplyHandle;
 import io.fluxkeeper.core.state.Applied;
 import io.fluxkeeper.core.state.Draft;
 import io.fluxkeeper.core.state.Transaction;
+import io.fluxkeeper.core.znode.Identity;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -32,7 +36,8 @@ final class WriteDesk implements Desk {
     private final Attachments attachments;
     private final LeaderDesk leaderDesk;
     private final VersionDesk versions;
-    private final Submissions submissions = new Submissions();
+    private final WriteAdmission admission;
+    private final Submissions submissions;
     private final BinaryWriter scratch = new BinaryWriter();
 
     private long lastNumber;
@@ -52,6 +57,11 @@ final class WriteDesk implements Desk {
         this.attachments = attachments;
         this.leaderDesk = leaderDesk;
         this.versions = versions;
+        this.admission = new WriteAdmission(
+                new ReplicaAdmission(context, attachments),
+                context.config.bounds().treeBytesMax(),
+                MemoryBudgets.ofThisJvm());
+        this.submissions = new Submissions(admission);
     }
 
     int size() {
@@ -63,19 +73,24 @@ final class WriteDesk implements Desk {
         SessionId session = request.session();
         byte[] password = request.password();
         if (session == null || password == null) {
+            Verdict verdict = admission.openSession(caller.connection(), caller.identities());
+            if (verdict instanceof Verdict.Rejection rejection) {
+                reject(caller, null, 0, rejection);
+                return;
+            }
             byte[] key = SessionKeys.toOpen(freshPassword, caller.identities(), context.state.semanticsVersion());
             Transaction.Body body = new Transaction.OpenSession(request.timeoutMillis(), key);
-            take(caller.connection(), caller.handle(), null, 0, true, body, freshPassword);
+            take(caller, null, 0, true, body, freshPassword, (Verdict.Cost) verdict);
         } else {
             byte[] keys = SessionKeys.toAttach(password, caller.identities(), versions.needed());
             Transaction.Body body = new Transaction.AttachSession(session, keys);
-            take(caller.connection(), caller.handle(), null, 0, true, body, password);
+            take(caller, null, 0, true, body, password, Verdict.Cost.NONE);
         }
     }
 
     void close(Caller caller, WriteStamp stamp, Attachment attachment) {
         Transaction.Body body = new Transaction.CloseSession(stamp, attachment.generation);
-        take(caller.connection(), caller.handle(), stamp, attachment.generation, true, body, NO_PASSWORD);
+        take(caller, stamp, attachment.generation, true, body, NO_PASSWORD, Verdict.Cost.NONE);
     }
 
     /**
@@ -89,6 +104,9 @@ final class WriteDesk implements Desk {
             boolean multi,
             List<Operation> operations) {
         long generation = attachment == null ? 0 : attachment.generation;
+        if (rejectsPaths(caller, stamp, generation, operations)) {
+            return;
+        }
         WriteChecks checks = new WriteChecks(context.state, context.operators, caller.identities());
         WriteChecks.Refusal why = checks.whyNot(operations);
         if (why != null) {
@@ -99,13 +117,17 @@ final class WriteDesk implements Desk {
         Transaction.Body body = new Transaction.Write(
                         stamp, generation, multi, checks.resolved(operations), caller.identities())
                 .knownTo(context.state.semanticsVersion()); // every peer knows what is in force here
-        take(caller.connection(), caller.handle(), stamp, generation, stamp != null, body, NO_PASSWORD);
+        admit(caller, body);
     }
 
     /** Likewise. */
     void when(Caller caller, ClientRequest.When request, @Nullable Attachment attachment) {
         long generation = attachment == null ? 0 : attachment.generation;
         WriteStamp stamp = request.stamp();
+        if (rejectsPaths(caller, stamp, generation, request.then())
+                || rejectsPaths(caller, stamp, generation, request.otherwise())) {
+            return;
+        }
         WriteChecks checks = new WriteChecks(context.state, context.operators, caller.identities());
         WriteChecks.Refusal why = checks.whyNot(request);
         if (why != null) {
@@ -120,43 +142,84 @@ final class WriteDesk implements Desk {
                 checks.resolved(request.then()),
                 checks.resolved(request.otherwise()),
                 caller.identities());
-        take(caller.connection(), caller.handle(), stamp, generation, stamp != null, body, NO_PASSWORD);
+        admit(caller, body);
     }
 
-    /** Before the log; a numbered write has its place there all the same. */
-    private void refuse(Caller caller, @Nullable WriteStamp stamp, long generation, WriteChecks.Refusal why) {
-        if (stamp != null) {
-            Transaction.Body body =
-                    new Transaction.RefusedWrite(stamp, generation, why.code(), why.path(), why.message());
-            take(caller.connection(), caller.handle(), stamp, generation, true, body, NO_PASSWORD);
-        } else {
-            context.output.reply(
-                    caller.handle(), Refused.at(context.state.applied(), why.code(), why.path(), why.message()));
+    private boolean rejectsPaths(
+            Caller caller, @Nullable WriteStamp stamp, long generation, List<Operation> operations) {
+        Verdict.Rejection rejection = admission.checkPaths(operations);
+        if (rejection != null) {
+            reject(caller, stamp, generation, rejection);
         }
+        return rejection != null;
+    }
+
+    private void admit(Caller caller, Transaction.Body write) {
+        WriteStamp stamp = write.stamp();
+        Verdict verdict = admission.write(caller.connection(), caller.identities(), stamp, write.operations());
+        if (verdict instanceof Verdict.Cost cost) {
+            take(caller, stamp, write.generation(), stamp != null, write, NO_PASSWORD, cost);
+        } else {
+            reject(caller, stamp, write.generation(), (Verdict.Rejection) verdict);
+        }
+    }
+
+    private void refuse(Caller caller, @Nullable WriteStamp stamp, long generation, WriteChecks.Refusal why) {
+        reject(caller, stamp, generation, new Verdict.Rejection(why.code(), why.path(), why.message()));
+    }
+
+    /** A numbered write that is rejected for good is logged as such: it consumes its cxid, so that the session can go on. */
+    private void reject(Caller caller, @Nullable WriteStamp stamp, long generation, Verdict.Rejection why) {
+        if (stamp == null || why.isTemporary()) {
+            String path = why.path().isEmpty() ? null : why.path();
+            context.output.reply(
+                    caller.handle(),
+                    new Refused(context.state.applied(), why.code(), path, why.message(), null, null, null, null));
+            return;
+        }
+        Verdict.Rejection noRoom = admission.checkReply(
+                stamp, (long) why.path().length() + why.message().length());
+        if (noRoom != null) {
+            refuse(caller.handle(), noRoom.code(), noRoom.message());
+            return;
+        }
+        Transaction.Body body = new Transaction.RefusedWrite(stamp, generation, why.code(), why.path(), why.message());
+        take(caller, stamp, generation, true, body, NO_PASSWORD, Verdict.Cost.NONE);
     }
 
     /** Once at most: another change of the same setting may come between. */
     void change(Caller caller, ClientRequest.ChangeSettings request) {
         Transaction.Body body = new Transaction.ChangeSettings(new TreeMap<>(request.changes()));
-        take(caller.connection(), caller.handle(), null, 0, false, body, NO_PASSWORD);
+        take(caller, null, 0, false, body, NO_PASSWORD, Verdict.Cost.NONE);
     }
 
     /** A numbered write that can never be carried out takes its place in the log, and its number, all the same. */
     void refuseForGood(ReplicaInput.InvalidWrite invalid, Attachment attachment) {
-        WriteStamp stamp = invalid.stamp();
-        Transaction.Body body =
-                new Transaction.RefusedWrite(stamp, attachment.generation, invalid.code(), "", invalid.message());
-        take(invalid.connection(), invalid.handle(), stamp, attachment.generation, true, body, NO_PASSWORD);
+        Caller caller = new Anonymous(invalid.connection(), invalid.handle());
+        reject(
+                caller,
+                invalid.stamp(),
+                attachment.generation,
+                new Verdict.Rejection(invalid.code(), "", invalid.message()));
+    }
+
+    private record Anonymous(long connection, ReplyHandle handle) implements Caller {
+        @Override
+        public List<Identity> identities() {
+            return List.of();
+        }
     }
 
     private void take(
-            long connection,
-            ReplyHandle handle,
+            Caller caller,
             @Nullable WriteStamp stamp,
             long generation,
             boolean repeatable,
             Transaction.Body body,
-            byte[] password) {
+            byte[] password,
+            Verdict.Cost cost) {
+        long connection = caller.connection();
+        ReplyHandle handle = caller.handle();
         SessionId session = stamp == null ? SessionId.NONE : stamp.session();
         long cxid = stamp == null ? 0 : stamp.cxid();
         if (submissions.size() >= context.config.bounds().pendingWritesMax()) {
@@ -181,6 +244,8 @@ final class WriteDesk implements Desk {
                 Draft.of(origin, body, scratch),
                 password,
                 context.tick);
+        submission.cost = cost;
+        submission.opener = password.length == 0 ? List.of() : caller.identities();
         submissions.add(submission);
         if (handedInAll || context.isFollowing()) {
             handIn(submission);
@@ -322,12 +387,18 @@ final class WriteDesk implements Desk {
     @Override
     public void connectionClosed(long connection) {
         submissions.removeUnnumbered(connection);
+        admission.connectionClosed(connection);
         if (!handedInAll) {
             refuseAll(
                     s -> !s.wasEverHandedIn() && s.connection == connection,
                     ErrorCode.NOT_SERVING,
                     "the connection was closed before it was taken");
         }
+    }
+
+    @Override
+    public void stateReplaced() {
+        admission.stateReplaced();
     }
 
     /** At the origin: the leader gave it no place. */
@@ -388,6 +459,9 @@ final class WriteDesk implements Desk {
         if (transaction == null) {
             return; // an entry nobody can read was refused; there is no origin to answer
         }
+        if (applied.ended() != null) {
+            admission.sessionEnded(applied.ended());
+        }
         Transaction.Origin origin = transaction.origin();
         boolean ours = origin.peer().equals(context.config.ensemble().self())
                 && origin.incarnation() == context.config.incarnation();
@@ -443,6 +517,7 @@ final class WriteDesk implements Desk {
     }
 
     private void attach(Submission submission, ServerReply.SessionOpened opened) {
+        admission.sessionAttached(opened.session(), submission.connection, submission.opener);
         Long before = attachments.attach(
                 opened.session(), submission.connection, opened.zxid().value());
         if (before != null) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param ended the transaction that ended it
  * @param firstCxid the write that the first of the replies answers
- * @param replies encoded, without holes
+ * @param replies encoded and packed by {@link RecordedReplies#pack}, without holes
  */
 public record EndedSession(Zxid ended, SessionId id, long firstCxid, List<byte[]> replies) {
     private static final int FORMAT = 1;
@@ -25,14 +25,32 @@ public record EndedSession(Zxid ended, SessionId id, long firstCxid, List<byte[]
     /** Null when it is not kept. */
     byte @Nullable [] find(long cxid) {
         long index = cxid - firstCxid;
-        return index < 0 || index >= replies.size() ? null : replies.get((int) index);
+        return index < 0 || index >= replies.size() ? null : RecordedReplies.unpack(replies.get((int) index));
+    }
+
+    /** See {@link RecordedReplies#charge}. */
+    long charge() {
+        return RecordedReplies.charge(
+                replies.size(),
+                replies.stream().mapToLong(RecordedReplies::length).sum());
+    }
+
+    /** Whether the reply to this write was evicted before the client acknowledged it. */
+    boolean evicted(long cxid) {
+        return cxid < firstCxid && !replies.isEmpty() && RecordedReplies.isEvictionMarker(replies.get(0));
+    }
+
+    /** The same session, with an eviction marker in the place of its replies. */
+    EndedSession withoutReplies() {
+        return new EndedSession(
+                ended, id, firstCxid + replies.size() - 1, List.of(RecordedReplies.evictionMarker(ended)));
     }
 
     /** Its bytes in the store, without {@link #ended}, which is the key. */
     public void writeTo(BinaryWriter out) {
         out.writeByte(FORMAT).writeLong(id.value()).writeLong(firstCxid).writeInt(replies.size());
         for (byte[] reply : replies) {
-            out.writeBytes(reply);
+            out.writeBytes(RecordedReplies.unpack(reply));
         }
     }
 
@@ -51,7 +69,7 @@ public record EndedSession(Zxid ended, SessionId id, long firstCxid, List<byte[]
         int count = in.readCount(Integer.BYTES);
         List<byte[]> replies = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            replies.add(in.readBytes());
+            replies.add(RecordedReplies.pack(in.readBytes()));
         }
         in.requireEnd();
         return new EndedSession(ended, new SessionId(id), firstCxid, replies);

@@ -84,6 +84,11 @@ public record EnsembleSettings(
         return added.getOrDefault(Setting.CONTAINER_CHECK_MILLIS, 0L);
     }
 
+    /** The limit on the recorded replies of all sessions together; none before {@link SemanticsVersion#REPLY_EVICTION}. */
+    public long replyBytesTotalMax() {
+        return added.getOrDefault(Setting.REPLY_BYTES_TOTAL_MAX, Long.MAX_VALUE);
+    }
+
     /** Whether access control lists count. */
     public boolean enforcesAcls() {
         return added.getOrDefault(Setting.ENFORCE_ACLS, 0L) == 1;

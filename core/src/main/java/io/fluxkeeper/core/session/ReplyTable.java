@@ -15,6 +15,12 @@ import org.jspecify.annotations.Nullable;
 final class ReplyTable {
     private static final int CAPACITY_MIN = 8;
 
+    /** A ring of this capacity never shrinks, so that ordinary pipelining allocates nothing. */
+    private static final int CAPACITY_KEPT = 32;
+
+    /** A larger ring shrinks once no more than this fraction of it is used. */
+    private static final int SPARSE_DIVISOR = 8;
+
     private byte[] @Nullable [] ring = new byte[CAPACITY_MIN] @Nullable [];
 
     /** Of the replies, as they were added. */
@@ -44,6 +50,21 @@ final class ReplyTable {
         return first - 1;
     }
 
+    /** The transaction of the last write executed. */
+    long lastZxid() {
+        return RecordedReplies.zxidOf(at(last));
+    }
+
+    /** See {@link RecordedReplies#charge}. */
+    long charge() {
+        return RecordedReplies.charge(count(), bytes);
+    }
+
+    /** Whether the replies up to the oldest one kept were evicted before the client acknowledged them. */
+    boolean wasEvicted() {
+        return count() > 0 && RecordedReplies.isEvictionMarker(at(first));
+    }
+
     /** The hash of the oldest reply kept. */
     long firstHash() {
         return hashes[slot(first)];
@@ -63,26 +84,28 @@ final class ReplyTable {
     long bytesAfter(long cxid) {
         long left = bytes;
         for (long gone = first; gone <= Math.min(cxid, last); gone++) {
-            left -= at(gone).length;
+            left -= RecordedReplies.length(at(gone));
         }
         return left;
     }
 
     /** Null when it is not kept: not yet given, or gone. */
     byte @Nullable [] find(long cxid) {
-        return cxid < first || cxid > last ? null : at(cxid);
+        return cxid < first || cxid > last ? null : RecordedReplies.unpack(at(cxid));
     }
 
     void add(long cxid, byte[] reply, long hash) {
         Invariant.check(cxid == last + 1, "reply %d was recorded behind %d", cxid, last);
         int size = (int) (last - first + 1);
         if (size == ring.length) {
-            grow(size);
+            resize(Math.multiplyExact(ring.length, 2));
+        } else if (ring.length > CAPACITY_KEPT && size < ring.length / SPARSE_DIVISOR) {
+            resize(Math.max(CAPACITY_KEPT, Integer.highestOneBit(size) * 4));
         }
-        ring[slot(cxid)] = reply;
+        ring[slot(cxid)] = RecordedReplies.pack(reply);
         hashes[slot(cxid)] = hash;
         last = cxid;
-        bytes += reply.length;
+        bytes += RecordedReplies.length(reply);
     }
 
     /** An empty one, of which replies from this cxid on were stored. */
@@ -99,9 +122,22 @@ final class ReplyTable {
     }
 
     void removeFirst() {
-        bytes -= at(first).length;
+        bytes -= RecordedReplies.length(at(first));
         ring[slot(first)] = null;
         first++;
+    }
+
+    /** Replaces the only reply kept, and tells the store at once. */
+    void replaceOnly(SessionId id, byte[] reply, SessionTable.Sink sink) {
+        Invariant.check(count() == 1, "session %s has more than one reply", id);
+        long cxid = last;
+        sink.replyRemoved(firstHash());
+        removeFirst();
+        tellRows(id, sink);
+        restoreFrom(cxid);
+        toldTo = cxid - 1;
+        add(cxid, reply, sink.replyAdded(id, cxid, reply));
+        tellRows(id, sink);
     }
 
     /** Tells which rows have come and gone since it was last asked; a reply that did both was none. */
@@ -116,7 +152,7 @@ final class ReplyTable {
         toldTo = last;
     }
 
-    /** All of them, oldest first. */
+    /** All of them, oldest first, as {@link RecordedReplies#pack} gave them. */
     List<byte[]> replies() {
         List<byte[]> all = new ArrayList<>((int) (last - first + 1));
         for (long cxid = first; cxid <= last; cxid++) {
@@ -125,17 +161,18 @@ final class ReplyTable {
         return all;
     }
 
-    private void grow(int size) {
-        byte[] @Nullable [] wider = new byte[Math.multiplyExact(ring.length, 2)] @Nullable [];
-        long[] widerHashes = new long[wider.length];
+    private void resize(int capacity) {
+        int size = (int) count();
+        byte[] @Nullable [] resized = new byte[capacity] @Nullable [];
+        long[] resizedHashes = new long[resized.length];
         for (int i = 0; i < size; i++) {
             long cxid = first + i;
-            int to = (int) (cxid & wider.length - 1);
-            wider[to] = at(cxid);
-            widerHashes[to] = hashes[slot(cxid)];
+            int to = (int) (cxid & resized.length - 1);
+            resized[to] = at(cxid);
+            resizedHashes[to] = hashes[slot(cxid)];
         }
-        ring = wider;
-        hashes = widerHashes;
+        ring = resized;
+        hashes = resizedHashes;
     }
 
     private byte[] at(long cxid) {

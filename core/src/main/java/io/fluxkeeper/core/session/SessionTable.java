@@ -23,10 +23,22 @@ import org.jspecify.annotations.Nullable;
  * methods that take a {@link Sink} change the table and tell it every row. Not for several threads.
  */
 public final class SessionTable {
-    private EnsembleSettings settings;
+    /** Smaller replies are mostly acknowledged before they become rows, and are bounded by their own limit. */
+private static final int LARGE_REPLY_BYTES = 256 << 10;
+
+private EnsembleSettings settings;
 
     /** Of the settings, since each write asks. */
     private boolean enforcesAcls;
+
+    /** Cached from the settings, since each write needs it. */
+    private long replyBytesTotalMax;
+
+    /** The sum of {@link RecordedReplies#charge} over live and ended sessions. */
+    private long replyBytes;
+
+/** The size of the large replies of which the store has not been told. */
+private long untoldBytes;
 
     private final BinaryWriter scratch = new BinaryWriter();
     private final TreeMap<SessionId, LiveSession> live = new TreeMap<>();
@@ -55,6 +67,7 @@ public final class SessionTable {
 
         void replyRemoved(long hash);
 
+        /** @param reply as {@link RecordedReplies#pack} gave it */
         void replyRowAdded(SessionId id, long cxid, byte[] reply);
 
         void replyRowRemoved(SessionId id, long cxid);
@@ -66,7 +79,7 @@ public final class SessionTable {
 
     public SessionTable(EnsembleSettings settings) {
         this.settings = settings;
-        this.enforcesAcls = settings.enforcesAcls();
+        change(settings);
     }
 
     public EnsembleSettings settings() {
@@ -82,6 +95,12 @@ public final class SessionTable {
     public void change(EnsembleSettings next) {
         settings = next;
         enforcesAcls = next.enforcesAcls();
+        replyBytesTotalMax = next.replyBytesTotalMax();
+    }
+
+    /** The bytes of recorded replies that count against {@link EnsembleSettings#replyBytesTotalMax}. */
+    public long replyBytes() {
+        return replyBytes;
     }
 
     /** Null when there is no such session. */
@@ -98,14 +117,21 @@ public final class SessionTable {
         return Collections.unmodifiableCollection(live.values());
     }
 
-    /** The reply to a write of a live or lately ended session, if it was executed and is not acknowledged. */
+    /**
+     * The reply to a write of a live or recently ended session, if the write was executed and is not acknowledged. If that
+     * reply was evicted, the result is {@code OUTCOME_UNKNOWN}.
+     */
     public @Nullable WriteReply recordedReply(SessionId id, long cxid) {
         LiveSession found = live.get(id);
         if (found != null) {
-            return decoded(found.replies.find(cxid));
+            return recordedReply(found.replies, cxid);
         }
         EndedSession gone = ended.get(id);
-        return gone == null ? null : decoded(gone.find(cxid));
+        return gone == null ? null : decoded(gone.find(gone.evicted(cxid) ? gone.firstCxid() : cxid));
+    }
+
+    private static @Nullable WriteReply recordedReply(ReplyTable replies, long cxid) {
+        return decoded(replies.find(cxid < replies.first() && replies.wasEvicted() ? replies.first() : cxid));
     }
 
     /**
@@ -125,7 +151,7 @@ public final class SessionTable {
             return moved(zxid, session);
         }
         if (stamp.cxid() <= found.lastCxid()) {
-            WriteReply recorded = decoded(found.replies.find(stamp.cxid()));
+            WriteReply recorded = recordedReply(found.replies, stamp.cxid());
             return recorded != null ? recorded : acknowledged(zxid, found.replies.acked(), stamp);
         }
         if (stamp.cxid() > found.lastCxid() + 1) {
@@ -204,17 +230,70 @@ public final class SessionTable {
             untold.add(session);
         }
         ReplyTable replies = session.replies;
+        replyBytes -= replies.charge();
         while (replies.first() <= stamp.acked()) {
             removeFirstReply(replies, sink);
         }
         byte[] encoded = WriteReplyCodec.encode(reply, scratch);
+untoldBytes += encoded.length >= LARGE_REPLY_BYTES ? encoded.length : 0;
         replies.add(stamp.cxid(), encoded, sink.replyAdded(id, stamp.cxid(), encoded));
+        replyBytes += replies.charge();
         Invariant.check(
                 replies.count() <= session.session().windowMax(), "session %s has more replies than its window", id);
     }
 
+    /**
+     * Enforces {@link EnsembleSettings#replyBytesTotalMax} by evicting the replies of the sessions that have not written for the
+     * longest time. It frees a quarter of the limit at once, because it has to look at every session.
+     */
+    public void evictReplies(Sink sink) {
+        if (replyBytes <= replyBytesTotalMax) {
+            return;
+        }
+        TreeMap<Long, Runnable> byLastWrite = new TreeMap<>();
+        for (LiveSession session : live.values()) {
+            if (session.replies.charge() > 0) {
+                byLastWrite.put(session.replies.lastZxid(), () -> evict(session, sink));
+            }
+        }
+        for (EndedSession session : ended.values()) {
+            if (session.charge() > 0) {
+                byLastWrite.put(session.ended().value(), () -> evict(session, sink));
+            }
+        }
+        for (Runnable eviction : byLastWrite.values()) {
+            if (replyBytes <= replyBytesTotalMax / 4 * 3) {
+                return;
+            }
+            eviction.run();
+        }
+    }
+
+    /** A marker stays in the place of the last reply, because that row records the session's last cxid. */
+    private void evict(LiveSession session, Sink sink) {
+        ReplyTable replies = session.replies;
+        replyBytes -= replies.charge();
+        while (replies.count() > 1) {
+            removeFirstReply(replies, sink);
+        }
+        replies.replaceOnly(session.session().id(), RecordedReplies.evictionMarker(new Zxid(replies.lastZxid())), sink);
+    }
+
+    private void evict(EndedSession session, Sink sink) {
+        replyBytes -= session.charge();
+        EndedSession rest = session.withoutReplies();
+        ended.put(rest.id(), rest);
+        sink.endedRemoved(session);
+        sink.endedAdded(rest);
+    }
+
     /** Throws unless all sessions are as their writes and attachments leave them. For tests. */
     public void audit(Zxid applied) {
+        long charged = live.values().stream()
+                        .mapToLong(each -> each.replies.charge())
+                        .sum()
+                + ended.values().stream().mapToLong(EndedSession::charge).sum();
+        Invariant.check(charged == replyBytes, "recorded replies take %s bytes, not %s", charged, replyBytes);
         for (LiveSession each : live.values()) {
             Session session = each.session();
             long generation = session.generation();
@@ -238,7 +317,13 @@ public final class SessionTable {
             session.untold = false;
         }
         untold.clear();
-    }
+untoldBytes = 0;
+}
+
+/** The size of the large replies among those rows, at most. */
+public long untoldBytes() {
+return untoldBytes;
+}
 
     /** Ends a live session; its replies are kept until enough others have ended. */
     public void end(Zxid zxid, SessionId id, Sink sink) {
@@ -246,6 +331,7 @@ public final class SessionTable {
         live.remove(id);
         sink.sessionRemoved(id, gone.hash);
         ReplyTable replies = gone.replies;
+        replyBytes -= replies.charge();
         EndedSession rest = new EndedSession(zxid, id, replies.first(), replies.replies());
         while (replies.first() <= replies.last()) {
             removeFirstReply(replies, sink);
@@ -257,9 +343,10 @@ public final class SessionTable {
         if (ended.size() == settings.endedSessionsMax()) {
             EndedSession oldest = ended.values().iterator().next();
             ended.remove(oldest.id());
+            replyBytes -= oldest.charge();
             sink.endedRemoved(oldest);
         }
-        ended.put(id, rest);
+        restoreEnded(rest);
         sink.endedAdded(rest);
     }
 
@@ -287,13 +374,16 @@ public final class SessionTable {
         } else if (cxid != replies.last() + 1) {
             return "reply " + cxid + " of session " + id + " comes behind " + replies.last();
         }
+        replyBytes -= replies.charge();
         replies.restore(cxid, encoded, hash);
+        replyBytes += replies.charge();
         return null;
     }
 
     /** Puts a session that ended back, in the order in which they ended. */
     public void restoreEnded(EndedSession session) {
         ended.put(session.id(), session);
+        replyBytes += session.charge();
     }
 
     private static void removeFirstReply(ReplyTable replies, Sink sink) {

@@ -22,6 +22,9 @@ public record Setting(String name, int since, long initial, long min, long max) 
     /** How often the leader looks for containers to delete. */
     static final String CONTAINER_CHECK_MILLIS = "containerCheckMillis";
 
+    /** The limit on the recorded replies of all sessions together. */
+    public static final String REPLY_BYTES_TOTAL_MAX = "replyBytesTotalMax";
+
     /** Whether access control lists count: 1 for yes, 0 for no. */
     public static final String ENFORCE_ACLS = "enforceAcls";
 
@@ -37,6 +40,7 @@ public record Setting(String name, int since, long initial, long min, long max) 
             new Setting("ephemeralsMax", FIRST, 10_000, 0, 100_000),
             new Setting(ENFORCE_ACLS, SemanticsVersion.ACCESS_CONTROL, 0, 0, 1),
             fixed("endedSessionsMax", FIRST, 64),
+            new Setting(REPLY_BYTES_TOTAL_MAX, SemanticsVersion.REPLY_EVICTION, 8 << 20, 1 << 20, 1 << 30),
             fixed("changeLogCountMax", FIRST, 500_000),
             fixed("changeLogBytesMax", FIRST, 128 << 20)));
 

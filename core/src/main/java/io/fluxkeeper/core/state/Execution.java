@@ -142,6 +142,7 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
         if (outcome.settings != null) {
             change(outcome.settings);
         }
+        sessions.evictReplies(rows);
         SessionId attached = outcome.session == null ? null : outcome.session.id();
         String denied = outcome.plan == null ? null : outcome.plan.denied();
         return new Applied(transaction, outcome.reply, changes, attached, outcome.ends, outcome.defect, denied);

@@ -7,6 +7,7 @@ import io.fluxkeeper.core.binary.MalformedBytesException;
 import io.fluxkeeper.core.binary.UnknownFormatException;
 import io.fluxkeeper.core.session.EndedSession;
 import io.fluxkeeper.core.session.EnsembleSettings;
+import io.fluxkeeper.core.session.RecordedReplies;
 import io.fluxkeeper.core.session.Session;
 import io.fluxkeeper.core.session.SessionTable;
 import io.fluxkeeper.core.store.DamagedStateException;
@@ -141,7 +142,8 @@ final class StateLoader implements StateMachine.Loader {
                 if (key.length() != 32) {
                     return "the key has not 32 digits";
                 }
-                replies.add(new Reply(new SessionId(hex(key, 0, 16)), hex(key, 16, 32), value, hash));
+                replies.add(
+                        new Reply(new SessionId(hex(key, 0, 16)), hex(key, 16, 32), RecordedReplies.pack(value), hash));
             }
             case ENDED -> ended.add(EndedSession.decode(new Zxid(hex(key, 0, 16)), value));
             case SETTINGS -> {
@@ -205,7 +207,8 @@ final class StateLoader implements StateMachine.Loader {
     private @Nullable String restoreSessions(SessionTable table) {
         sessions.forEach(stored -> table.restore(stored.session, stored.hash));
         for (Reply reply : replies) {
-            String problem = table.restoreReply(reply.session, reply.cxid, reply.encoded, reply.hash);
+            String problem =
+                    table.restoreReply(reply.session, reply.cxid, reply.encoded, reply.hash);
             if (problem != null) {
                 return problem;
             }

@@ -335,7 +335,7 @@ public final class StateMachine {
 
     /** Of the values in those changes. */
     public long untoldBytes() {
-        return rows.bytes() + tree.untoldBytes();
+        return rows.bytes() + tree.untoldBytes() + sessions.untoldBytes();
     }
 
     /** What the store has to keep of the transactions since it was last taken, in order. */
@@ -367,6 +367,11 @@ public final class StateMachine {
     /** What the tree takes of the heap, about. */
     public long treeBytes() {
         return tree.heapBytes();
+    }
+
+    /** The bytes of recorded replies that count against {@link EnsembleSettings#replyBytesTotalMax}. */
+    public long replyBytes() {
+        return sessions.replyBytes();
     }
 
     /** As it is now; null when there is no such session. */

@@ -6,6 +6,7 @@ import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.binary.MalformedBytesException;
 import io.fluxkeeper.core.session.EndedSession;
+import io.fluxkeeper.core.session.RecordedReplies;
 import io.fluxkeeper.core.session.Session;
 import io.fluxkeeper.core.session.SessionTable;
 import io.fluxkeeper.core.store.StateChange;
@@ -69,7 +70,7 @@ final class StateRows implements ZnodeTree.Sink, SessionTable.Sink, ChangeLog.Si
         return changes.size() + full.size();
     }
 
-    /** Of the values in those changes. */
+    /** Of the keys and values in those changes. */
     long bytes() {
         return bytes + fullBytes;
     }
@@ -152,8 +153,10 @@ final class StateRows implements ZnodeTree.Sink, SessionTable.Sink, ChangeLog.Si
 
     @Override
     public void replyRowAdded(SessionId id, long cxid, byte[] reply) {
-        StateValue value = out -> out.writeRaw(reply, 0, reply.length);
-        changed(new StateChange(StateTable.REPLIES, hex(id.value()) + hex(cxid), value, reply.length, true));
+        int length = RecordedReplies.length(reply);
+StateValue value = out -> out.writeRaw(RecordedReplies.unpack(reply), 0, length);
+        changed(new StateChange(
+                StateTable.REPLIES, hex(id.value()) + hex(cxid), value, length, true));
     }
 
     @Override
@@ -267,7 +270,7 @@ final class StateRows implements ZnodeTree.Sink, SessionTable.Sink, ChangeLog.Si
 
     private void changed(StateChange change) {
         changes.add(change);
-        bytes += change.bytes();
+        bytes += change.key().length() + change.bytes();
     }
 
     private long hash(long keyHash, StateValue value) {

@@ -1,6 +1,7 @@
 package io.fluxkeeper.core.store;
 
 import io.fluxkeeper.core.journal.FileSystemPort;
+import io.fluxkeeper.core.memory.MemoryBudgets;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -32,12 +33,8 @@ final class StateFile extends RandomAccessStore {
     /** Up to there MVStore keeps a buffer itself. */
     private static final int SMALL_BYTES_MAX = 4 << 20;
 
-    /**
-     * A larger buffer is not kept: scattered writes to a great state need it now and then, and the heap is for all. A 16th
-     * of that, 16 to 24 MiB: half as much again, at least, as the changes that are committed at once.
-     */
-    static final int KEPT_BYTES_MAX =
-            (int) Math.min(24 << 20, Math.max(16 << 20, Runtime.getRuntime().maxMemory() / 16));
+    /** A larger buffer is not kept: scattered writes to a large state need one only now and then. */
+    static final int KEPT_BYTES_MAX = (int) MemoryBudgets.ofThisJvm().storeBuffer();
 
     /** Half of MVStore's default for random updates of a million rows costs half as much. */
     private static final int PAGE_SPLIT_BYTES = 4096;

@@ -30,6 +30,12 @@ final class QuotaAudit {
             Invariant.check(quota.limits().equals(limits), "%s has other limits", limited);
             QuotaUse use = used(limited);
             Invariant.check(quota.use().equals(use), "%s has %s, not %s", limited, use, quota.use());
+            long excess = entries.values().stream()
+                    .filter(entry -> (entry.path() + "/").startsWith(limited + "/"))
+                    .mapToLong(ZnodeTree.Entry::excess)
+                    .sum();
+            Invariant.check(
+                    quota.excess() == excess, "%s has an excess of %s, not %s", limited, excess, quota.excess());
             boolean above = QuotaLimits.isAbove(use.count(), limits.softCount())
                     || QuotaLimits.isAbove(use.bytes(), limits.softBytes());
             Invariant.check(above == exceeded.contains(limited), "%s exceeds a soft limit: %s", limited, above);

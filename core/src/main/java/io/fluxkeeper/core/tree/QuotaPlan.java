@@ -4,6 +4,7 @@ import io.fluxkeeper.core.znode.QuotaLimits;
 import io.fluxkeeper.core.znode.QuotaPaths;
 import io.fluxkeeper.core.znode.QuotaUse;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,21 +24,28 @@ final class QuotaPlan {
     /** Limits that it sets, by the path they are for; none where it removes them. */
     private final Map<String, Optional<QuotaLimits>> limits = new HashMap<>();
 
-    /** What it adds at and below each path above something that it changes. */
-    private final Map<String, Use> added = new HashMap<>();
+    /** The keys of {@link #limits}, for finding those above a path. */
+    private final PathTrie<String> replanned = new PathTrie<>();
 
-    /** Of paths that had no limits before. */
-    private final Map<String, QuotaUse> counted = new HashMap<>();
+    /** The planned changes that alter a count, in order. */
+    private final List<Delta> deltas = new ArrayList<>(1);
 
-    /** Changes that nobody has asked about yet: of most transactions nobody ever does. */
-    private final List<Changed> uncounted = new ArrayList<>(1);
+    /** The use of each limited path that was asked about, with the planned changes. */
+    private final Map<String, Use> uses = new HashMap<>();
 
-    private record Changed(
-            String path, @Nullable Znode before, @Nullable Znode after) {}
+    private record Delta(String path, int count, long bytes) {}
 
     private static final class Use {
         private long count;
         private long bytes;
+
+        /** How many of the deltas are included. */
+        private int deltas;
+
+        Use(QuotaUse before) {
+            count = before.count();
+            bytes = before.bytes();
+        }
     }
 
     QuotaPlan(Quotas quotas) {
@@ -46,23 +54,15 @@ final class QuotaPlan {
 
     /** One znode takes the place of another. @param before null where there was none @param after null for deleted */
     void changed(String path, @Nullable Znode before, @Nullable Znode after) {
-        uncounted.add(new Changed(path, before, after));
-    }
-
-    private void count(String path, @Nullable Znode before, @Nullable Znode after) {
         String limited = QuotaPaths.limitedBy(path);
         if (limited != null) {
+            replanned.put(limited, limited);
             limits.put(limited, Optional.ofNullable(after == null ? null : QuotaLimits.parse(after.data())));
         }
         int count = (after == null ? 0 : 1) - (before == null ? 0 : 1);
         long bytes = bytes(after) - bytes(before);
-        if (count == 0 && bytes == 0) {
-            return;
-        }
-        for (String at = path; at.length() > 1; at = ZnodeTree.parentOf(at)) {
-            Use use = added.computeIfAbsent(at, none -> new Use());
-            use.count += count;
-            use.bytes += bytes;
+        if (count != 0 || bytes != 0) {
+            deltas.add(new Delta(path, count, bytes));
         }
     }
 
@@ -78,9 +78,10 @@ final class QuotaPlan {
      * @param bytes of data more than before
      */
     @Nullable Excess whyNot(String path, int count, long bytes) {
-        uncounted.forEach(change -> count(change.path, change.before, change.after));
-        uncounted.clear();
-        for (String at = path; at.length() > 1; at = ZnodeTree.parentOf(at)) {
+        List<String> limited = replanned.along(path);
+        quotas.applying(path).forEach(quota -> limited.add(quota.path()));
+        limited.sort(Comparator.comparingInt(String::length).reversed()); // the closest limit refuses first
+        for (String at : limited) {
             QuotaLimits found = limitsOf(at);
             Excess excess = found == null ? null : whyNot(at, found, count, bytes);
             if (excess != null) {
@@ -103,7 +104,7 @@ final class QuotaPlan {
         if ((count == 0 || limit.hardCount() == null) && (bytes == 0 || limit.hardBytes() == null)) {
             return null;
         }
-        QuotaUse use = use(limited);
+        QuotaUse use = use(limited, limit);
         if (count != 0 && QuotaLimits.isAbove(use.count() + count, limit.hardCount())) {
             return new Excess(limited, use.count() + " of " + limit.hardCount() + " znodes");
         }
@@ -114,10 +115,18 @@ final class QuotaPlan {
                 : null;
     }
 
-    private QuotaUse use(String limited) {
-        Quotas.Quota quota = quotas.of(limited);
-        QuotaUse there = quota != null ? quota.use() : counted.computeIfAbsent(limited, quotas::counted);
-        Use more = added.get(limited);
-        return more == null ? there : new QuotaUse(there.count() + more.count, there.bytes() + more.bytes);
+    private QuotaUse use(String limited, QuotaLimits limit) {
+        Use use = uses.computeIfAbsent(limited, path -> {
+            Quotas.Quota quota = quotas.of(path);
+            return new Use((quota == null ? quotas.counted(path, limit) : quota).use());
+        });
+        for (; use.deltas < deltas.size(); use.deltas++) {
+            Delta delta = deltas.get(use.deltas);
+            if (Quotas.covers(limited, delta.path)) {
+                use.count += delta.count;
+                use.bytes += delta.bytes;
+            }
+        }
+        return new QuotaUse(use.count, use.bytes);
     }
 }

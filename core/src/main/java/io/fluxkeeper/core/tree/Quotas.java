@@ -4,7 +4,7 @@ import io.fluxkeeper.core.znode.QuotaLimits;
 import io.fluxkeeper.core.znode.QuotaPaths;
 import io.fluxkeeper.core.znode.QuotaUse;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +22,9 @@ public final class Quotas {
     /** By the path that is limited. */
     private final Map<String, Quota> byPath = new HashMap<>();
 
+    /** The same, for finding those above a path. */
+    private final PathTrie<Quota> byPrefix = new PathTrie<>();
+
     /** Those with more than a soft limit has, in order. */
     private final TreeMap<String, Quota> exceeded = new TreeMap<>();
 
@@ -33,6 +36,7 @@ public final class Quotas {
         private QuotaLimits limits;
         private long count;
         private long bytes;
+        private long excess;
 
         private Quota(String path, QuotaLimits limits) {
             this.path = path;
@@ -49,6 +53,17 @@ public final class Quotas {
 
         public QuotaUse use() {
             return new QuotaUse(count, bytes);
+        }
+
+        /** The heap taken by unusually long paths and ACLs at and below the path, in bytes. */
+        public long excess() {
+            return excess;
+        }
+
+        private void add(ZnodeTree.Entry entry) {
+            count++;
+            bytes += entry.znode().dataLength();
+            excess += entry.excess();
         }
 
         private boolean isExceeded() {
@@ -73,13 +88,8 @@ public final class Quotas {
 
     /** The limits that apply to a change at that path, the closest first. */
     public List<Quota> applying(String path) {
-        List<Quota> found = new ArrayList<>(1);
-        for (String at = path; at.length() > 1; at = ZnodeTree.parentOf(at)) {
-            Quota quota = byPath.get(at);
-            if (quota != null) {
-                found.add(quota);
-            }
-        }
+        List<Quota> found = byPrefix.along(path);
+        Collections.reverse(found);
         return found;
     }
 
@@ -111,8 +121,8 @@ public final class Quotas {
     }
 
     /** There are more znodes or bytes at a place, or less. */
-    void count(ZnodeTree.Entry place, int znodes, long bytes) {
-        if (byPath.isEmpty() || znodes == 0 && bytes == 0) {
+    void count(ZnodeTree.Entry place, int znodes, long bytes, long excess) {
+        if (byPath.isEmpty() || znodes == 0 && bytes == 0 && excess == 0) {
             return;
         }
         for (ZnodeTree.Entry at = place; at != null; at = at.parent()) {
@@ -120,6 +130,7 @@ public final class Quotas {
             if (quota != null) {
                 quota.count += znodes;
                 quota.bytes += bytes;
+                quota.excess += excess;
                 noteExceeded(quota);
             }
         }
@@ -135,14 +146,13 @@ public final class Quotas {
         Quota quota = byPath.get(limited);
         if (limits == null) {
             byPath.remove(limited);
+            byPrefix.remove(limited);
             exceeded.remove(limited);
             return;
         }
         if (quota == null) {
-            quota = new Quota(limited, limits);
-            QuotaUse use = counted(limited);
-            quota.count = use.count();
-            quota.bytes = use.bytes();
+            quota = counted(limited, limits);
+            byPrefix.put(limited, quota);
             byPath.put(limited, quota);
         }
         quota.limits = limits;
@@ -161,20 +171,17 @@ public final class Quotas {
      * What there is at and below a path, for the moment when limits are set. All peers wait for it: to find each of many
      * znodes by its path takes several times as long as to look at all there are.
      */
-    QuotaUse counted(String top) {
-        QuotaUse few = walked(top, entries.size() / WALKED_PART);
-        return few == null ? scanned(top) : few;
+    Quota counted(String top, QuotaLimits limits) {
+        Quota few = walked(new Quota(top, limits), entries.size() / WALKED_PART);
+        return few == null ? scanned(new Quota(top, limits)) : few;
     }
 
     /** Null if there are more znodes than that. */
-    private @Nullable QuotaUse walked(String top, int max) {
-        long count = 0;
-        long bytes = 0;
+    private @Nullable Quota walked(Quota quota, int max) {
         ArrayDeque<ZnodeTree.Entry> open = new ArrayDeque<>();
-        for (ZnodeTree.Entry at = entries.get(top); at != null; at = open.poll()) {
-            count++;
-            bytes += at.znode().dataLength();
-            if (count + open.size() + at.children().size() > max) {
+        for (ZnodeTree.Entry at = entries.get(quota.path); at != null; at = open.poll()) {
+            quota.add(at);
+            if (quota.count + open.size() + at.children().size() > max) {
                 return null;
             }
             for (String name : at.children()) {
@@ -184,21 +191,21 @@ public final class Quotas {
                 }
             }
         }
-        return new QuotaUse(count, bytes);
+        return quota;
     }
 
-    private QuotaUse scanned(String top) {
-        ZnodeTree.Entry first = entries.get(top);
-        long count = first == null ? 0 : 1;
-        long bytes = first == null ? 0 : first.znode().dataLength();
-        String below = top + "/";
-        for (Map.Entry<String, ZnodeTree.Entry> each : entries.entrySet()) {
-            if (each.getKey().startsWith(below)) {
-                count++;
-                bytes += each.getValue().znode().dataLength();
+    private Quota scanned(Quota quota) {
+        for (ZnodeTree.Entry entry : entries.values()) {
+            if (covers(quota.path, entry.path())) {
+                quota.add(entry);
             }
         }
-        return new QuotaUse(count, bytes);
+        return quota;
+    }
+
+    /** Whether a path is at or below a limited one, which is never the root. */
+    static boolean covers(String limited, String path) {
+        return path.startsWith(limited) && (path.length() == limited.length() || path.charAt(limited.length()) == '/');
     }
 
     /** Throws unless everything that is kept is what there is. It looks at every znode: for tests. */

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class SubtreeDeletion {
     private final ZnodeTree tree;
     private final TreePlan plan;
+    private final PlannedChildren children;
     private int znodes;
     private int characters;
 
@@ -23,6 +24,7 @@ final class SubtreeDeletion {
     SubtreeDeletion(ZnodeTree tree, TreePlan plan) {
         this.tree = tree;
         this.plan = plan;
+        this.children = new PlannedChildren(tree, plan);
     }
 
     /**
@@ -31,7 +33,7 @@ final class SubtreeDeletion {
      * @return null if its writer may not delete all of that
      */
     OperationResult.@Nullable SubtreeDeleted delete(Operation.DeleteSubtree delete) {
-        SubtreeEnd end = new SubtreeEnd(tree, plan, delete.path().value());
+        SubtreeEnd end = new SubtreeEnd(tree, plan, children, delete.path().value());
         int before = known;
         String allowed = null;
         boolean listed = false;

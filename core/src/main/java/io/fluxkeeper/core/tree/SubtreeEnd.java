@@ -2,9 +2,7 @@ package io.fluxkeeper.core.tree;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.Iterator;
-import java.util.Map;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -18,8 +16,7 @@ final class SubtreeEnd {
     private final ZnodeTree tree;
     private final TreePlan plan;
 
-    /** Children that the transaction has created, by parent: the tree does not know them. */
-    private final Map<String, TreeSet<String>> created = new HashMap<>();
+    private final PlannedChildren children;
 
     /** From the top down to where it is. */
     private final Deque<Level> open = new ArrayDeque<>();
@@ -36,7 +33,7 @@ final class SubtreeEnd {
             this.path = path;
             ZnodeTree.Entry entry = tree.entry(path);
             this.known = entry == null ? NONE.iterator() : entry.childrenFromTheLast();
-            this.added = created.getOrDefault(path, NONE).descendingIterator();
+            this.added = children.createdBelow(path).descendingIterator();
             this.nextKnown = known();
             this.nextAdded = added();
         }
@@ -52,14 +49,14 @@ final class SubtreeEnd {
             } else {
                 return null;
             }
-            return ZnodeTree.childOf(path, name);
+            return children.pathOf(path, name);
         }
 
         /** Passes over what the transaction has deleted. */
         private @Nullable String known() {
             while (known.hasNext()) {
                 String name = known.next();
-                if (plan.get(ZnodeTree.childOf(path, name)) != null) {
+                if (plan.get(children.pathOf(path, name)) != null) {
                     return name;
                 }
             }
@@ -67,20 +64,22 @@ final class SubtreeEnd {
         }
 
         private @Nullable String added() {
-            return added.hasNext() ? added.next() : null;
+            while (added.hasNext()) {
+                String name = added.next();
+                if (plan.get(children.pathOf(path, name)) != null) {
+                    return name;
+                }
+            }
+            return null;
         }
     }
 
     /** @param top is there */
-    SubtreeEnd(ZnodeTree tree, TreePlan plan, String top) {
+    SubtreeEnd(ZnodeTree tree, TreePlan plan, PlannedChildren children, String top) {
         this.tree = tree;
         this.plan = plan;
-        plan.forEachChanged((path, entry, after) -> {
-            if (entry == null && after != null) {
-                String parent = ZnodeTree.parentOf(path);
-                created.computeIfAbsent(parent, none -> new TreeSet<>()).add(ZnodeTree.nameOf(path));
-            }
-        });
+        this.children = children;
+        children.update();
         open.push(new Level(top));
     }
 

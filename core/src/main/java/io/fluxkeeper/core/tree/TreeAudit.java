@@ -45,10 +45,13 @@ final class TreeAudit {
         Set<String> names = entry.children();
         Invariant.check(entry.path().equals(path), "%s is in the place of %s", entry.path(), path);
         Invariant.check(names.size() == znode.numChildren(), "%s has not as many children as it says", path);
+        int ephemeralChildren = 0;
         for (String name : names) {
             ZnodeTree.Entry child = entries.get(ZnodeTree.childOf(path, name));
             Invariant.check(child != null && child.parent() == entry, "%s is no child of %s", name, path);
+            ephemeralChildren += child != null && child.znode().isEphemeral() ? 1 : 0;
         }
+        Invariant.check(ephemeralChildren == entry.ephemeralChildren(), "%s miscounts its ephemeral children", path);
         if (znode.isEphemeral()) {
             Set<ZnodePath> ofOwner = ephemerals.getOrDefault(znode.ephemeralOwner(), new TreeSet<>());
             Invariant.check(ofOwner.contains(new ZnodePath(path)), "%s is not known to its session", path);
@@ -65,6 +68,6 @@ final class TreeAudit {
             expiring++;
         }
         children += names.size();
-        heapBytes += ZnodeHeap.bytes(path, znode);
+        heapBytes += entry.heapBytes();
     }
 }

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -235,6 +236,20 @@ public final class TreePlan {
 
     private Znode named(String path, Znode written) {
         return values == null ? written : values.named(path, written);
+    }
+
+    /**
+     * Visits the paths that the plan has touched and the tree does not have.
+     *
+     * @param from the result of the previous call, or 0: the paths visited then are skipped
+     */
+    int forEachNewPath(int from, Consumer<String> visitor) {
+        for (Planned place : planned.subList(from, planned.size())) {
+            if (place.entry == null) {
+                visitor.accept(place.path);
+            }
+        }
+        return planned.size();
     }
 
     void forEachChanged(Visitor visitor) {

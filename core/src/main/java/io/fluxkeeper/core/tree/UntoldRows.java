@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.tree;
 
+import io.fluxkeeper.core.znode.PackedAcl;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -17,19 +18,19 @@ final class UntoldRows {
      */
     void put(ZnodeTree.Entry entry, boolean added, Znode znode) {
         if (entry.untold) {
-            bytes -= entry.znode().heldBytes();
+            bytes -= rowBytes(entry, entry.znode());
         } else {
             entry.untold = true;
             entry.rowless = added;
             places.add(entry);
         }
-        bytes += znode.heldBytes();
+        bytes += rowBytes(entry, znode);
     }
 
     void removed(ZnodeTree.Entry entry, ZnodeTree.Sink sink) {
         if (entry.untold) {
             entry.untold = false;
-            bytes -= entry.znode().heldBytes();
+            bytes -= rowBytes(entry, entry.znode());
         }
         if (!entry.rowless) {
             sink.znodeRowRemoved(entry.path());
@@ -52,8 +53,12 @@ final class UntoldRows {
         return places.size();
     }
 
-    /** Of the data in them. */
+    /** The size of their paths, ACLs and data. */
     long bytes() {
         return bytes;
+    }
+
+    private static long rowBytes(ZnodeTree.Entry entry, Znode znode) {
+        return entry.path().length() + znode.heldBytes() + PackedAcl.encodedBytes(znode.acl());
     }
 }

@@ -11,6 +11,7 @@ import io.fluxkeeper.core.value.ValueName;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.AclCodec;
 import io.fluxkeeper.core.znode.CreateMode;
+import io.fluxkeeper.core.znode.PackedAcl;
 import io.fluxkeeper.core.znode.Stat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -77,7 +78,7 @@ public final class Znode {
         this.data = data;
         this.dataLength =
                 data instanceof byte[] bytes ? bytes.length : data instanceof ValueName name ? name.length() : 0;
-        this.acl = acl;
+        this.acl = PackedAcl.forStorage(acl);
         this.czxid = czxid;
         this.mzxid = mzxid;
         this.pzxid = pzxid;

@@ -89,6 +89,8 @@ public final class ZnodeTree {
         /** As the sink gave it; 0 before it was told of the znode. */
         private long hash;
 
+        private int ephemeralChildren;
+
         /** Both are kept by {@link UntoldRows}: whether its row is out of date, and whether there is none yet. */
         boolean untold;
 
@@ -110,6 +112,22 @@ public final class ZnodeTree {
 
         @Nullable Entry parent() {
             return parent;
+        }
+
+        int ephemeralChildren() {
+            return ephemeralChildren;
+        }
+
+        long heapBytes() {
+            return ZnodeHeap.bytes(path, znode, ephemeralChildren);
+        }
+
+        long overhead() {
+            return ZnodeHeap.overhead(path, znode, ephemeralChildren);
+        }
+
+        long excess() {
+            return ZnodeHeap.excess(overhead());
         }
 
         Iterator<String> childrenFromTheLast() {
@@ -188,7 +206,7 @@ public final class ZnodeTree {
 
     /** What one znode adds to {@link #heapBytes}. */
     public static long heapBytesOf(String path, Znode znode) {
-        return ZnodeHeap.bytes(path, znode);
+        return ZnodeHeap.bytes(path, znode, 0);
     }
 
     /** Of all sessions. */
@@ -265,14 +283,47 @@ public final class ZnodeTree {
         });
     }
 
+    @SuppressWarnings("ReferenceEquality") // a znode keeps its list unless the ACL is set
     private void put(String path, @Nullable Entry there, Znode znode, Sink sink) {
         Entry entry = there == null ? add(path, znode) : there;
-        heapBytes += ZnodeHeap.bytes(path, znode) - ZnodeHeap.bytes(path, entry.znode);
-        restricted += restricted(znode) - restricted(entry.znode);
+        Znode before = entry.znode;
         untold.put(entry, there == null, znode);
-        quotas.count(entry, 0, znode.dataLength() - entry.znode.dataLength());
-        entry.znode = znode;
+        if (before.acl() == znode.acl() && before.isEphemeral() == znode.isEphemeral()) {
+            heapBytes += ZnodeHeap.dataBytes(znode) - ZnodeHeap.dataBytes(before);
+            quotas.count(entry, 0, znode.dataLength() - before.dataLength(), 0);
+            entry.znode = znode;
+        } else {
+            count(entry, -1);
+            entry.znode = znode;
+            count(entry, 1);
+        }
         entry.hash = sink.znodePut(entry.path, entry.hash, znode);
+    }
+
+    /** Adds a znode to the totals of the tree and its quotas. @param sign -1 to subtract it */
+    private void count(Entry entry, int sign) {
+        Znode znode = entry.znode;
+        long overhead = entry.overhead();
+        heapBytes += sign * (ZnodeHeap.FIXED_BYTES + ZnodeHeap.dataBytes(znode) + overhead);
+        restricted += sign * restricted(znode);
+        quotas.count(entry, sign, (long) sign * znode.dataLength(), sign * ZnodeHeap.excess(overhead));
+        if (znode.isEphemeral() && entry.parent != null) {
+            countEphemeralChild(entry.parent, sign);
+        }
+    }
+
+    private void countEphemeralChild(Entry parent, int sign) {
+        // A transaction that deletes both may remove the parent first.
+        boolean charged = parent.znode.acl() != null && entries.get(parent.path) == parent;
+        if (charged) {
+            long before = parent.overhead();
+            parent.ephemeralChildren += sign;
+            long after = parent.overhead();
+            heapBytes += after - before;
+            quotas.count(parent, 0, 0, ZnodeHeap.excess(after) - ZnodeHeap.excess(before));
+        } else {
+            parent.ephemeralChildren += sign;
+        }
     }
 
     /** Tells which rows of znodes there are to write since it was last asked. */
@@ -464,11 +515,10 @@ public final class ZnodeTree {
     }
 
     private Entry add(String path, Znode znode) {
-        restricted += restricted(znode);
-        heapBytes += ZnodeHeap.bytes(path, znode);
         if (path.equals(ROOT)) {
             Entry root = new Entry(path, null, znode);
             entries.put(path, root);
+            count(root, 1);
             return root;
         }
         Entry parent = Invariant.present(entries.get(parentOf(path)), "%s was put below nothing", path);
@@ -479,15 +529,13 @@ public final class ZnodeTree {
             parent.children = new TreeSet<>();
         }
         parent.children.add(nameOf(path));
-        quotas.count(entry, 1, znode.dataLength());
+        count(entry, 1);
         return entry;
     }
 
     private void remove(String path, Entry entry) {
         Invariant.check(entries.remove(path) == entry, "%s was removed from a place that it has not", path);
-        heapBytes -= ZnodeHeap.bytes(path, entry.znode);
-        restricted -= restricted(entry.znode);
-        quotas.count(entry, -1, -entry.znode.dataLength());
+        count(entry, -1);
         Entry parent = entry.parent;
         if (parent == null || parent.children == null) {
             throw new Invariant.Broken(path + " was no child of its parent");

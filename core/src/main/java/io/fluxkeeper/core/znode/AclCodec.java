@@ -38,6 +38,10 @@ public final class AclCodec {
             out.writeByte(0);
             return;
         }
+        if (acl instanceof PackedAcl packed) {
+            packed.writeTo(out);
+            return;
+        }
         out.writeByte(1).writeInt(acl.size());
         for (Acl line : acl) {
             out.writeInt(line.permissions());

@@ -1,6 +1,7 @@
 package io.fluxkeeper.core.replica;
 
 import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.AtomicBroadcast;
@@ -33,6 +34,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -75,16 +77,29 @@ final class ReplicaHarness {
     }
 
     private ReplicaHarness(EnsembleSettings settings, boolean raisesNew) {
+        this(settings, raisesNew, ReplicaConfig.Bounds.DEFAULT);
+    }
+
+    /** A leader of the newest semantics version, with ACLs enforced. */
+    static ReplicaHarness withTreeOf(long treeBytesMax) {
+        EnsembleSettings newest = EnsembleSettings.DEFAULT.with(
+                new TreeMap<>(Map.of(SemanticsVersion.SETTING, (long) SemanticsVersion.known(), "enforceAcls", 1L)));
+        ReplicaConfig.Bounds bounds =
+                new ReplicaConfig.Bounds(20_000, 10_000, 100, 1_000, 8 << 20, 1_000, 20, 0, 1 << 20, treeBytesMax);
+        return new ReplicaHarness(newest, false, bounds).leads();
+    }
+
+    private ReplicaHarness(EnsembleSettings settings, boolean raisesNew, ReplicaConfig.Bounds bounds) {
         ReplicaConfig config = new ReplicaConfig(
                 new Ensemble(SELF, new TreeSet<>(Set.of(SELF, OTHER, new PeerId(3)))),
                 1,
                 TICK_MILLIS,
-                ReplicaConfig.Bounds.DEFAULT,
+                bounds,
                 "test",
                 raisesNew);
         state = new StateMachine(settings);
         replica = new Replica(config, broadcast, state, 0);
-        consensus(new Input.LinkUp(OTHER, LINK));
+        consensus(new Input.LinkUp(OTHER, LINK, settings.semanticsVersion()));
     }
 
     ReplicaHarness leads() {

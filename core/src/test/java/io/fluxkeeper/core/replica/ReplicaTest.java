@@ -252,16 +252,23 @@ class ReplicaTest {
         SessionId session = open();
         ask(create("/small", new WriteStamp(session, 1, 0)));
         ask(set("/small", 200, null));
-        ask(new ClientRequest.Create("/large", new byte[TREE_BYTES_MAX], CreateMode.PERSISTENT, null, null));
+        for (int i = 0; replica.treeBytes() < TREE_BYTES_MAX - 50_000; i++) {
+            ask(new ClientRequest.Create("/" + i, new byte[30_000], CreateMode.PERSISTENT, null, null));
+        }
+        int rest = (int) (TREE_BYTES_MAX - replica.treeBytes()) - 400 - 2 * "/large".length();
+        ask(new ClientRequest.Create("/large", new byte[rest], CreateMode.PERSISTENT, null, null));
         long full = replica.treeBytes();
-        String why = "the tree takes " + full + " bytes of the leader's heap; from treeBytesMax (" + TREE_BYTES_MAX
-                + ") on, what makes it larger is refused: delete some, or give every peer a larger heap";
+        assertThat(full).isEqualTo(TREE_BYTES_MAX);
+        String why = "The tree has no room for this write: it takes " + full
+                + " bytes of the heap, and replica.treeBytesMax is " + TREE_BYTES_MAX
+                + ". Delete znodes, or give every peer a larger heap";
 
         assertRefused(ask(create("/a", null)), ErrorCode.TREE_FULL, why);
         assertRefused(ask(set("/small", 201, null)), ErrorCode.TREE_FULL, why);
         assertThat(ask(set("/small", 200, null))).isInstanceOf(ServerReply.DataSet.class);
 
-        ServerReply refused = ask(create("/a", new WriteStamp(session, 2, 0)));
+        ServerReply refused = ask(new ClientRequest.Create(
+                "/a", new byte[1], CreateMode.PERSISTENT, null, new WriteStamp(session, 2, 0)));
         assertRefused(refused, ErrorCode.TREE_FULL, why);
         assertThat(full).isEqualTo(replica.treeBytes());
         assertThat(ask(new ClientRequest.Delete(ZnodePath.of("/large"), -1, new WriteStamp(session, 3, 0))))

@@ -37,7 +37,7 @@ class SimulationTest {
     @ValueSource(strings = {"zab", "multi-paxos"})
     void noSeedBreaksAPromiseOverAnUpgrade(String consensus) throws InterruptedException {
         SimulationRun.Totals totals =
-                new SimulationRun(consensus, false, each -> {}).run(Operator.FIRST_SEED + 1, Operator.FIRST_SEED + 15);
+                new SimulationRun(consensus, false, each -> {}).run(Operator.FIRST_SEED + 1, Operator.FIRST_SEED + 40);
         assertThat(totals.containersDeleted()).isPositive();
     }
 
@@ -46,7 +46,7 @@ class SimulationTest {
     @ValueSource(strings = {"zab", "multi-paxos"})
     void noSeedLosesAnythingByAnOperatorsMistake(String consensus) throws InterruptedException {
         SimulationRun.Totals totals =
-                new SimulationRun(consensus, false, each -> {}).run(Mistakes.FIRST_SEED + 1, Mistakes.FIRST_SEED + 12);
+                new SimulationRun(consensus, false, each -> {}).run(Mistakes.FIRST_SEED + 1, Mistakes.FIRST_SEED + 30);
         assertThat(totals.memberSets()).isGreaterThan(totals.seeds());
         assertThat(totals.restored()).isPositive();
     }

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
 import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.znode.AclCodec;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.CreateOption;
 import io.fluxkeeper.core.znode.Identity;
@@ -218,12 +220,20 @@ class ZnodeTreeModelTest {
         }
     }
 
+    private static int encodedLength(List<Acl> acl) {
+        BinaryWriter out = new BinaryWriter();
+        AclCodec.writeAcl(out, acl);
+        return out.size();
+    }
+
     private void compare(String when) {
         long untoldBytes = 0;
         for (Map.Entry<String, Znode> each : told.entrySet()) {
             untoldBytes += stored.get(each.getKey()) == each.getValue()
                     ? 0
-                    : each.getValue().dataLength();
+                    : each.getKey().length()
+                            + each.getValue().dataLength()
+                            + encodedLength(each.getValue().acl());
         }
         assertThat(tree.untoldBytes()).as(when).isEqualTo(untoldBytes);
         tree.tellRows(new Rows());

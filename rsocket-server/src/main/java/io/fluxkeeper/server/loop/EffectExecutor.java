@@ -155,6 +155,11 @@ public final class EffectExecutor implements Consumer<List<ReplicaEffect>> {
         }
 
         @Override
+        public void onLimitReached(ReplicaEffect.LimitReached effect) {
+            listener.limitReached(effect.message());
+        }
+
+        @Override
         public void onSessionExpired(ReplicaEffect.SessionExpired effect) {
             listener.sessionExpired(effect.session(), effect.zxid());
         }

@@ -33,6 +33,9 @@ public interface ReplicaListener {
     /** There is as much at and below a path as its quota allows, or more. @param what it does about that */
     void quotaReached(String path, String what);
 
+    /** This peer rejects requests because a budget of the replicated state is full. */
+    void limitReached(String message);
+
     /** This peer, as the leader, has ended a session that was silent for too long. */
     void sessionExpired(SessionId session, Zxid zxid);
 

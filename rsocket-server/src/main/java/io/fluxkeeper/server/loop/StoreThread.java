@@ -2,6 +2,7 @@ package io.fluxkeeper.server.loop;
 
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Input;
+import io.fluxkeeper.core.memory.MemoryBudgets;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.store.StateChange;
@@ -273,7 +274,7 @@ public final class StoreThread implements StoreTasks, PlainThread.Work {
         static Fold of(StateDelta delta) {
             long bytes = 0;
             for (StateChange change : delta.changes()) {
-                bytes += change.bytes();
+                bytes += change.key().length() + change.bytes();
             }
             int changes = Math.max(1, delta.changes().size()); // one without any still takes a place in the queue
             return new Fold(delta, changes, bytes);
@@ -291,17 +292,10 @@ public final class StoreThread implements StoreTasks, PlainThread.Work {
      * @param bytesMax bytes of their values, likewise; the default is a share of the heap
      */
     public record Settings(long commitBytes, Duration commitInterval, int changesMax, long bytesMax) {
-        private static final int HEAP_SHARE = 32;
-        private static final long SHARE_MIN = 8 << 20;
-
-        /** What is committed at once is written through a buffer of that size, in the heap too. */
-        private static final long COMMIT_BYTES_MAX = 16 << 20;
-
-        public static final Settings DEFAULT = ofHeap(Runtime.getRuntime().maxMemory());
-
-        private static Settings ofHeap(long heapBytes) {
-            long share = Math.max(SHARE_MIN, heapBytes / HEAP_SHARE);
-            return new Settings(Math.min(COMMIT_BYTES_MAX, share), Duration.ofSeconds(10), 200_000, share);
-        }
+        public static final Settings DEFAULT = new Settings(
+                MemoryBudgets.ofThisJvm().storeCommit(),
+                Duration.ofSeconds(10),
+                200_000,
+                MemoryBudgets.ofThisJvm().storeQueue());
     }
 }

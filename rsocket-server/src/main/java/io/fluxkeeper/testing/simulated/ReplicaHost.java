@@ -225,6 +225,9 @@ final class ReplicaHost implements ReplicaEffect.Handler {
     public void onQuotaReached(ReplicaEffect.QuotaReached effect) {}
 
     @Override
+    public void onLimitReached(ReplicaEffect.LimitReached effect) {}
+
+    @Override
     public void onReplyInLine(ReplicaEffect.ReplyInLine effect) {}
 
     @Override

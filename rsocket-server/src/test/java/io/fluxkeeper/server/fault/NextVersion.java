@@ -21,7 +21,7 @@ final class NextVersion {
     /** Compiles it into that directory. */
     NextVersion(Path directory, int semanticsVersion) throws IOException {
         program = new EditedProgram(directory);
-        edit("SemanticsVersion", "return VALUES_IN_JOURNAL;", "return " + semanticsVersion + ";");
+        edit("SemanticsVersion", "return REPLY_EVICTION;", "return " + semanticsVersion + ";");
         edit(
                 "session/Setting",
                 "fixed(\"endedSessionsMax\", FIRST, 64),",

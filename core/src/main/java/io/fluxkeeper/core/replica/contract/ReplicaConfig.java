@@ -1,6 +1,7 @@
 package io.fluxkeeper.core.replica.contract;
 
 import io.fluxkeeper.core.consensus.Ensemble;
+import io.fluxkeeper.core.memory.MemoryBudgets;
 
 /**
  * What a replica is told once.
@@ -59,8 +60,8 @@ public record ReplicaConfig(
      * @param subscriberStallTicks ticks after which a subscriber that takes nothing, while there is something for it, is
      *     ended with {@code SUBSCRIBER_STALLED}; 0 for never
      * @param replyBytesMax bytes of a reply; a longer listing is {@code REPLY_TOO_LARGE}
-     * @param treeBytesMax bytes that the tree may take of the heap, about, for a leader to take what makes it larger;
-     *     beyond, {@code TREE_FULL}. 0 for no bound
+     * @param treeBytesMax the estimated heap that the tree may take; writes that would enlarge it further get
+     *     {@code TREE_FULL}. 0 for no bound
      * @param answerBytesMax bytes of larger answers that clients have not taken; beyond, the next ones are made when some
      *     have been
      * @param valueCacheBytes of large values that stay in the heap since they were used last; others are read from the disk
@@ -78,12 +79,17 @@ public record ReplicaConfig(
             long treeBytesMax,
             long answerBytesMax,
             long valueCacheBytes) {
-        private static final long VALUE_CACHE_BYTES_MAX = 64 << 20;
-
-        private static final long BUFFERS_BYTES = 64 << 20;
-
-        public static final Bounds DEFAULT =
-                new Bounds(20_000, 10_000, 100, 200_000, 8L << 20, 1_000, 20, 12_000, 1 << 20, treeShare());
+        public static final Bounds DEFAULT = new Bounds(
+                20_000,
+                10_000,
+                100,
+                200_000,
+                8L << 20,
+                1_000,
+                20,
+                12_000,
+                1 << 20,
+                MemoryBudgets.ofThisJvm().tree());
 
         /** With the default shares for answers and large values. */
         public Bounds(
@@ -109,7 +115,7 @@ public record ReplicaConfig(
                     replyBytesMax,
                     treeBytesMax,
                     answerShare(Runtime.getRuntime().maxMemory()),
-                    Math.min(VALUE_CACHE_BYTES_MAX, Runtime.getRuntime().maxMemory() / 16));
+                    MemoryBudgets.ofThisJvm().valueCache());
         }
 
         public Bounds withValueCache(long bytes) {
@@ -130,21 +136,12 @@ public record ReplicaConfig(
 
         /** @param memory where answers are until they are taken */
         public static long answerShare(long memory) {
-            return Math.max(4 << 20, memory / 16);
+            return new MemoryBudgets(memory).responses();
         }
 
-        /**
-         * Three eighths of the heap: a peer that takes the state has two trees for a while, and a quarter is left for what
-         * comes and goes. 64 MiB less, for buffers that do not grow with the heap.
-         */
-        private static long treeShare() {
-            long heap = Runtime.getRuntime().maxMemory();
-            return Math.max(heap / 8, heap / 8 * 3 - BUFFERS_BYTES);
-        }
-
-        /** The least heap whose share is enough for such a tree, beside those buffers. */
+        /** The smallest heap whose default {@code treeBytesMax} holds a tree of this size. */
         public static long heapFor(long treeBytes) {
-            return (treeBytes + BUFFERS_BYTES + 2) / 3 * 8;
+            return MemoryBudgets.heapFor(treeBytes);
         }
     }
 }

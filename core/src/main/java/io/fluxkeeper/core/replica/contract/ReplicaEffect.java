@@ -72,6 +72,8 @@ public sealed interface ReplicaEffect {
 
         void onQuotaReached(QuotaReached effect);
 
+        void onLimitReached(LimitReached effect);
+
         void onSessionExpired(SessionExpired effect);
 
         void onStateDiverged(StateDiverged effect);
@@ -287,6 +289,14 @@ public sealed interface ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
             handler.onQuotaReached(this);
+        }
+    }
+
+    /** Log a warning: this peer rejects requests because a budget of the replicated state is full. */
+    record LimitReached(String message) implements ReplicaEffect {
+        @Override
+        public void handledBy(Handler handler) {
+            handler.onLimitReached(this);
         }
     }
 

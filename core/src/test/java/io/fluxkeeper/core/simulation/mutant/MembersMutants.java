@@ -133,7 +133,7 @@ final class MembersMutants {
             Mutant.of(
                             "a full tree takes no other members",
                             "liveness",
-                            "replica/TreeRoom",
+                            "admission/TreeBudget",
                             "return operation.target().equals(MemberList.PATH);",
                             "return false;")
                     .whereMembersAreWritten(),

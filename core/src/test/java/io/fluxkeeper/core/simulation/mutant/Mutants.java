@@ -187,9 +187,9 @@ public final class Mutants {
             Mutant.of(
                     "a write that finds no room in the tree takes no number",
                     "exactly once, write outcomes, session order, liveness",
-                    "replica/LeaderDesk",
-                    "if (treeFull != null && cxid == 0) {",
-                    "if (treeFull != null) {"),
+                    "replica/WriteDesk",
+                    "if (stamp == null || why.isTemporary()) {",
+                    "if (stamp == null || why.isTemporary() || why.code() == ErrorCode.TREE_FULL) {"),
             Mutant.of(
                     "generation not checked",
                     "exactly once, write outcomes, watch events, reads",
@@ -427,8 +427,8 @@ public final class Mutants {
                             "what is deleted still counts for a quota",
                             "write outcomes, replica invariant, watch events",
                             "tree/ZnodeTree",
-                            "        quotas.count(entry, -1, -entry.znode.dataLength());\n",
-                            "")
+                            "quotas.count(entry, sign, (long) sign * znode.dataLength(), sign * ZnodeHeap.excess(overhead));",
+                            "quotas.count(entry, Math.max(0, sign), Math.max(0L, sign) * znode.dataLength(), 0);")
                     .overAnUpgrade(),
             Mutant.of(
                             "the version is raised before every peer knows it",

@@ -1,0 +1,57 @@
+package io.fluxkeeper.core.admission;
+
+import io.fluxkeeper.core.admission.Verdict.Rejection;
+import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.StrangersText;
+import io.fluxkeeper.core.tree.ZnodeTree;
+import io.fluxkeeper.core.znode.QuotaPaths;
+import org.jspecify.annotations.Nullable;
+
+/** Limits the paths in writes. A znode that exists already, from a release without limits, can still be changed and deleted. */
+public final class PathLimits {
+    public static final int CHARACTERS_MAX = 16_384;
+    public static final int LEVELS_MAX = 1_024;
+
+    /** Every write is checked against all quotas above it, so their nesting has to be bounded more tightly. */
+    public static final int QUOTA_LEVELS_MAX = 64;
+
+    /** {@code /zookeeper/quota} before the limited path, and the name of the limits after it. */
+    private static final int QUOTA_EXTRA_LEVELS = 3;
+
+    private static final int SHOWN_CHARACTERS_MAX = 200;
+
+    private PathLimits() {}
+
+    static @Nullable Rejection check(Operation operation, ZnodeTree tree) {
+        String path = operation.target();
+        if (path.length() <= 2 * QUOTA_LEVELS_MAX) {
+            return null;
+        }
+        String violation = violation(path);
+        boolean makesNewName =
+                operation instanceof Operation.Create create && create.mode().isSequential();
+        return violation == null || (!makesNewName && tree.get(path) != null)
+                ? null
+                : new Rejection(ErrorCode.BAD_ARGUMENTS, shown(path), violation + ": " + shown(path));
+    }
+
+    /** The path as it may appear in a message. */
+    static String shown(String path) {
+        return StrangersText.safe(path, SHOWN_CHARACTERS_MAX);
+    }
+
+    private static @Nullable String violation(String path) {
+        if (path.length() > CHARACTERS_MAX) {
+            return "A path must have at most " + CHARACTERS_MAX + " characters, not " + path.length();
+        }
+        int levels = 0;
+        for (int slash = 0; slash >= 0; slash = path.indexOf('/', slash + 1)) {
+            levels++;
+        }
+        if (QuotaPaths.isBelowTop(path) && levels > QUOTA_LEVELS_MAX + QUOTA_EXTRA_LEVELS) {
+            return "A path with a quota must have at most " + QUOTA_LEVELS_MAX + " levels";
+        }
+        return levels > LEVELS_MAX ? "A path must have at most " + LEVELS_MAX + " levels, not " + levels : null;
+    }
+}

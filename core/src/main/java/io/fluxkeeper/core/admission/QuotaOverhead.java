@@ -1,0 +1,56 @@
+package io.fluxkeeper.core.admission;
+
+import io.fluxkeeper.core.tree.Quotas;
+import io.fluxkeeper.core.tree.TreeGrowth;
+import io.fluxkeeper.core.znode.QuotaLimits;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes quotas limit memory. As in ZooKeeper, they count only znodes and data, so unusually long paths and ACLs could fill
+ * the tree within any quota. Their excess counts against both hard limits: as bytes, and as one znode per KiB.
+ */
+final class QuotaOverhead {
+    private static final int BYTES_PER_ZNODE = 1_024;
+
+    private static final class Added {
+        long znodes;
+        long excess;
+    }
+
+    private QuotaOverhead() {}
+
+    /**
+     * The first quota that the write would exceed; null for none. Quotas without any excess are left to execution.
+     *
+     * @param pendingExcess of pending writes, which may be under any quota
+     */
+    static Quotas.@Nullable Quota exceeded(Quotas quotas, TreeGrowth growth, long pendingExcess) {
+        if (quotas.isEmpty()) {
+            return null;
+        }
+        Map<Quotas.Quota, Added> byQuota = new HashMap<>();
+        for (TreeGrowth.Part part : growth.parts()) {
+            if (part.znodes() == 0 && part.excess() == 0) {
+                continue;
+            }
+            for (Quotas.Quota quota : quotas.applying(part.operation().target())) {
+                Added added = byQuota.computeIfAbsent(quota, none -> new Added());
+                added.znodes += part.znodes();
+                added.excess += part.excess();
+                long excess = quota.excess() + added.excess + (added.excess > 0 ? pendingExcess : 0);
+                if (excess > 0 && isAbove(quota, added.znodes, excess)) {
+                    return quota;
+                }
+            }
+        }
+        return null;
+    }
+
+    private static boolean isAbove(Quotas.Quota quota, long znodes, long excess) {
+        QuotaLimits limits = quota.limits();
+        return QuotaLimits.isAbove(quota.use().count() + znodes + excess / BYTES_PER_ZNODE, limits.hardCount())
+                || QuotaLimits.isAbove(quota.use().bytes() + excess, limits.hardBytes());
+    }
+}

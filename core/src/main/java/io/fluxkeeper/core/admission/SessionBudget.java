@@ -1,0 +1,88 @@
+package io.fluxkeeper.core.admission;
+
+import io.fluxkeeper.core.SessionId;
+import io.fluxkeeper.core.memory.FairShare;
+import io.fluxkeeper.core.state.StateMachine;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps sessions within their share of the heap, and keeps one connection or one address from opening all of them. */
+final class SessionBudget {
+    /** A session with its expiry timer, its attachment, and the replies that do not count against their own limit. */
+    static final int SESSION_BYTES = 1_536;
+
+    /** Sessions outlive their connections, so this last fraction is kept from an address that opened half of all sessions. */
+    private static final int ADDRESS_RESERVE_DIVISOR = 16;
+
+    private final long fitInHeap;
+    private final LongFunction<List<SessionId>> attachedOn;
+
+    private final Map<Long, Integer> openingByConnection = new HashMap<>();
+    private int opening;
+
+    /** Of the live sessions that were opened at this peer since it started. */
+    private final Map<SessionId, String> addresses = new HashMap<>();
+
+    private final Map<String, Integer> countByAddress = new HashMap<>();
+
+    SessionBudget(long bytes, LongFunction<List<SessionId>> attachedOn) {
+        this.fitInHeap = bytes / SESSION_BYTES;
+        this.attachedOn = attachedOn;
+    }
+
+    /** Why the client may not open a session; null if it may, or if execution will refuse it for {@code sessionsMax}. */
+    @Nullable String violation(Writer writer, StateMachine state) {
+        int sessionsMax = state.settings().sessionsMax();
+        long capacity = Math.min(sessionsMax, fitInHeap);
+        long used = (long) state.sessionCount() + opening;
+        if (used < FairShare.unreserved(capacity) || state.sessionCount() >= sessionsMax) {
+            return null;
+        }
+        String limit = " of the " + capacity + " sessions that "
+                + (capacity < sessionsMax ? "fit this peer's heap" : "sessionsMax allows") + " are open";
+        if (used >= capacity) {
+            return capacity == sessionsMax ? null : "All" + limit + ". Close some, or give every peer a larger heap";
+        }
+        long held = (long) attachedOn.apply(writer.connection()).size()
+                + openingByConnection.getOrDefault(writer.connection(), 0);
+        if (!FairShare.admits(capacity, used, held, 1)) {
+            return used + limit + ", and the rest is reserved for connections with few sessions";
+        }
+        boolean greedyAddress = countByAddress.getOrDefault(writer.address(), 0) >= capacity / 2;
+        return greedyAddress && used >= capacity - capacity / ADDRESS_RESERVE_DIVISOR
+                ? used + limit + ", and the rest is reserved for addresses other than " + writer.address()
+                : null;
+    }
+
+    /** @param sign 1 when the request is admitted, -1 when it is answered */
+    void opening(long connection, int sign) {
+        opening += sign;
+        count(openingByConnection, connection, sign);
+    }
+
+    void opened(SessionId session, String address) {
+        if (addresses.putIfAbsent(session, address) == null) {
+            count(countByAddress, address, 1);
+        }
+    }
+
+    void ended(SessionId session) {
+        String address = addresses.remove(session);
+        if (address != null) {
+            count(countByAddress, address, -1);
+        }
+    }
+
+    void stateReplaced(StateMachine state) {
+        List.copyOf(addresses.keySet()).stream()
+                .filter(session -> state.session(session) == null)
+                .forEach(this::ended);
+    }
+
+    private static <K> void count(Map<K, Integer> counts, K key, int sign) {
+        counts.merge(key, sign, (before, more) -> before + more == 0 ? null : before + more);
+    }
+}

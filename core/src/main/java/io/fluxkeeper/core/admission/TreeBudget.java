@@ -1,0 +1,143 @@
+package io.fluxkeeper.core.admission;
+
+import io.fluxkeeper.core.memory.MemoryBudgets;
+import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.tree.TreeGrowth;
+import io.fluxkeeper.core.znode.MemberList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongToIntFunction;
+
+/**
+ * Decides whether the tree may grow. Ordinary writes stop at {@code treeBytesMax}. Beyond it lies a reserve that keeps locks,
+ * elections and administration working while the tree is full.
+ */
+final class TreeBudget {
+    enum Decision {
+        ADMIT,
+        ADMIT_FROM_RESERVE,
+        /** There may be room once the pending writes have been executed. */
+        RETRY,
+        FULL
+    }
+
+    /** So much may be pending whatever the other peers admit at the same time. */
+    private static final long PENDING_BYTES_MIN = 64 << 10;
+
+    /** The most that one write takes from the reserve, and that one connection takes for anything but ephemeral znodes. */
+    private static final long DRAW_BYTES_MAX = 8 << 10;
+
+    /** Once a quarter of the reserve is used, only connections with fewer ephemeral znodes get another one. */
+    private static final int FEW_EPHEMERALS = 16;
+
+    /** 0 for no limit. */
+    private final long bytesMax;
+
+    private final long reserveBytes;
+    private final LongToIntFunction ephemeralsOfConnection;
+
+    /** The bytes that each connection has taken from the reserve for anything but ephemeral znodes. */
+    private final Map<Long, Long> drawn = new HashMap<>();
+
+    /** Connections with a pending write that draws on the reserve. Each may have one, so that their holdings are known. */
+    private final Set<Long> drawing = new HashSet<>();
+
+    TreeBudget(long bytesMax, LongToIntFunction ephemeralsOfConnection) {
+        this.bytesMax = bytesMax;
+        this.reserveBytes = MemoryBudgets.treeReserve(bytesMax);
+        this.ephemeralsOfConnection = ephemeralsOfConnection;
+    }
+
+    long bytesMax() {
+        return bytesMax;
+    }
+
+    /** Whether pending writes of this size fit. Every peer admits writes, so each may promise only its share of what is free. */
+    boolean fits(long treeBytes, long bytes, int peers) {
+        long free = bytesMax - treeBytes;
+        return bytesMax == 0 || (bytes <= free && (bytes <= PENDING_BYTES_MIN || bytes <= free / peers));
+    }
+
+    /** @param inSession whether the write belongs to a session, as those of locks and elections do */
+    Decision decide(Writer writer, boolean inSession, TreeGrowth growth, long treeBytes, long pending, int peers) {
+        long bytes = growth.bytes();
+        if (bytes == 0 || fits(treeBytes, pending + bytes, peers) || isAlwaysAllowed(growth, writer.operator())) {
+            if (!drawn.isEmpty() && treeBytes <= bytesMax - reserveBytes) {
+                drawn.clear();
+            }
+            return Decision.ADMIT;
+        }
+        if (fits(treeBytes, bytes, peers)) {
+            return Decision.RETRY;
+        }
+        return fromReserve(writer.connection(), inSession, growth, treeBytes + pending + bytes - bytesMax);
+    }
+
+    /** Changes of the members, and an operator's changes of ACLs, quotas and users. */
+    static boolean isAlwaysAllowed(TreeGrowth growth, boolean operator) {
+        return growth.parts().stream()
+                .map(TreeGrowth.Part::operation)
+                .allMatch(operation -> changesMembers(operation) || (operator && isAdministration(operation)));
+    }
+
+    private static boolean changesMembers(Operation operation) {
+        return operation.target().equals(MemberList.PATH);
+    }
+
+    private Decision fromReserve(long connection, boolean inSession, TreeGrowth growth, long reserveUsed) {
+        if (growth.bytes() > DRAW_BYTES_MAX || reserveUsed > reserveBytes) {
+            return Decision.FULL;
+        }
+        long lasting = 0;
+        boolean ephemeral = false;
+        for (TreeGrowth.Part part : growth.parts()) {
+            Operation operation = part.operation();
+            if (operation instanceof Operation.Create create && create.mode().isEphemeral() && part.znodes() <= 1) {
+                ephemeral = true;
+            } else if (isAdministration(operation) || (inSession && createsDirectory(operation))) {
+                lasting += part.bytes();
+            } else {
+                return Decision.FULL;
+            }
+        }
+        long total = drawn.getOrDefault(connection, 0L) + lasting;
+        if (lasting > 0 && (total > DRAW_BYTES_MAX || reserveUsed > reserveBytes / 2)) {
+            return Decision.FULL;
+        }
+        if (ephemeral
+                && reserveUsed > reserveBytes / 4
+                && ephemeralsOfConnection.applyAsInt(connection) >= FEW_EPHEMERALS) {
+            return Decision.FULL;
+        }
+        if (drawing.contains(connection)) {
+            return Decision.RETRY;
+        }
+        drawn.put(connection, total);
+        return Decision.ADMIT_FROM_RESERVE;
+    }
+
+    private static boolean isAdministration(Operation operation) {
+        return operation instanceof Operation.SetAcl || operation.target().startsWith("/zookeeper/");
+    }
+
+    /** Recipes keep their ephemeral znodes below znodes without data. */
+    private static boolean createsDirectory(Operation operation) {
+        return operation instanceof Operation.Create create
+                && (create.mode().isEphemeral()
+                        || (!create.mode().isSequential() && (create.data() == null || create.data().length == 0)));
+    }
+
+    void drawing(long connection, boolean pending) {
+        if (pending) {
+            drawing.add(connection);
+        } else {
+            drawing.remove(connection);
+        }
+    }
+
+    void connectionClosed(long connection) {
+        drawn.remove(connection);
+    }
+}

@@ -1,0 +1,49 @@
+package io.fluxkeeper.core.admission;
+
+import io.fluxkeeper.core.binary.MalformedBytesException;
+import io.fluxkeeper.core.memory.MemoryBudgets;
+import io.fluxkeeper.core.state.Draft;
+import io.fluxkeeper.core.state.StateMachine;
+import io.fluxkeeper.core.state.Transaction;
+import io.fluxkeeper.core.tree.TreeGrowth;
+import io.fluxkeeper.core.znode.AccessRules;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The leader's last check of the tree's size, at the end of the reserve. It stops writes from followers that run an earlier
+ * release, lag behind, or have a larger heap.
+ */
+public final class TreeSizeLimit {
+    /** 0 for no limit. */
+    private final long bytesMax;
+
+    private final long withReserve;
+
+    public TreeSizeLimit(long bytesMax) {
+        this.bytesMax = bytesMax;
+        this.withReserve = bytesMax + MemoryBudgets.treeReserve(bytesMax);
+    }
+
+    /** Why the transaction must be rejected; null if it may be proposed. */
+    public @Nullable String violation(Draft draft, StateMachine state) {
+        if (bytesMax == 0 || state.treeBytes() < withReserve) {
+            return null;
+        }
+        Transaction.Body body;
+        try {
+            body = draft.decode().body();
+        } catch (MalformedBytesException refusedByExecution) {
+            return null;
+        }
+        TreeGrowth growth = new TreeGrowth(state.tree(), state.leavesValuesInJournal(), 0, 0).add(body.operations());
+        return TreeBudget.isAlwaysAllowed(growth, AccessRules.isSuper(body.identities()))
+                ? null
+                : message(state.treeBytes(), bytesMax);
+    }
+
+    static String message(long treeBytes, long bytesMax) {
+        return "The tree has no room for this write: it takes " + treeBytes
+                + " bytes of the heap, and replica.treeBytesMax is " + bytesMax
+                + ". Delete znodes, or give every peer a larger heap";
+    }
+}

@@ -1,0 +1,62 @@
+package io.fluxkeeper.core.admission;
+
+import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.admission.Verdict.Rejection;
+import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.WriteStamp;
+import java.util.List;
+
+/**
+ * Bounds the recorded replies of an ensemble whose semantics version cannot evict them yet. At the limit, a session may only
+ * make small writes, one at a time: each of those frees the reply before it.
+ */
+final class UnevictedReplies {
+    private static final int SMALL_BYTES_MAX = 1_024;
+    private static final int REFUSAL_BYTES = 200;
+    private static final int RESULT_BYTES = 80;
+    private static final int PREVIOUS_VALUE_BYTES = 600;
+
+    /** A refusal has the path once by itself and up to twice in its message. */
+    private static final int PATHS_IN_REFUSAL = 3;
+
+    private final long bytesMax;
+    private final Rejection rejection;
+
+    UnevictedReplies(long bytesMax) {
+        this.bytesMax = bytesMax;
+        this.rejection = new Rejection(
+                ErrorCode.TOO_BUSY,
+                "",
+                "Unacknowledged replies have reached their limit of " + bytesMax + " bytes, so sessions can only make"
+                        + " small writes, one at a time. Run `fluxkeeper settings semanticsVersion="
+                        + SemanticsVersion.REPLY_EVICTION + "` to let the ensemble evict old replies");
+    }
+
+    /** The size of the reply, whether the write succeeds or is refused. */
+    static long estimate(List<Operation> operations) {
+        long results = 0;
+        long longestPath = 0;
+        for (int i = 0; i < operations.size(); i++) {
+            Operation operation = operations.get(i);
+            int path = operation.target().length();
+            longestPath = Math.max(longestPath, path);
+            results += RESULT_BYTES
+                    + (operation instanceof Operation.Create ? path : 0)
+                    + (operation.returnsPrevious() ? PREVIOUS_VALUE_BYTES : 0);
+        }
+        return Math.max(results, REFUSAL_BYTES + PATHS_IN_REFUSAL * longestPath);
+    }
+
+    static boolean isSmall(long bytes) {
+        return bytes <= SMALL_BYTES_MAX;
+    }
+
+    boolean admits(WriteStamp stamp, long bytes, long used) {
+        return used + bytes <= bytesMax || (isSmall(bytes) && stamp.acked() == stamp.cxid() - 1);
+    }
+
+    Rejection rejection() {
+        return rejection;
+    }
+}

@@ -1,0 +1,201 @@
+package io.fluxkeeper.core.admission;
+
+import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.SessionId;
+import io.fluxkeeper.core.admission.Verdict.Cost;
+import io.fluxkeeper.core.admission.Verdict.Rejection;
+import io.fluxkeeper.core.memory.MemoryBudgets;
+import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.WriteStamp;
+import io.fluxkeeper.core.state.StateMachine;
+import io.fluxkeeper.core.tree.Quotas;
+import io.fluxkeeper.core.tree.TreeGrowth;
+import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.znode.Identity;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Admits or rejects the writes and new sessions of this peer's clients. Used on the replica's thread only. */
+public final class WriteAdmission {
+
+    /** The replica, as far as admission needs it. */
+    public interface Peer {
+        StateMachine state();
+
+        /** The number of peers that may be admitting writes at the same time. */
+        int ensembleSize();
+
+        List<SessionId> sessionsOf(long connection);
+
+        /** Reports a rejection that an operator has to know about. Called for each one. */
+        void limitReached(String limit, String message);
+    }
+
+    /** An upper bound for a single set, which saves the most frequent write a look-up and an allocation. */
+    private static final Cost ONE_SET = new Cost(ValueName.LENGTH_MIN, 0, 0, 0, 0, false);
+
+    private static final Rejection RETRY = new Rejection(
+            ErrorCode.TOO_BUSY, "", "Pending writes may fill the tree or a quota; nothing was applied. Try again");
+
+    private final Peer peer;
+    private final PendingCosts pending = new PendingCosts();
+    private final TreeBudget tree;
+    private final SessionBudget sessions;
+    private final UnevictedReplies replies;
+
+    /** @param treeBytesMax 0 for no limit */
+    public WriteAdmission(Peer peer, long treeBytesMax, MemoryBudgets budgets) {
+        this.peer = peer;
+        this.tree = new TreeBudget(treeBytesMax, this::ephemeralsOf);
+        this.sessions = new SessionBudget(budgets.sessions(), peer::sessionsOf);
+        this.replies = new UnevictedReplies(budgets.unevictedReplies());
+    }
+
+    /** Rejects paths beyond the limits. It comes before all other checks, whose messages would repeat the path. */
+    public @Nullable Rejection checkPaths(List<Operation> operations) {
+        for (int i = 0; i < operations.size(); i++) {
+            Rejection rejection =
+                    PathLimits.check(operations.get(i), peer.state().tree());
+            if (rejection != null) {
+                return rejection;
+            }
+        }
+        return null;
+    }
+
+    /** @param operations all that the write may execute */
+    public Verdict write(
+            long connection, List<Identity> identities, @Nullable WriteStamp stamp, List<Operation> operations) {
+        StateMachine state = peer.state();
+        long replyBytes = 0;
+        if (stamp != null && state.semanticsVersion() < SemanticsVersion.REPLY_EVICTION) {
+            replyBytes = UnevictedReplies.estimate(operations);
+            Rejection rejection = checkReply(stamp, replyBytes);
+            if (rejection != null) {
+                return rejection;
+            }
+            replyBytes = UnevictedReplies.isSmall(replyBytes) ? 0 : replyBytes;
+        }
+        boolean valuesInJournal = state.leavesValuesInJournal();
+        if (replyBytes == 0
+                && operations.size() == 1
+                && operations.get(0) instanceof Operation.SetData set
+                && TreeGrowth.dataBytes(set.data(), valuesInJournal) <= ONE_SET.treeBytes()
+                && tree.fits(state.treeBytes(), 2 * (pending.treeBytes + ONE_SET.treeBytes()), peer.ensembleSize())) {
+            return ONE_SET;
+        }
+        TreeGrowth growth = new TreeGrowth(state.tree(), valuesInJournal, pending.ephemerals, pending.perEphemeralChild)
+                .add(operations);
+        Rejection overQuota = checkQuotas(state, growth);
+        return overQuota != null
+                ? overQuota
+                : checkTree(new Writer(connection, identities), stamp != null, growth, replyBytes);
+    }
+
+    /** Checks that there is room to record a reply of this size; null if there is. */
+    public @Nullable Rejection checkReply(WriteStamp stamp, long bytes) {
+        StateMachine state = peer.state();
+        if (state.semanticsVersion() >= SemanticsVersion.REPLY_EVICTION
+                || replies.admits(stamp, bytes, state.replyBytes() + pending.replyBytes)) {
+            return null;
+        }
+        if (!replies.admits(stamp, bytes, state.replyBytes())) {
+            peer.limitReached("replies", replies.rejection().message());
+        }
+        return replies.rejection();
+    }
+
+    private @Nullable Rejection checkQuotas(StateMachine state, TreeGrowth growth) {
+        Quotas quotas = state.tree().quotas();
+        if (state.semanticsVersion() < SemanticsVersion.QUOTAS
+                || QuotaOverhead.exceeded(quotas, growth, pending.excessBytes) == null) {
+            return null;
+        }
+        Quotas.Quota quota = QuotaOverhead.exceeded(quotas, growth, 0);
+        if (quota == null) {
+            return RETRY;
+        }
+        String message = "This write exceeds the quota of " + PathLimits.shown(quota.path())
+                + ", where long paths and ACLs count too: as bytes, and as one znode per KiB";
+        peer.limitReached("quota", message);
+        return new Rejection(ErrorCode.QUOTA_EXCEEDED, "", message);
+    }
+
+    private Verdict checkTree(Writer writer, boolean inSession, TreeGrowth growth, long replyBytes) {
+        long treeBytes = peer.state().treeBytes();
+        TreeBudget.Decision decision =
+                tree.decide(writer, inSession, growth, treeBytes, pending.treeBytes, peer.ensembleSize());
+        return switch (decision) {
+            case ADMIT, ADMIT_FROM_RESERVE ->
+                new Cost(
+                        growth.bytes(),
+                        growth.excess(),
+                        growth.ephemerals(),
+                        growth.perEphemeralChild(),
+                        replyBytes,
+                        decision == TreeBudget.Decision.ADMIT_FROM_RESERVE);
+            case RETRY -> RETRY;
+            case FULL -> {
+                String message = TreeSizeLimit.message(treeBytes, tree.bytesMax());
+                String path = PathLimits.shown(growth.parts().get(0).operation().target());
+                peer.limitReached(
+                        "tree", message + " (rejected a write to " + path + " from " + writer.address() + ")");
+                yield new Rejection(ErrorCode.TREE_FULL, "", message);
+            }
+        };
+    }
+
+    public Verdict openSession(long connection, List<Identity> identities) {
+        Writer writer = new Writer(connection, identities);
+        String violation = sessions.violation(writer, peer.state());
+        if (violation == null) {
+            return Cost.NEW_SESSION;
+        }
+        peer.limitReached("sessions", violation + " (rejected a session from " + writer.address() + ")");
+        return new Rejection(ErrorCode.LIMIT_REACHED, "", violation);
+    }
+
+    /** An admitted request is pending from now on. */
+    public void acquire(long connection, Cost cost) {
+        account(connection, cost, 1);
+    }
+
+    /** The request is pending no more, whatever became of it. */
+    public void release(long connection, Cost cost) {
+        account(connection, cost, -1);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // NEW_SESSION is a marker
+    private void account(long connection, Cost cost, int sign) {
+        pending.add(cost, sign);
+        if (cost == Cost.NEW_SESSION) {
+            sessions.opening(connection, sign);
+        } else if (cost.fromReserve()) {
+            tree.drawing(connection, sign > 0);
+        }
+    }
+
+    /** A client of this peer has opened or attached the session. */
+    public void sessionAttached(SessionId session, long connection, List<Identity> identities) {
+        sessions.opened(session, new Writer(connection, identities).address());
+    }
+
+    public void sessionEnded(SessionId session) {
+        sessions.ended(session);
+    }
+
+    public void connectionClosed(long connection) {
+        tree.connectionClosed(connection);
+    }
+
+    public void stateReplaced() {
+        sessions.stateReplaced(peer.state());
+    }
+
+    private int ephemeralsOf(long connection) {
+        return peer.sessionsOf(connection).stream()
+                .mapToInt(peer.state().tree()::ephemeralCount)
+                .sum();
+    }
+}

@@ -1,0 +1,115 @@
+package io.fluxkeeper.core.session;
+
+import java.util.zip.DataFormatException;
+import java.util.zip.Inflater;
+import java.util.zip.Deflater;
+import io.fluxkeeper.core.Invariant;
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.binary.BinaryReader;
+import io.fluxkeeper.core.binary.BinaryWriter;
+import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.ServerReply.Refused;
+import io.fluxkeeper.core.protocol.WriteReplyCodec;
+import java.util.Arrays;
+
+/**
+ * The form in which encoded replies stay in the heap, and what they are charged.
+ *
+ * <p>Earlier releases recorded refusals of paths of any length until the heap was full. Such refusals are kept compressed,
+ * so that the data still opens in the same heap. Rows and digest are unaffected.
+ */
+public final class RecordedReplies {
+    /** Both are part of the semantics of {@link io.fluxkeeper.core.SemanticsVersion#REPLY_EVICTION}. */
+    private static final int BYTES_PER_REPLY = 32;
+
+    private static final int UNCHARGED_BYTES_MAX = 512;
+
+    /** Recorded in the state, so it must not change. */
+    private static final String EVICTED = "This write was executed, but its reply was evicted (replyBytesTotalMax)";
+
+    private static final byte[] MARKER = evictionMarker(Zxid.ZERO);
+
+    /** A reply starts with its kind and its zxid. */
+    private static final int HEAD_BYTES = 1 + Long.BYTES;
+
+    /** A packed reply has the same head, then the unpacked length, then the deflated reply. */
+private static final int DEFLATED_AT = HEAD_BYTES + Integer.BYTES;
+
+/** No reply is of this kind. */
+    private static final byte PACKED = -1;
+
+    /** More than the refusal of any path within today's limits. */
+private static final int PACKED_BYTES_MIN = 256 << 10;
+
+private static final int BUFFER_BYTES = 16 << 10;
+
+private RecordedReplies() {}
+
+    /** What a session's replies count against the total limit. Small tables are free, and so are never evicted. */
+    static long charge(long replies, long bytes) {
+        long total = bytes + replies * BYTES_PER_REPLY;
+        return total > UNCHARGED_BYTES_MAX ? total : 0;
+    }
+
+    /** The reply that takes the place of a session's evicted replies. */
+    static byte[] evictionMarker(Zxid zxid) {
+        return WriteReplyCodec.encode(Refused.of(zxid, ErrorCode.OUTCOME_UNKNOWN, EVICTED), new BinaryWriter());
+    }
+
+    static boolean isEvictionMarker(byte[] reply) {
+        return reply.length == MARKER.length
+                && reply[0] == MARKER[0]
+                && Arrays.equals(reply, HEAD_BYTES, reply.length, MARKER, HEAD_BYTES, MARKER.length);
+    }
+
+    static long zxidOf(byte[] reply) {
+        return new BinaryReader(reply, 1, Long.BYTES).readLong();
+    }
+
+    /** The length of the reply when unpacked. */
+    public static int length(byte[] reply) {
+        return isPacked(reply) ? new BinaryReader(reply, HEAD_BYTES, Integer.BYTES).readInt() : reply.length;
+    }
+
+    /** Returns the argument, unless it is a very long refusal that is not packed yet. */
+public static byte[] pack(byte[] reply) {
+if (reply.length < PACKED_BYTES_MIN || reply[0] != MARKER[0]) {
+return reply;
+}
+BinaryWriter out = new BinaryWriter(reply.length);
+out.writeByte(PACKED).writeLong(zxidOf(reply)).writeInt(reply.length);
+Deflater deflater = new Deflater(Deflater.BEST_SPEED);
+try {
+deflater.setInput(reply);
+deflater.finish();
+byte[] buffer = new byte[BUFFER_BYTES];
+while (!deflater.finished()) {
+out.writeRaw(buffer, 0, deflater.deflate(buffer));
+}
+} finally {
+deflater.end();
+}
+return out.toByteArray();
+}
+
+public static byte[] unpack(byte[] reply) {
+if (!isPacked(reply)) {
+return reply;
+}
+byte[] unpacked = new byte[length(reply)];
+Inflater inflater = new Inflater();
+try {
+inflater.setInput(reply, DEFLATED_AT, reply.length - DEFLATED_AT);
+Invariant.check(inflater.inflate(unpacked) == unpacked.length, "a packed reply is too short");
+} catch (DataFormatException e) {
+throw new IllegalStateException("a packed reply is corrupt", e);
+} finally {
+inflater.end();
+}
+return unpacked;
+}
+
+private static boolean isPacked(byte[] reply) {
+return reply.length > DEFLATED_AT && reply[0] == PACKED;
+}
+}

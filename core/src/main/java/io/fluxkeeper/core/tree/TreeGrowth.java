@@ -1,0 +1,174 @@
+package io.fluxkeeper.core.tree;
+
+import io.fluxkeeper.core.binary.ArrayHeap;
+import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.znode.CreateOption;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Estimates, before a write is logged, by how much it will enlarge the tree's heap. Deletions are not subtracted. */
+public final class TreeGrowth implements Operation.Handler<ZnodeTree, Boolean> {
+    /**
+     * The growth caused by one operation.
+     *
+     * @param znodes how many znodes it adds
+     * @param excess how many of the bytes count against quotas, because a path or an ACL is unusually long
+     */
+    public record Part(Operation operation, long bytes, int znodes, long excess) {}
+
+    private final ZnodeTree tree;
+    private final boolean valuesInJournal;
+    private final List<Part> parts = new ArrayList<>(1);
+
+    private final long pendingEphemerals;
+    private final long pendingPerEphemeralChild;
+
+    private long ephemerals;
+    private long perEphemeralChild;
+
+    /** Whether a znode that is missing now may exist when the operation is executed. */
+    private boolean afterCreate;
+
+    /** The missing parents that this write creates. */
+    private final Set<String> parents = new HashSet<>(0);
+
+    /**
+     * @param pendingEphemerals ephemeral znodes that pending writes will create
+     * @param pendingPerEphemeralChild the largest {@link #perEphemeralChild()} of pending writes
+     */
+    public TreeGrowth(ZnodeTree tree, boolean valuesInJournal, long pendingEphemerals, long pendingPerEphemeralChild) {
+        this.tree = tree;
+        this.valuesInJournal = valuesInJournal;
+        this.pendingEphemerals = pendingEphemerals;
+        this.pendingPerEphemeralChild = pendingPerEphemeralChild;
+    }
+
+    /** The heap that data of this size takes in the tree. */
+    public static long dataBytes(byte @Nullable [] data, boolean valuesInJournal) {
+        int length = data == null ? 0 : data.length;
+        return valuesInJournal && length >= ValueName.LENGTH_MIN ? ZnodeHeap.NAMED_BYTES : ArrayHeap.bytes(length);
+    }
+
+    public TreeGrowth add(List<Operation> operations) {
+        for (Operation operation : operations) {
+            operation.handledBy(this, tree);
+        }
+        return this;
+    }
+
+    /** One for each operation that enlarges the tree. */
+    public List<Part> parts() {
+        return parts;
+    }
+
+    public long bytes() {
+        long sum = 0;
+        for (Part part : parts) {
+            sum += part.bytes;
+        }
+        return sum;
+    }
+
+    public long excess() {
+        long sum = 0;
+        for (Part part : parts) {
+            sum += part.excess;
+        }
+        return sum;
+    }
+
+    /** How many ephemeral znodes the write creates. */
+    public long ephemerals() {
+        return ephemerals;
+    }
+
+    /** The bytes that the longest ACL in the write adds for each ephemeral child of its znode. */
+    public long perEphemeralChild() {
+        return perEphemeralChild;
+    }
+
+    @Override
+    public Boolean onCreate(ZnodeTree unused, Operation.Create create) {
+        String path = create.path();
+        boolean ephemeral = create.mode().isEphemeral();
+        afterCreate = true;
+        long overhead = ZnodeHeap.overhead(path, create.acl(), ephemeral, 0);
+        long bytes = ZnodeHeap.FIXED_BYTES + overhead + dataBytes(create.data(), valuesInJournal);
+        long excess = ZnodeHeap.excess(overhead);
+        if (!ephemeral || create.has(CreateOption.PARENTS)) {
+            perEphemeralChild = Math.max(perEphemeralChild, ZnodeHeap.perEphemeralChild(create.acl()));
+        }
+        if (ephemeral) {
+            ephemerals++;
+            Znode parent = tree.get(ZnodeTree.parentOf(path));
+            long inherited = Math.max(
+                    Math.max(perEphemeralChild, pendingPerEphemeralChild),
+                    parent == null ? 0 : ZnodeHeap.perEphemeralChild(parent.acl()));
+            bytes += inherited;
+            excess += inherited;
+        }
+        ZnodeTree.Entry there = create.mode().isSequential() ? null : tree.entry(path);
+        if (there != null) { // the create succeeds only if this znode is deleted first
+            return grows(create, bytes - there.heapBytes(), 0, excess - there.excess());
+        }
+        int znodes = 1;
+        if (create.has(CreateOption.PARENTS)) {
+            long ofAcl = ZnodeHeap.overhead("", create.acl(), false, 0);
+            for (String at = ZnodeTree.parentOf(path); isNewParent(at); at = ZnodeTree.parentOf(at)) {
+                long ofParent = ofAcl + ZnodeHeap.overhead(at, null, false, 0);
+                bytes += ZnodeHeap.FIXED_BYTES + ofParent;
+                excess += ZnodeHeap.excess(ofParent);
+                znodes++;
+            }
+        }
+        return grows(create, bytes, znodes, excess);
+    }
+
+    @Override
+    public Boolean onSetData(ZnodeTree unused, Operation.SetData set) {
+        Znode znode = tree.get(set.target());
+        long before = znode == null ? 0 : ZnodeHeap.dataBytes(znode);
+        return (znode != null || afterCreate) && grows(set, dataBytes(set.data(), valuesInJournal) - before, 0, 0);
+    }
+
+    @Override
+    public Boolean onSetAcl(ZnodeTree unused, Operation.SetAcl set) {
+        List<Acl> acl = set.acl();
+        perEphemeralChild = Math.max(perEphemeralChild, ZnodeHeap.perEphemeralChild(acl));
+        ZnodeTree.Entry entry = tree.entry(set.target());
+        long children = pendingEphemerals + ephemerals + (entry == null ? 0 : entry.ephemeralChildren());
+        boolean ephemeral = entry != null && entry.znode().isEphemeral();
+        long before = entry == null ? ZnodeHeap.overhead(set.target(), null, false, 0) : entry.overhead();
+        long after = ZnodeHeap.overhead(set.target(), acl, ephemeral, children);
+        return grows(set, after - before, 0, ZnodeHeap.excess(after) - ZnodeHeap.excess(before));
+    }
+
+    @Override
+    public Boolean onDelete(ZnodeTree unused, Operation.Delete delete) {
+        return false;
+    }
+
+    @Override
+    public Boolean onDeleteSubtree(ZnodeTree unused, Operation.DeleteSubtree delete) {
+        return false;
+    }
+
+    @Override
+    public Boolean onCheck(ZnodeTree unused, Operation.Check check) {
+        return false;
+    }
+
+    private boolean grows(Operation operation, long bytes, int znodes, long excess) {
+        return bytes > 0 && parts.add(new Part(operation, bytes, znodes, Math.max(0, excess)));
+    }
+
+    /** Execution refuses a write with more missing parents than the maximum, so those need no estimate. */
+    private boolean isNewParent(String path) {
+        return parents.size() <= TreePlan.PARENTS_MAX && tree.get(path) == null && parents.add(path);
+    }
+}

@@ -1,0 +1,92 @@
+package io.fluxkeeper.core.znode;
+
+import io.fluxkeeper.core.binary.BinaryReader;
+import io.fluxkeeper.core.binary.BinaryWriter;
+import java.util.AbstractList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.ListIterator;
+import org.jspecify.annotations.Nullable;
+
+/** A long ACL kept in its encoded form, which takes a sixth of the heap that its objects would. Immutable. */
+public final class PackedAcl extends AbstractList<Acl> {
+    /** Shorter lists stay objects, which are faster to check. */
+    private static final int UNPACKED_ENTRIES_MAX = 8;
+
+    /** The list object with its array. */
+    private static final int LIST_BYTES = 48;
+
+    /** An {@link Acl}, its {@link Identity} and two strings, without their characters. */
+    private static final int ENTRY_BYTES = 140;
+
+    private final byte[] encoded;
+    private final int size;
+
+    private PackedAcl(List<Acl> acl) {
+        BinaryWriter out = new BinaryWriter();
+        AclCodec.writeAcl(out, acl);
+        this.encoded = out.toByteArray();
+        this.size = acl.size();
+    }
+
+    /** An equal list, in the form that the tree keeps. */
+    public static @Nullable List<Acl> forStorage(@Nullable List<Acl> acl) {
+        return acl == null || acl.size() <= UNPACKED_ENTRIES_MAX || acl instanceof PackedAcl ? acl : new PackedAcl(acl);
+    }
+
+    /** The estimated heap of {@link #forStorage}'s result. */
+    public static int heapBytes(@Nullable List<Acl> acl) {
+        if (acl == null) {
+            return 0;
+        }
+        return LIST_BYTES + encodedBytes(acl) + (acl.size() > UNPACKED_ENTRIES_MAX ? 0 : acl.size() * ENTRY_BYTES);
+    }
+
+    /** The number of bytes that {@link AclCodec#writeAcl} writes. */
+    public static int encodedBytes(@Nullable List<Acl> acl) {
+        if (acl == null) {
+            return 1;
+        }
+        if (acl instanceof PackedAcl packed) {
+            return packed.encoded.length;
+        }
+        int bytes = 1 + Integer.BYTES;
+        for (Acl entry : acl) {
+            Identity who = entry.identity();
+            bytes += Integer.BYTES + 1;
+            if (!who.equals(Identity.ANYONE)) {
+                bytes += 2 * Integer.BYTES + BinaryWriter.utf8Length(who.scheme()) + BinaryWriter.utf8Length(who.id());
+            }
+        }
+        return bytes;
+    }
+
+    void writeTo(BinaryWriter out) {
+        out.writeRaw(encoded, 0, encoded.length);
+    }
+
+    @Override
+    public int size() {
+        return size;
+    }
+
+    @Override
+    public Acl get(int index) {
+        return unpacked().get(index);
+    }
+
+    @Override
+    public Iterator<Acl> iterator() {
+        return unpacked().iterator();
+    }
+
+    @Override
+    public ListIterator<Acl> listIterator(int index) {
+        return unpacked().listIterator(index);
+    }
+
+    private List<Acl> unpacked() {
+        List<Acl> acl = AclCodec.readAcl(new BinaryReader(encoded));
+        return acl == null ? List.of() : acl;
+    }
+}

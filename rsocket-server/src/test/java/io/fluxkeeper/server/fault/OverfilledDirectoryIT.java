@@ -1,0 +1,235 @@
+package io.fluxkeeper.server.fault;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.znode.CreateMode;
+import io.fluxkeeper.core.znode.Identity;
+import io.fluxkeeper.server.TestPorts;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
+import io.rsocket.Payload;
+import io.rsocket.RSocket;
+import io.rsocket.core.RSocketConnector;
+import io.rsocket.exceptions.CustomRSocketException;
+import io.rsocket.metadata.TaggingMetadataCodec;
+import io.rsocket.transport.netty.client.TcpClientTransport;
+import io.rsocket.util.ByteBufPayload;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import reactor.core.publisher.Mono;
+
+/**
+ * A data directory that one client filled until release 31d7d29 ran out of a heap of 256 MiB opens in the same heap, and an
+ * operator can clean it up.
+ *
+ * <p>By default, this program with its limits removed and a larger heap stands in for the release. With
+ * {@code -Dupgrade.released=JAR}, the release itself is filled until it exits.
+ */
+@Timeout(400)
+class OverfilledDirectoryIT {
+    private static final String RELEASED = System.getProperty("upgrade.released");
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final Path SOURCES = Path.of("..", "core", "src", "main", "java");
+
+    @TempDir
+    static Path compiled;
+
+    private static List<String> unlimited;
+
+    @TempDir
+    Path directory;
+
+    private int port;
+    private ServerProcess peer;
+
+    @BeforeAll
+    static void removeTheLimits() throws IOException {
+        if (RELEASED != null) {
+            unlimited = List.of("-jar", RELEASED);
+            return;
+        }
+        EditedProgram program = new EditedProgram(compiled);
+        edit(program, "SemanticsVersion", "return REPLY_EVICTION;", "return VALUES_IN_JOURNAL;");
+        edit(program, "admission/PathLimits", "path.length() <= 2 * QUOTA_LEVELS_MAX", "true");
+        edit(program, "admission/UnevictedReplies", "used + bytes <= bytesMax", "true");
+        program.compile();
+        unlimited = program.command();
+    }
+
+    private static void edit(EditedProgram program, String name, String before, String after) throws IOException {
+        Path file = SOURCES.resolve("io/fluxkeeper/core/" + name + ".java");
+        String source = Files.readString(file);
+        assertThat(source).containsOnlyOnce(before);
+        program.put(SOURCES, file, source.replace(before, after));
+    }
+
+    @BeforeEach
+    void startWithoutLimits() {
+        port = TestPorts.take(1).get(0);
+        Path data = directory.resolve("data");
+        String address = "127.0.0.1:" + port;
+        peer = ServerProcess.of(
+                1,
+                address,
+                data,
+                directory.resolve("output"),
+                List.of("--id", "1", "--client", address, "--data", data.toString()));
+        peer.runs(unlimited);
+        peer.withShippedOptions();
+        peer.heap(RELEASED == null ? "1g" : "256m");
+        start();
+    }
+
+    @AfterEach
+    void stop() {
+        peer.kill();
+    }
+
+    private void start() {
+        peer.start();
+        await().atMost(PATIENCE).until(() -> !peer.isAlive() || isServing());
+        assertThat(peer.isAlive()).as(peer::outputSinceStart).isTrue();
+    }
+
+    private boolean isServing() {
+        return peer.status().map(ServerReply.Status::serving).orElse(false);
+    }
+
+    /** @param killsTheRelease how many steps the release takes at most before it exits */
+    private void fill(int killsTheRelease, IntConsumer step) {
+        if (RELEASED == null) {
+            IntStream.range(0, killsTheRelease).forEach(step);
+        } else {
+            try {
+                IntStream.range(0, 2 * killsTheRelease).forEach(step);
+            } catch (RuntimeException lostThePeer) {
+                assertThat(peer.exitCode()).as("after %s", lostThePeer).isEqualTo(70);
+            }
+            assertThat(peer.isAlive()).as("the release survived").isFalse();
+        }
+        peer.kill();
+        peer.runs(ServerProcess.PROGRAM);
+        peer.heap("256m");
+        start();
+    }
+
+    private FluxkeeperClient operator() throws IOException {
+        return FluxkeeperClient.builder()
+                .addresses(peer.clientAddress)
+                .authenticate(
+                        "super",
+                        Files.readString(peer.data().resolve("operator.token")).strip())
+                .connect()
+                .block(PATIENCE);
+    }
+
+    private void servesAndRestarts(FluxkeeperClient client) {
+        client.multi(IntStream.range(0, 1_000)
+                        .<Operation>mapToObj(i -> new Operation.Create("/new" + i, new byte[100], null, null))
+                        .toList())
+                .block(PATIENCE);
+        client.close().block(PATIENCE);
+        peer.kill();
+        start();
+        assertThat(peer.status().orElseThrow().znodes()).isEqualTo(1_000 + 4);
+    }
+
+    @Test
+    void unacknowledgedRefusalsOfVeryLongPaths() throws IOException {
+        RSocket socket = RSocketConnector.create()
+                .dataMimeType("application/json")
+                .metadataMimeType("message/x.rsocket.routing.v0")
+                .connect(TcpClientTransport.create("127.0.0.1", port))
+                .block(PATIENCE);
+        Random random = new Random(1);
+        ask(socket, "acl.set", Map.of("path", "/", "acl", List.of(new Acl(Acl.READ, Identity.ANYONE))));
+        fill(35, i -> {
+            String session = ask(socket, "session.open", Map.of("timeoutMillis", 60_000))
+                    .get("session")
+                    .asText();
+            for (int cxid = 1; cxid <= 3; cxid++) {
+                String path = random.ints(1_400_000, 'a', 'z' + 1)
+                        .collect(() -> new StringBuilder("/"), StringBuilder::appendCodePoint, StringBuilder::append)
+                        .toString();
+                JsonNode refusal = ask(
+                        socket,
+                        "znode.create",
+                        Map.of("path", path, "stamp", Map.of("session", session, "cxid", cxid, "acked", 0)));
+                assertThat(refusal.get("code").asText()).isEqualTo("NO_AUTH");
+            }
+        });
+        socket.dispose();
+
+        FluxkeeperClient operator = operator();
+        operator.changeSettings(Map.of(SemanticsVersion.SETTING, (long) SemanticsVersion.known()))
+                .block(PATIENCE);
+        servesAndRestarts(operator);
+    }
+
+    @Test
+    void longAcls() throws IOException {
+        FluxkeeperClient filler = peer.connect();
+        filler.create("/team", null).block(PATIENCE);
+        fill(
+                170,
+                step -> filler.multi(IntStream.range(100 * step, 100 * step + 100)
+                                .<Operation>mapToObj(i ->
+                                        new Operation.Create("/team/" + i, null, CreateMode.PERSISTENT, longAcl(i)))
+                                .toList())
+                        .block(PATIENCE));
+        filler.close().block(PATIENCE);
+
+        FluxkeeperClient operator = operator();
+        operator.setAcl("/team", List.of(new Acl(Acl.READ, Identity.ANYONE))).block(PATIENCE);
+        operator.deleteSubtree("/team", false)
+                .repeat()
+                .takeUntil(deleted -> !deleted.more())
+                .blockLast(PATIENCE);
+        servesAndRestarts(operator);
+    }
+
+    /** They differ between znodes, so that sharing them would not help. */
+    private static List<Acl> longAcl(int znode) {
+        return IntStream.range(0, 80)
+                .mapToObj(i ->
+                        new Acl(1 + i / 10, new Identity("ip", i % 10 + ".1." + znode / 100 % 100 + "." + znode % 100)))
+                .toList();
+    }
+
+    /** The reply or the refusal. */
+    private static JsonNode ask(RSocket socket, String route, Map<String, Object> body) {
+        try {
+            Payload request = ByteBufPayload.create(
+                    Unpooled.wrappedBuffer(JSON.writeValueAsBytes(body)),
+                    TaggingMetadataCodec.createTaggingContent(ByteBufAllocator.DEFAULT, List.of(route)));
+            return JSON.readTree(socket.requestResponse(request)
+                    .map(Payload::getDataUtf8)
+                    .onErrorResume(CustomRSocketException.class, refusal -> Mono.just(refusal.getMessage()))
+                    .block(PATIENCE));
+        } catch (IOException e) {
+            throw new AssertionError(e);
+        }
+    }
+}
