@@ -21,7 +21,7 @@ async function enter(event) {
   event.preventDefault();
   signIn($("token").value);
   try {
-    $("self").textContent = (await get("status")).peer;
+    showStatus(await get("status"));
   } catch (refused) {
     $("refusal").textContent = shown(refused.message);
     return;
@@ -37,6 +37,13 @@ async function enter(event) {
   znode.show("/");
   setInterval(refresh, LOOK_MILLIS);
   listen();
+}
+
+/** A peer's note is what its operator should know, such as an unprotected peer port. */
+function showStatus({ peer, note }) {
+  $("self").textContent = peer;
+  $("warning").hidden = !note;
+  $("warning").textContent = shown(note ?? "");
 }
 
 function look(wanted) {

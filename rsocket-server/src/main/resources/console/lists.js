@@ -54,8 +54,8 @@ export async function clients() {
     $("client-table").replaceChildren(
       head(OF_CLIENTS),
       ...page.items.map(client =>
-        row(OF_CLIENTS, [client.address, client.protocol, time(client.since), client.identities.join(", ")])));
-    $("clients-said").textContent = page.next === null ? "" : `These are the ${CLIENTS_MAX} oldest.`;
+        row(OF_CLIENTS, [client.address, client.protocol, time(client.since), client.identities])));
+    $("clients-said").textContent = page.next === null ? "" : `These are the ${page.items.length} oldest.`;
   });
 }
 

@@ -1,13 +1,14 @@
 // What others have written is only ever set as text, with signs that would change the order or the look of what stands beside it
 // spelled out.
 
-const UNSEEN = /[\u0000-\u001f\u007f-\u009f\u061c\u200b-\u200f\u2028-\u202e\u2066-\u2069\ufeff]/g;
+const UNSEEN = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
 const DEPTH_MAX = 40;
 
 export const $ = id => document.getElementById(id);
 
 export function shown(text) {
-  return String(text).replace(UNSEEN, sign => "\\u" + sign.charCodeAt(0).toString(16).padStart(4, "0"));
+  const escaped = unit => "\\u" + unit.charCodeAt(0).toString(16).padStart(4, "0");
+  return String(text).replace(UNSEEN, sign => sign.split("").map(escaped).join(""));
 }
 
 /** Likewise, but line ends and tabs stay what they are. */
@@ -37,12 +38,15 @@ export function laidOut(json) {
   });
 }
 
+/** A value that is an array becomes one entry per element. Nothing in a text can begin another entry. */
 export function describe(list, lines) {
   list.replaceChildren(...Object.entries(lines).flatMap(([name, value]) => [
     made("dt", name),
-    ...String(value).split("\n").map(each => made("dd", each)),
+    ...(Array.isArray(value) ? entries("dd", value) : [made("dd", value)]),
   ]));
 }
+
+const entries = (tag, values) => values.map(value => made(tag, value, { class: "entry" }));
 
 export function isPlain(text) {
   return text.replace(/[\t\r\n]/g, "").search(UNSEEN) < 0;
@@ -66,7 +70,11 @@ export function head(names) {
 /** Each cell knows the name of its column, for where there is no room for columns. */
 export function row(names, cells) {
   const line = document.createElement("tr");
-  line.append(...cells.map((cell, place) => made("td", cell ?? "–", { "data-label": names[place] })));
+  line.append(...cells.map((value, place) => {
+    const cell = made("td", Array.isArray(value) ? null : value ?? "–", { "data-label": names[place] });
+    cell.append(...(Array.isArray(value) ? entries("div", value) : []));
+    return cell;
+  }));
   return line;
 }
 

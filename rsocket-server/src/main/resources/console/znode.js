@@ -200,7 +200,7 @@ function stat({ stat, acl }) {
     "Versions": `data ${stat.version}, children ${stat.cversion}, access ${stat.aversion}`,
     "Children": stat.numChildren,
     "Session": stat.ephemeralOwner ?? "none: it stays",
-    "Access": acl.join("\n"),
+    "Access": acl,
   });
 }
 

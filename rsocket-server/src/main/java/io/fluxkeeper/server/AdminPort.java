@@ -95,10 +95,16 @@ final class AdminPort {
     private Map<String, Page> pages(FrontServices front, HostPort clients, @Nullable HttpCommands commands) {
         Inquiry inquiry = inquiry(front);
         TlsSettings settings = config.tls();
-        TlsFiles files = settings != null && settings.clients() == TlsUse.REQUIRED ? settings.files() : null;
+        TlsFiles files = settings == null || settings.clients() == TlsUse.OFF ? null : settings.files();
+        boolean tlsRequired = settings != null && settings.clients() == TlsUse.REQUIRED;
         Map<String, Page> pages = new HashMap<>();
         pages.put("/status", new StatusPage(inquiry, front.port(), clients.toString()));
-        PeersByClient all = new PeersByClient(clientAddresses(clients), files);
+        PeersByClient all = new PeersByClient(
+                clientAddresses(clients),
+                clients.toString(),
+                files,
+                tlsRequired,
+                config.access().plain());
         pages.put("/ensemble", new EnsemblePage(all));
         pages.put("/disks", new DisksPage(all));
         pages.put("/settings", new SettingsPage(inquiry));
@@ -107,8 +113,7 @@ final class AdminPort {
         pages.put("/znodes", new ZnodesPage(inquiry));
         pages.put("/znode", new ZnodePage(inquiry));
         pages.put("/find", new FindPage(inquiry));
-        PeersByClient itself = new PeersByClient(List.of(clients.toString()), files);
-        pages.put("/changes", new ChangesPage(inquiry, itself, front.operators().token()));
+        pages.put("/changes", new ChangesPage(inquiry, all, front.operators().token()));
         pages.putAll(ConsolePage.all());
         if (commands != null) {
             pages.put(CommandsPage.PATH, new CommandsPage(inquiry, commands));

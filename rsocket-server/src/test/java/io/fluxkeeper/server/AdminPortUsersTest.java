@@ -1,11 +1,14 @@
 package io.fluxkeeper.server;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.server.config.ConfigKey;
+import io.fluxkeeper.server.config.HostPort;
 import java.io.IOException;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -88,6 +91,25 @@ class AdminPortUsersTest {
 
         operator.users().removeToken("anna", "curl").block(SOON);
         assertThat(as("anna:" + token).statusCode()).isEqualTo(401);
+    }
+
+    @Test
+    void aStreamEndsWithItsToken() throws Exception {
+        String token = operator.users().addToken("anna", "stream").block(SOON);
+        HostPort address = server.adminAddress().orElseThrow();
+        try (Socket socket = new Socket(address.host(), address.port())) {
+            socket.setSoTimeout(10_000); // shorter than the interval of the stream's keep-alive comments
+            socket.getOutputStream()
+                    .write(("GET /changes HTTP/1.1\r\nHost: peer\r\nAuthorization: Bearer anna:" + token + "\r\n\r\n")
+                            .getBytes(US_ASCII));
+            assertThat(new String(socket.getInputStream().readNBytes(12), US_ASCII))
+                    .isEqualTo("HTTP/1.1 200");
+
+            operator.users().removeToken("anna", "stream").block(SOON);
+
+            assertThat(new String(socket.getInputStream().readAllBytes(), US_ASCII))
+                    .contains("BEGIN");
+        }
     }
 
     @Test

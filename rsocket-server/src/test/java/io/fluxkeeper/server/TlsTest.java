@@ -40,6 +40,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -321,6 +322,32 @@ class TlsTest {
                         .body())
                 .as("asked for by TLS, with a certificate")
                 .contains("\"role\":\"LEADING\"");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "127.0.0.1, Origin: https://other.example, 403",
+        "127.0.0.1, Origin: null, 403",
+        "127.0.0.1, Origin: https://127.0.0.1:1, 403",
+        "127.0.0.1, Sec-Fetch-Site: cross-site, 403",
+        "127.0.0.1, Sec-Fetch-Site: same-site, 403",
+        "127.0.0.1, Referer: https://127.0.0.1.example/, 403",
+        "rebound.example, Origin: https://rebound.example, 403",
+        "127.0.0.1, Origin: https://127.0.0.1, 200",
+        "peer, User-Agent: curl, 200"
+    })
+    void aCertificateAuthenticatesNoCrossSiteRequest(String host, String header, int status) throws Exception {
+        HostPort address = Port.ADMIN.address();
+        try (Socket socket =
+                new TlsCaller(ca, ann).context().getSocketFactory().createSocket(address.host(), address.port())) {
+            socket.setSoTimeout((int) SOON.toMillis());
+            String request = "POST /znode?path=/" + host + header.hashCode() + " HTTP/1.1\r\nHost: " + host + "\r\n"
+                    + header + "\r\nContent-Length: 0\r\n\r\n";
+            socket.getOutputStream().write(request.getBytes(US_ASCII));
+
+            assertThat(new String(socket.getInputStream().readNBytes(12), US_ASCII))
+                    .isEqualTo("HTTP/1.1 " + status);
+        }
     }
 
     @Test

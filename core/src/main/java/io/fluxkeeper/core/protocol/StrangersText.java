@@ -13,6 +13,8 @@ public final class StrangersText {
                         Character.isISOControl(c)
                                         || Character.getType(c) == Character.FORMAT
                                         || Character.getType(c) == Character.SURROGATE
+                                        || Character.getType(c) == Character.LINE_SEPARATOR
+                                        || Character.getType(c) == Character.PARAGRAPH_SEPARATOR
                                 ? '?'
                                 : c));
         return text.codePointCount(0, text.length()) > charactersMax ? safe + "..." : safe.toString();

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.admin;
 
+import io.netty.handler.codec.http.DefaultHttpContent;
 import io.fluxkeeper.server.admin.Page.Answer;
 import io.fluxkeeper.server.front.FrontServices;
 import io.fluxkeeper.server.front.Identities;
@@ -14,7 +15,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,9 +32,6 @@ import reactor.netty.resources.LoopResources;
 public final class AdminListener {
     private static final Logger LOG = LoggerFactory.getLogger(AdminListener.class);
 
-    /** Probes, scrapers and a few people. */
-    static final int CONNECTIONS_MAX = 100;
-
     /** Until a request has come whole, and between two requests of one connection. */
     private static final Duration IDLE_MAX = Duration.ofSeconds(60);
 
@@ -42,7 +39,7 @@ public final class AdminListener {
     static final Duration ANSWER_MAX = Duration.ofSeconds(5);
 
     private final Map<String, Page> pages = new TreeMap<>();
-    private final AtomicInteger connections = new AtomicInteger();
+    private final AdminConnections connections = new AdminConnections();
     private final LoopResources loops;
     private final PortTls tls;
 
@@ -52,7 +49,7 @@ public final class AdminListener {
     private record Opened(OperatorCheck operators, Map<String, Page> pages) {}
 
     /**
-     * @param loops for this port alone, so that it answers when others are stuck; the caller's to dispose of
+     * @param loops a single event loop for this port alone, so that it answers when others are stuck; the caller's to dispose of
      * @param tls probes and scrapers may do without, even where it is required
      */
     public AdminListener(Vitals vitals, Exposition metrics, LoopResources loops, PortTls tls) {
@@ -75,19 +72,13 @@ public final class AdminListener {
                 .runOn(loops)
                 .idleTimeout(IDLE_MAX)
                 .requestTimeout(IDLE_MAX)
-                .doOnChannelInit((observer, channel, remote) -> tls.begin(channel, IDLE_MAX))
-                .doOnConnection(this::admit)
-                .handle((request, response) -> send(response, answer(request)))
+                .doOnChannelInit((observer, channel, remote) -> {
+                    tls.begin(channel, IDLE_MAX);
+                    connections.add(channel);
+                })
+                .handle((request, response) -> send(response, Mono.defer(() -> answer(request))))
                 .bind()
                 .cast(DisposableServer.class);
-    }
-
-    private void admit(Connection connection) {
-        if (connections.incrementAndGet() > CONNECTIONS_MAX) {
-            LOG.debug("the admin port has {} connections already", CONNECTIONS_MAX);
-            connection.dispose();
-        }
-        connection.onDispose(connections::decrementAndGet);
     }
 
     private Mono<Answer> answer(HttpServerRequest request) {
@@ -114,20 +105,28 @@ public final class AdminListener {
         if (!isRead(request.method()) && !page.canChange()) {
             return Mono.just(Answer.error(HttpResponseStatus.METHOD_NOT_ALLOWED, "this page answers GET only"));
         }
-        if (!page.isOpen(query) && PortTls.isMissing(channelOf(request))) {
-            return Mono.just(Answer.error(HttpResponseStatus.FORBIDDEN, "this page is shown by https alone"));
-        }
         if (page.isOpen(query)) {
             return answer(page, query);
         }
         OperatorCheck operators = Objects.requireNonNull(opened).operators;
         Identities who = operators.identities(request);
+        operators.closeOnRevocation(request, who);
         Mono<Answer> answer = operators
                 .refusal(request, who)
                 .timeout(ANSWER_MAX)
                 .onErrorResume(failed -> Mono.just(answerFor(failed)))
-                .switchIfEmpty(isRead(request.method()) ? answer(page, query) : change(page, request, query, who));
+                .switchIfEmpty(Mono.defer(() -> answerOperator(page, request, query, who)));
         return operators.audited(request, who, query, answer);
+    }
+
+    private static Mono<Answer> answerOperator(Page page, HttpServerRequest request, Query query, Identities who) {
+        if (!AdminConnections.of(channelOf(request)).beginOperatorRequest()) {
+            return Mono.just(Answer.error(
+                    HttpResponseStatus.SERVICE_UNAVAILABLE,
+                    "this port already has " + AdminConnections.OPERATOR_REQUESTS_MAX
+                            + " requests and streams of operators in progress; try again later"));
+        }
+        return isRead(request.method()) ? answer(page, query) : change(page, request, query, who);
     }
 
     static boolean isRead(HttpMethod method) {
@@ -196,7 +195,7 @@ public final class AdminListener {
                 .collect(Collectors.joining(", "));
     }
 
-    private static Channel channelOf(HttpServerRequest request) {
+    static Channel channelOf(HttpServerRequest request) {
         return ((Connection) request).channel();
     }
 
@@ -213,8 +212,18 @@ public final class AdminListener {
             Flux<byte[]> parts = ready.parts();
             return parts == null
                     ? response.sendObject(Unpooled.wrappedBuffer(ready.body())).then()
-                    : response.send(parts.startWith(ready.body()).map(Unpooled::wrappedBuffer), part -> true)
-                            .then();
+                    : sendOneByOne(response, parts.startWith(ready.body()));
         });
+    }
+
+    /** Reactor Netty would prefetch 128 parts of a stream, whatever their size, for a client that does not read. */
+    private static Mono<Void> sendOneByOne(HttpServerResponse response, Flux<byte[]> parts) {
+        return response.sendHeaders()
+                .then()
+                .thenMany(parts.concatMap(
+                        part -> response.sendObject(new DefaultHttpContent(Unpooled.wrappedBuffer(part)))
+                                .then(),
+                        1))
+                .then();
     }
 }

@@ -18,18 +18,24 @@ record Change(HttpMethod method, Query query, byte[] body, List<Identity> who) {
     static Mono<Change> read(HttpServerRequest request, Query query, Identities who) {
         return request.receive()
                 .asByteArray()
-                .collect(Body::new, Body::add)
+                .collect(() -> new Body(AdminConnections.of(AdminListener.channelOf(request))), Body::add)
                 .map(body -> new Change(request.method(), query, body.whole(), who.known()));
     }
 
     private static final class Body {
         private final ByteArrayOutputStream kept = new ByteArrayOutputStream();
+        private final AdminConnections.Client client;
         private long length;
+
+        Body(AdminConnections.Client client) {
+            this.client = client;
+        }
 
         void add(byte[] part) {
             length += part.length;
             if (length <= BODY_BYTES_MAX) {
                 kept.writeBytes(part);
+                client.holdBody(2 * part.length); // the buffer grows by doubling
             }
         }
 

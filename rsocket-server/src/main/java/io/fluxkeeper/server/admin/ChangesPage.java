@@ -23,9 +23,9 @@ import reactor.core.scheduler.Schedulers;
  * {@code /changes?path=/a}: what happens to a znode and below it from now on, as server-sent events. The first one says from when:
  * whoever reads the tree after it misses nothing. A reader that is slow gets the last of several changes of a znode.
  *
- * @param itself this peer, at its port for clients
+ * @param token this peer's operator token, for its own client port
  */
-public record ChangesPage(Inquiry inquiry, PeersByClient itself, String token) implements Page {
+public record ChangesPage(Inquiry inquiry, PeersByClient peers, String token) implements Page {
     /** Finds out that a reader has gone. */
     private static final Duration SILENCE_MAX = Duration.ofSeconds(15);
 
@@ -45,7 +45,7 @@ public record ChangesPage(Inquiry inquiry, PeersByClient itself, String token) i
 
     private Flux<byte[]> changes(ZnodePath path, Zxid after) {
         Flux<byte[]> events = Flux.usingWhen(
-                Mono.defer(() -> itself.builder()
+                Mono.defer(() -> peers.toItself()
                                 .authenticate("super", token)
                                 .withoutSession()
                                 .connect())

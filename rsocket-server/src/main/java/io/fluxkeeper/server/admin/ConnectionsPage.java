@@ -16,6 +16,9 @@ import reactor.core.publisher.Mono;
 public record ConnectionsPage(FrontPort port) implements Page {
     private static final int ITEMS_MAX = 1_000;
 
+    /** A page ends when its identities are this long: one connection may have a hundred long ones. */
+    private static final int CHARACTERS_MAX = 256 << 10;
+
     @Override
     public Mono<Answer> answer(Query query) {
         query.allowOnly(Set.of("after", "limit"));
@@ -23,10 +26,16 @@ public record ConnectionsPage(FrontPort port) implements Page {
         int limit = (int) query.number("limit", 1, ITEMS_MAX, ITEMS_MAX);
         List<FrontConnection> open = port.page(after, limit);
         List<Object> items = new ArrayList<>();
-        open.stream().limit(limit).map(ConnectionsPage::json).forEach(items::add);
+        int characters = 0;
+        while (items.size() < Math.min(limit, open.size()) && characters < CHARACTERS_MAX) {
+            FrontConnection connection = open.get(items.size());
+            items.add(json(connection));
+            characters +=
+                    connection.who().stream().mapToInt(who -> who.id().length()).sum();
+        }
         Map<String, @Nullable Object> json = new LinkedHashMap<>();
         json.put("items", items);
-        json.put("next", open.size() > limit ? open.get(limit - 1).number() : null);
+        json.put("next", open.size() > items.size() ? open.get(items.size() - 1).number() : null);
         return Mono.just(Answer.json(json));
     }
 

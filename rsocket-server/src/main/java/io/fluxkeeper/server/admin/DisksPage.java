@@ -9,7 +9,6 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 
 /** {@code /disks}: how full and how fast the disk of every peer's journal is, asked for at its port for clients. */
 public record DisksPage(PeersByClient peers) implements Page {
@@ -25,10 +24,13 @@ public record DisksPage(PeersByClient peers) implements Page {
     }
 
     private Mono<Map<String, @Nullable Object>> disk(String address, @Nullable String token) {
-        Mono<FluxkeeperClient> client = Mono.defer(() ->
-                        peers.only(address).builder(token).withoutSession().connect())
-                .subscribeOn(Schedulers.boundedElastic());
-        return Mono.usingWhen(client, connected -> connected.peer().measure(), FluxkeeperClient::close)
+        return peers.ask(
+                        address,
+                        token,
+                        client -> Mono.usingWhen(
+                                client.withoutSession().connect(),
+                                connected -> connected.peer().measure(),
+                                FluxkeeperClient::close))
                 .map(measured -> json(address, measured))
                 .timeout(PATIENCE, Mono.fromSupplier(() -> failure(address, "no answer")))
                 .onErrorResume(failed -> Mono.just(failure(address, failed.getMessage())));

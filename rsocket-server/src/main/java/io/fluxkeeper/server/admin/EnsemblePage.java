@@ -1,5 +1,7 @@
 package io.fluxkeeper.server.admin;
 
+import io.fluxkeeper.client.FluxkeeperException;
+import io.fluxkeeper.client.NotReachableException;
 import io.fluxkeeper.client.PeerStatus;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ServerReply;
@@ -11,7 +13,6 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 
 /** {@code /ensemble}: the status of every peer, asked for at its port for clients. */
 public record EnsemblePage(PeersByClient peers) implements Page {
@@ -21,8 +22,8 @@ public record EnsemblePage(PeersByClient peers) implements Page {
     @Override
     public Mono<Answer> answer(Query query) {
         query.allowOnly(Set.of());
-        return Flux.defer(() -> peers.builder(query.token()).statusOfAllPeers(PATIENCE))
-                .subscribeOn(Schedulers.boundedElastic()) // which reads certificates
+        return Flux.fromIterable(peers.addresses())
+                .flatMapSequential(address -> status(address, query.token()))
                 .collectList()
                 .map(peers -> {
                     Zxid foremost = peers.stream()
@@ -33,6 +34,22 @@ public record EnsemblePage(PeersByClient peers) implements Page {
                     return Answer.json(
                             peers.stream().map(peer -> json(peer, foremost)).toList());
                 });
+    }
+
+    private Mono<PeerStatus> status(String address, @Nullable String token) {
+        return peers.ask(
+                        address,
+                        token,
+                        client -> client.statusOfAllPeers(PATIENCE).next().flatMap(EnsemblePage::orFailure))
+                .timeout(
+                        PATIENCE,
+                        Mono.error(() -> new NotReachableException(address + " did not answer in time", null)))
+                .onErrorResume(FluxkeeperException.class, failure -> Mono.just(new PeerStatus(address, null, failure)));
+    }
+
+    private static Mono<PeerStatus> orFailure(PeerStatus peer) {
+        Throwable failure = peer.failure();
+        return failure == null ? Mono.just(peer) : Mono.error(failure);
     }
 
     private static Map<String, @Nullable Object> json(PeerStatus peer, Zxid foremost) {

@@ -21,6 +21,10 @@ import reactor.core.publisher.Mono;
 public record FindPage(Inquiry inquiry) implements Page {
     private static final int ITEMS_MAX = 100;
     private static final int ZNODES_MAX = 200_000;
+
+    /** Of the paths that a search keeps: its results, and the znodes whose children it has yet to list. */
+    private static final int CHARACTERS_MAX = 2 << 20;
+
     private static final int LISTED_AT_ONCE = 1_000;
 
     /** Shorter than what a page may take. */
@@ -48,6 +52,7 @@ public record FindPage(Inquiry inquiry) implements Page {
         private final long until = System.nanoTime() + TIME_MAX.toNanos();
         private final List<String> found = new ArrayList<>();
         private int looked;
+        private long characters;
         private int listings = 1;
 
         Search(String part) {
@@ -67,21 +72,30 @@ public record FindPage(Inquiry inquiry) implements Page {
         }
 
         private boolean isFull() {
-            return found.size() >= ITEMS_MAX || looked >= ZNODES_MAX || System.nanoTime() - until > 0;
+            return found.size() >= ITEMS_MAX
+                    || looked >= ZNODES_MAX
+                    || characters > CHARACTERS_MAX
+                    || System.nanoTime() - until > 0;
         }
 
         private List<Place> look(Place place, ServerReply.Listed listed) {
             List<Place> next = new ArrayList<>();
             for (ListedChild child : listed.children()) {
+                if (characters > CHARACTERS_MAX) {
+                    listings++; // the rest of this listing is never looked at
+                    return List.of();
+                }
                 looked++;
                 ZnodePath path = place.parent.child(child.name());
                 if (found.size() < ITEMS_MAX
                         && child.name().toLowerCase(Locale.ROOT).contains(part)) {
                     found.add(path.value());
+                    characters += path.value().length();
                 }
                 Stat stat = child.stat();
                 if (stat != null && stat.numChildren() > 0) {
                     next.add(new Place(path, null));
+                    characters += path.value().length();
                 }
             }
             if (listed.more()) {
@@ -90,6 +104,7 @@ public record FindPage(Inquiry inquiry) implements Page {
                         listed.children().get(listed.children().size() - 1).name()));
             }
             listings += next.size();
+            characters -= listed.more() ? 0 : place.parent.value().length();
             return next;
         }
 

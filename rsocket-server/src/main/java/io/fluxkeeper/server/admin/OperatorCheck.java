@@ -40,12 +40,34 @@ final class OperatorCheck {
         this.front = front;
     }
 
-    /** What the connection of the request says of who has sent it. */
+    /** The identities that the connection itself gives a request: its address and its client certificate. */
     Identities identities(HttpServerRequest request) {
-        Channel channel = ((Connection) request).channel();
+        Channel channel = AdminListener.channelOf(request);
         Identities who = new Identities(((InetSocketAddress) channel.remoteAddress()).getAddress(), front.operators());
-        who.certified(PortTls.subject(channel));
+        if (!isCrossSite(request)) {
+            who.certified(PortTls.subject(channel));
+        }
         return who;
+    }
+
+    private static boolean isCrossSite(HttpServerRequest request) {
+        Channel channel = AdminListener.channelOf(request);
+        return CrossSiteRequests.isCrossSite(request.requestHeaders(), host -> PortTls.isCertifiedFor(channel, host));
+    }
+
+    /** Until the response is complete, removing the user or token that authenticated the request closes its connection. */
+    void closeOnRevocation(HttpServerRequest request, Identities who) {
+        Runnable stop = front.users().closeOnRevocation(caller(request, who));
+        ((Connection) request)
+                .onTerminate()
+                .doFinally(ended -> stop.run())
+                .onErrorComplete()
+                .subscribe();
+    }
+
+    private Caller caller(HttpServerRequest request, Identities who) {
+        Channel channel = AdminListener.channelOf(request);
+        return new Caller(front.port().nextNumber(), channel, who, front.port().outboxOf(channel.eventLoop()));
     }
 
     /** The answer, of which the audit log is told. @param who as it is known when there is an answer */
@@ -80,8 +102,16 @@ final class OperatorCheck {
 
     /** On the event loop of the request: the refusal; empty for an operator. @param who learns what the request proves */
     Mono<Answer> refusal(HttpServerRequest request, Identities who) {
-        Channel channel = ((Connection) request).channel();
+        Channel channel = AdminListener.channelOf(request);
+        if (PortTls.isMissing(channel)) {
+            return Mono.just(Answer.error(HttpResponseStatus.FORBIDDEN, "this page is shown by https alone"));
+        }
         String text = tokenIn(request);
+        if (text == null && PortTls.subject(channel) != null && isCrossSite(request)) {
+            return Mono.just(Answer.error(
+                    HttpResponseStatus.FORBIDDEN,
+                    "a client certificate does not authenticate a cross-site request; " + WHAT_IS_NEEDED));
+        }
         byte[] token = text == null ? null : text.getBytes(StandardCharsets.UTF_8);
         if (AccessRules.isSuper(who.known()) || token != null && who.prove("super", token)) {
             return Mono.empty();
@@ -89,7 +119,7 @@ final class OperatorCheck {
         if (text == null || token == null || text.indexOf(':') < 0) {
             return Mono.just(Answer.error(HttpResponseStatus.UNAUTHORIZED, WHAT_IS_NEEDED));
         }
-        return refusalOfUser(new Caller(front.port().nextNumber(), channel, who, outboxOf(channel)), token);
+        return refusalOfUser(caller(request, who), token);
     }
 
     static @Nullable String tokenIn(HttpServerRequest request) {
@@ -97,10 +127,6 @@ final class OperatorCheck {
         return credentials != null && credentials.regionMatches(true, 0, BEARER, 0, BEARER.length())
                 ? credentials.substring(BEARER.length()).strip()
                 : null;
-    }
-
-    private Outbox outboxOf(Channel channel) {
-        return front.port().outboxOf(channel.eventLoop());
     }
 
     /** The account is read as it is in the whole ensemble, so a token that was removed opens nothing any more. */
@@ -120,7 +146,7 @@ final class OperatorCheck {
         }));
     }
 
-    /** Whoever sends a request, for as long as it takes to find out who that is. */
+    /** The client of one request. */
     private record Caller(long number, Channel channel, Identities identities, Outbox outbox)
             implements FrontConnection {
         @Override
@@ -135,7 +161,7 @@ final class OperatorCheck {
 
         @Override
         public void close(String reason) {
-            throw new IllegalStateException("nobody but its request knows it");
+            AdminConnections.of(channel).close(reason);
         }
     }
 }

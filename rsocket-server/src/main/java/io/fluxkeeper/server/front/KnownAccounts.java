@@ -14,10 +14,14 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.server.loop.Mailbox;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +33,9 @@ import org.slf4j.LoggerFactory;
 final class KnownAccounts implements FrontStream {
     private static final Logger LOG = LoggerFactory.getLogger(KnownAccounts.class);
     private static final ZnodePath USERS = new ZnodePath(Users.PATH);
+
+    /** How long to wait before subscribing again after the subscription has ended. */
+    private static final long RETRY_MILLIS = 500;
 
     private record Known(Zxid created, Account account) {
         boolean has(Credential credential) {
@@ -42,6 +49,9 @@ final class KnownAccounts implements FrontStream {
     private final FrontPort port;
     private final AtomicBoolean following = new AtomicBoolean();
     private volatile long number;
+
+    /** Connections to review that the port does not know. */
+    private final Set<FrontConnection> registered = ConcurrentHashMap.newKeySet();
 
     /** Written on the replica's thread, read by event loops. */
     private final Map<String, Known> byName = new ConcurrentHashMap<>();
@@ -64,6 +74,16 @@ final class KnownAccounts implements FrontStream {
         ClientRequest.Observe all = new ClientRequest.Observe(USERS, 1, null, null, true, null, null);
         mailbox.internal(new ReplicaInput.Subscribed(number, number, all, List.of(Identity.SUPER)));
         mailbox.internal(new ReplicaInput.Demanded(number, Long.MAX_VALUE));
+    }
+
+    /** @return undoes it */
+    Runnable register(FrontConnection connection) {
+        registered.add(connection);
+        return () -> registered.remove(connection);
+    }
+
+    private Stream<FrontConnection> connections() {
+        return Stream.concat(port.open().stream(), registered.stream());
     }
 
     /** Whether the user or its token has been removed since. */
@@ -103,7 +123,7 @@ final class KnownAccounts implements FrontStream {
             shownAt = items.get(items.size() - 1).zxid();
         }
         if (removed) {
-            port.open().forEach(connection -> connection.outbox().gather(() -> review(connection)));
+            connections().forEach(connection -> connection.outbox().gather(() -> review(connection)));
         }
     }
 
@@ -133,12 +153,18 @@ final class KnownAccounts implements FrontStream {
         }
     }
 
-    /** The next user that comes makes it begin anew. */
+    /** Subscribes again while there are connections, since they would otherwise outlive their users. */
     @Override
     public void end(ServerReply.Refused why) {
         LOG.debug("the accounts are not followed any more: {}", why.message());
         shownAt = null;
         port.remove(this);
         following.set(false);
+        connections()
+                .findAny()
+                .map(FrontConnection::outbox)
+                .ifPresent(outbox -> outbox.gather(() -> {
+                    Future<?> unused = outbox.loop().schedule(this::follow, RETRY_MILLIS, TimeUnit.MILLISECONDS);
+                }));
     }
 }

@@ -75,6 +75,16 @@ public final class UserProofs {
         judge(connection, proof, false, then);
     }
 
+    /**
+     * Closes a connection that is not registered with the {@link FrontPort} when its user or token is removed. Call it before
+     * the connection authenticates, so that no removal is missed.
+     *
+     * @return stops that
+     */
+    public Runnable closeOnRevocation(FrontConnection connection) {
+        return accounts.register(connection);
+    }
+
     private void judge(
             FrontConnection connection, byte[] proof, boolean takesPassword, Consumer<@Nullable Refused> then) {
         String text = proof.length <= PROOF_BYTES_MAX ? new String(proof, StandardCharsets.UTF_8) : "";

@@ -11,6 +11,7 @@ import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AttributeKey;
+import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
@@ -118,6 +119,14 @@ public final class PortTls implements AutoCloseable {
         return certificate == null
                 ? null
                 : certificate.getSubjectX500Principal().getName();
+    }
+
+    /** Whether the certificate that this peer has shown on the connection is valid for a host name or address. */
+    public static boolean isCertifiedFor(Channel channel, String host) {
+        SslHandler handler = channel.pipeline().get(SslHandler.class);
+        Certificate[] own =
+                handler == null ? null : handler.engine().getSession().getLocalCertificates();
+        return own != null && CertifiedHost.isIn((X509Certificate) own[0], host);
     }
 
     /** What the other end has shown; null for nothing. */

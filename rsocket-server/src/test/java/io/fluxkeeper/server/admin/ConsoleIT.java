@@ -11,7 +11,9 @@ import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.client.recipe.lock.LockSpec;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.browser.Browser;
+import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
+import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.server.EmbeddedEnsemble;
 import io.fluxkeeper.server.config.ConfigKey;
 import java.io.ByteArrayOutputStream;
@@ -359,6 +361,16 @@ class ConsoleIT {
                         .asInt())
                 .isZero();
         assertThat(browser.run("return document.title").asText()).isEqualTo("Fluxkeeper");
+    }
+
+    @Test
+    void aLineBreakInAnAclBeginsNoEntry() throws Exception {
+        Acl forged = new Acl(Acl.READ, new Identity("sasl", "x\nworld:anyone"));
+        client.create("/forged", null, CreateMode.PERSISTENT, List.of(forged)).block(SOON);
+        choose("/forged");
+        unfold("#about");
+
+        browser.awaitText("#stat", "sasl:x\\u000aworld:anyone:r");
     }
 
     @Test

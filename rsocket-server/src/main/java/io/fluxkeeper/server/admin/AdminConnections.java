@@ -1,0 +1,202 @@
+package io.fluxkeeper.server.admin;
+
+import io.netty.handler.codec.http.HttpStatusClass;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufHolder;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.util.AttributeKey;
+import io.netty.util.ReferenceCountUtil;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.netty.NettyPipeline;
+
+/**
+ * Bounds the connections of the admin port and the memory that they hold. A new connection may be a probe, so it is never
+ * refused: at a limit, another connection is closed instead. Confined to the port's single event loop.
+ */
+final class AdminConnections {
+    private static final Logger LOG = LoggerFactory.getLogger(AdminConnections.class);
+
+    static final int CONNECTIONS_MAX = 100;
+
+    /** Operators' requests in progress, including streams. Below {@link #CONNECTIONS_MAX}, which leaves room for probes. */
+    static final int OPERATOR_REQUESTS_MAX = 64;
+
+    /** Request bodies and unsent responses of all operators. */
+    static final long OPERATOR_BYTES_MAX = 16 << 20;
+
+    /** Unsent responses of all other clients. */
+    static final long PUBLIC_BYTES_MAX = 4 << 20;
+
+    /** The estimated heap of the unanswered requests of one connection, without their bodies. */
+    static final int PIPELINED_BYTES_MAX = 64 << 10;
+
+    private static final int REQUEST_OVERHEAD_BYTES = 512;
+    private static final int HEADER_OVERHEAD_BYTES = 128;
+    private static final AttributeKey<Client> KEY = AttributeKey.valueOf(AdminConnections.class, "client");
+
+    /** Ordered by the start of their last request. */
+    private final Set<Client> clients = new LinkedHashSet<>();
+
+    /** Call once for each new channel, when its pipeline has the HTTP codec. */
+    void add(Channel channel) {
+        if (clients.size() >= CONNECTIONS_MAX) {
+            evictOne();
+        }
+        Client client = new Client(channel);
+        clients.add(client);
+        channel.attr(KEY).set(client);
+        channel.pipeline().addAfter(NettyPipeline.HttpCodec, "fluxkeeper.admin", client);
+        ChannelFuture unused = channel.closeFuture().addListener(closed -> clients.remove(client));
+    }
+
+    static Client of(Channel channel) {
+        return channel.attr(KEY).get();
+    }
+
+    /** Closes the least recently used connection of the address that has the most, sparing operators' requests. */
+    private void evictOne() {
+        List<Client> candidates =
+                clients.stream().filter(client -> !client.operator).toList();
+        Map<InetAddress, Integer> counts = new HashMap<>();
+        candidates.forEach(client -> counts.merge(client.address, 1, Integer::sum));
+        candidates.stream()
+                .min(Comparator.comparingInt(client -> -counts.getOrDefault(client.address, 0)))
+                .ifPresent(client -> client.close("the port has " + CONNECTIONS_MAX + " connections"));
+    }
+
+    /** Closes the connections that hold most until the budget is kept. Strangers cannot displace operators. */
+    private void enforceBudget(Client growing) {
+        long budget = growing.operator ? OPERATOR_BYTES_MAX : PUBLIC_BYTES_MAX;
+        while (true) {
+            long total = 0;
+            Client largest = growing;
+            long largestBytes = 0;
+            for (Client client : clients) {
+                long bytes = client.operator == growing.operator ? client.unsentBytes + client.bodyBytes : 0;
+                total += bytes;
+                if (client != growing && bytes > largestBytes) {
+                    largest = client;
+                    largestBytes = bytes;
+                }
+            }
+            if (total <= budget || largest == growing) {
+                return;
+            }
+            largest.close("clients hold more than " + budget + " bytes, and this one holds most");
+        }
+    }
+
+    /** One connection. It sits right behind the HTTP codec. */
+    final class Client extends ChannelDuplexHandler {
+        private final Channel channel;
+        private final InetAddress address;
+
+        /** The estimated sizes of the requests that have no complete response yet, oldest first. */
+        private final ArrayDeque<Integer> requests = new ArrayDeque<>();
+
+        private int requestBytes;
+        private long unsentBytes;
+        private long bodyBytes;
+
+        /** Whether an operator's request is in progress. */
+        private boolean operator;
+
+        private Client(Channel channel) {
+            this.channel = channel;
+            this.address = ((InetSocketAddress) channel.remoteAddress()).getAddress();
+        }
+
+        /** Lasts until the response has been sent. @return false if too many are in progress */
+        boolean beginOperatorRequest() {
+            operator = clients.stream().filter(client -> client.operator).count() < OPERATOR_REQUESTS_MAX;
+            return operator;
+        }
+
+        /** Charges memory for the body of the current request, until the response has been sent. */
+        void holdBody(int bytes) {
+            bodyBytes += bytes;
+            enforceBudget(this);
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object message) {
+            if (message instanceof HttpRequest request && clients.remove(this)) {
+                clients.add(this);
+                int bytes = estimate(request);
+                requests.add(bytes);
+                requestBytes += bytes;
+                if (requestBytes > PIPELINED_BYTES_MAX) {
+                    close("it sent too many requests or headers without waiting for a response");
+                }
+            }
+            if (clients.contains(this)) {
+                context.fireChannelRead(message);
+            } else {
+                ReferenceCountUtil.release(message); // the codec still decodes what it has buffered
+            }
+        }
+
+        private static int estimate(HttpRequest request) {
+            int bytes = REQUEST_OVERHEAD_BYTES + request.uri().length();
+            for (Map.Entry<String, String> header : request.headers()) {
+                bytes += HEADER_OVERHEAD_BYTES
+                        + header.getKey().length()
+                        + header.getValue().length();
+            }
+            return bytes;
+        }
+
+        @Override
+        public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+            int bytes = message instanceof ByteBufHolder content
+                    ? content.content().readableBytes()
+                    : message instanceof ByteBuf buffer ? buffer.readableBytes() : 0;
+            boolean last = message instanceof LastHttpContent && !(message instanceof HttpResponse response && response.status().codeClass() == HttpStatusClass.INFORMATIONAL);
+            unsentBytes += bytes;
+            enforceBudget(this);
+            ChannelPromise sent = context.newPromise();
+            // Before the caller's listeners, which may start the next request.
+            ChannelFuture unused = context.write(message, sent).addListener(done -> {
+                unsentBytes -= bytes;
+                if (last) {
+                    responseSent();
+                }
+                if (done.isSuccess()) {
+                    promise.trySuccess();
+                } else {
+                    promise.tryFailure(done.cause());
+                }
+            });
+        }
+
+        private void responseSent() {
+            Integer bytes = requests.poll();
+            requestBytes -= bytes == null ? 0 : bytes;
+            bodyBytes = 0;
+            operator = false;
+        }
+
+        void close(String reason) {
+            LOG.debug("closing the admin connection of {}: {}", address, reason);
+            clients.remove(this);
+            ChannelFuture unused = channel.close();
+        }
+    }
+}

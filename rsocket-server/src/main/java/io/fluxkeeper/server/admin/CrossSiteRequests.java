@@ -1,0 +1,39 @@
+package io.fluxkeeper.server.admin;
+
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.function.Predicate;
+
+/**
+ * Recognizes requests that a browser sends for a foreign page. Browsers attach a client certificate to those too, so it must
+ * not authenticate them. Pages cannot change the headers that this class reads.
+ */
+final class CrossSiteRequests {
+    private CrossSiteRequests() {}
+
+    /** @param isOwnHost whether a host name or address is this peer's; with DNS rebinding, a foreign page is same-origin */
+    static boolean isCrossSite(HttpHeaders headers, Predicate<String> isOwnHost) {
+        String site = headers.get("Sec-Fetch-Site");
+        String origin = headers.get(HttpHeaderNames.ORIGIN);
+        String referer = headers.get(HttpHeaderNames.REFERER);
+        if (site == null && origin == null && referer == null) {
+            return false; // not sent for a page
+        }
+        String own = "https://" + headers.get(HttpHeaderNames.HOST, "");
+        boolean sameOrigin = (site == null || site.equals("same-origin") || site.equals("none"))
+                && (origin == null || origin.equalsIgnoreCase(own))
+                && (referer == null || referer.regionMatches(true, 0, own + "/", 0, own.length() + 1));
+        return !sameOrigin || !namesOwnHost(own, isOwnHost);
+    }
+
+    private static boolean namesOwnHost(String origin, Predicate<String> isOwnHost) {
+        try {
+            String host = new URI(origin).getHost();
+            return host != null && isOwnHost.test(host);
+        } catch (URISyntaxException malformed) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,54 @@
+package io.fluxkeeper.server;
+
+import static io.fluxkeeper.server.LonePeer.SOON;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.server.config.ConfigKey;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class OperatorTokenTest {
+    /** A peer that receives another peer's token refuses it, and counts that. */
+    @Test
+    void pagesThatAskOtherPeersDoNotSendThemTheToken() throws Exception {
+        SimpleMeterRegistry meters = new SimpleMeterRegistry();
+        EmbeddedEnsemble ensemble = EmbeddedEnsemble.start(
+                        2,
+                        peer -> peer.meterRegistry(meters)
+                                .set(ConfigKey.ADMIN, "127.0.0.1:0")
+                                .set(ConfigKey.REQUIRED, "user"))
+                .block(SOON);
+        try {
+            ensemble.ready().block(SOON);
+            FluxkeeperServer first = ensemble.peer(new PeerId(1)).orElseThrow();
+            String token = Files.readString(first.dataDirectory().resolve("operator.token"));
+            for (String page : List.of("/ensemble", "/disks")) {
+                HttpRequest request = HttpRequest.newBuilder(
+                                URI.create("http://" + first.adminAddress().orElseThrow() + page))
+                        .header("Authorization", "Bearer " + token.strip())
+                        .timeout(SOON)
+                        .build();
+                String body = HttpClient.newHttpClient()
+                        .send(request, HttpResponse.BodyHandlers.ofString())
+                        .body();
+                assertThat(body).containsOnlyOnce("\"failure\"");
+            }
+
+            assertThat(meters.find("fluxkeeper.client.requests")
+                            .tag("route", "auth")
+                            .timers())
+                    .filteredOn(timer -> timer.count() > 0)
+                    .extracting(timer -> timer.getId().getTag("peer"))
+                    .containsOnly("1");
+        } finally {
+            ensemble.close().block(SOON);
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package io.fluxkeeper.server.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import reactor.netty.NettyPipeline;
+
+class AdminConnectionsTest {
+    private static final byte[] MEBIBYTE = new byte[1 << 20];
+
+    private final AdminConnections connections = new AdminConnections();
+
+    private EmbeddedChannel connect(String host) {
+        EmbeddedChannel channel = new EmbeddedChannel() {
+            @Override
+            protected SocketAddress remoteAddress0() {
+                return new InetSocketAddress(host, 1);
+            }
+        };
+        channel.pipeline().addLast(NettyPipeline.HttpCodec, new ChannelOutboundHandlerAdapter());
+        connections.add(channel);
+        return channel;
+    }
+
+    private static EmbeddedChannel withUnsentResponse(EmbeddedChannel channel) {
+        ChannelFuture unused = channel.write(Unpooled.wrappedBuffer(MEBIBYTE));
+        return channel;
+    }
+
+    @Test
+    void unreadResponsesAreBoundedAndStrangersDisplaceNoOperator() {
+        EmbeddedChannel operator = connect("127.0.0.1");
+        assertThat(AdminConnections.of(operator).beginOperatorRequest()).isTrue();
+        withUnsentResponse(withUnsentResponse(operator));
+
+        List<EmbeddedChannel> strangers = Stream.generate(() -> withUnsentResponse(connect("127.0.0.1")))
+                .limit(20)
+                .toList();
+
+        assertThat(strangers).filteredOn(EmbeddedChannel::isOpen).hasSize(4);
+        assertThat(operator.isOpen()).isTrue();
+    }
+
+    @Test
+    void theAddressWithMostConnectionsLosesOne() {
+        EmbeddedChannel scraper = connect("127.0.0.2");
+
+        List<EmbeddedChannel> flood =
+                Stream.generate(() -> connect("127.0.0.1")).limit(300).toList();
+
+        assertThat(scraper.isOpen()).isTrue();
+        assertThat(flood).filteredOn(EmbeddedChannel::isOpen).isEqualTo(flood.subList(201, 300));
+    }
+}
