@@ -428,9 +428,7 @@ final class PeerAssembly implements PeerParts {
         DisposableServer server = Listening.listen(
                 List.of(new Listening.Port("clients of ZooKeeper", address)),
                 listener.start(Listening.address(config, address, "clients of ZooKeeper")));
-        if (sasl != null) {
-            server.onDispose(sasl);
-        }
+
         if (member != null && (!alone || config.zooKeeperAdvertised().address() != null)) {
             listener.enter(config.zooKeeperAdvertised().or(Listening.at(member.host(), server.address())), server);
         }

@@ -6,11 +6,15 @@ import static org.awaitility.Awaitility.await;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import ch.qos.logback.core.read.ListAppender;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.server.config.ConfigKey;
 import io.fluxkeeper.server.config.HostPort;
 import java.io.DataOutputStream;
@@ -24,7 +28,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Op;
@@ -34,7 +41,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
+import reactor.core.publisher.Flux;
 
 /** What a real peer writes down of what clients of both protocols and operators do. */
 class AuditLogTest {
@@ -147,6 +157,58 @@ class AuditLogTest {
                         .startsWith("session.open OK")
                         .endsWith("session.close OK"));
         assertThat(lines().toString()).doesNotContain("secret", "private");
+    }
+
+    /** The log is held up until the flood has been throttled, or, without throttling, answered. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFloodOfRefusedWritesDropsNoLine(boolean ofZooKeeper) throws Exception {
+        int multis = 40;
+        int operations = 1_000;
+        AtomicInteger written = new AtomicInteger();
+        Semaphore disk = new Semaphore(0);
+        AppenderBase<ILoggingEvent> slow = new AppenderBase<>() {
+            @Override
+            protected void append(ILoggingEvent event) {
+                disk.acquireUninterruptibly();
+                disk.release();
+                written.addAndGet(event.getMessage().contains("/absent") ? 1 : 0);
+            }
+        };
+        slow.start();
+        logger.detachAppender(lines);
+        logger.addAppender(slow);
+        AtomicInteger answered = new AtomicInteger();
+        FluxkeeperClient flooder = connect();
+        FluxkeeperClient bystander = connect();
+        try (ZooKeeper other =
+                new ZooKeeper(server.zooKeeperAddress().orElseThrow().toString(), 30_000, event -> {})) {
+            if (ofZooKeeper) {
+                List<Op> multi = Collections.nCopies(operations, Op.delete("/absent", -1));
+                for (int i = 0; i < multis; i++) {
+                    other.multi(multi, (code, path, context, results) -> answered.incrementAndGet(), null);
+                }
+            } else {
+                List<Operation> multi =
+                        Collections.nCopies(operations, new Operation.Delete(ZnodePath.of("/absent"), -1));
+                Flux.range(0, multis)
+                        .concatMap(i -> flooder.multi(multi)
+                                .onErrorComplete(NoNodeException.class)
+                                .doOnSuccess(none -> answered.incrementAndGet()))
+                        .subscribe();
+            }
+            await().atMost(SOON).until(() -> answered.get() >= 15);
+            bystander.create("/absent-not", null).block(SOON);
+            disk.release();
+
+            await().atMost(SOON).until(() -> answered.get() == multis);
+            await().atMost(SOON).untilAsserted(() -> assertThat(written).hasValue(multis * operations + 1));
+        } finally {
+            disk.release();
+            logger.detachAppender(slow);
+            flooder.close().block(SOON);
+            bystander.close().block(SOON);
+        }
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.fluxkeeper.server;
 
-import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.server.config.ConfigKey;
@@ -12,6 +11,7 @@ import java.net.UnknownHostException;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ListenAddressTest {
@@ -50,13 +50,15 @@ class ListenAddressTest {
     }
 
     @ParameterizedTest
-@CsvSource({"127.0.0.1, false", "localhost, false", "node1, true", "node2, true", "0.0.0.0, true"})
-void onlyALoopbackAddressKeepsOtherMachinesOut(String host, boolean reachable) {
-ListenAddress address = new ListenAddress(config("1=node1:7501:7401,2=node2:7501:7401"), ListenAddressTest::find);
-assertThat(address.isReachableFromOtherMachines(new HostPort(host, 7501))).isEqualTo(reachable);
-}
+    @CsvSource({"127.0.0.1, false", "localhost, false", "node1, true", "node2, true", "0.0.0.0, true"})
+    void onlyALoopbackAddressKeepsOtherMachinesOut(String host, boolean reachable) {
+        ListenAddress address =
+                new ListenAddress(config("1=node1:7501:7401,2=node2:7501:7401"), ListenAddressTest::find);
+        assertThat(address.isReachableFromOtherMachines(new HostPort(host, 7501)))
+                .isEqualTo(reachable);
+    }
 
-private static InetAddress listenAddress(String host, String ensemble) {
+    private static InetAddress listenAddress(String host, String ensemble) {
         return new ListenAddress(config(ensemble), ListenAddressTest::find)
                 .of(new HostPort(host, 7401), "clients")
                 .getAddress();

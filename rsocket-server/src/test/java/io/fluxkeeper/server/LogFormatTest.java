@@ -45,14 +45,16 @@ class LogFormatTest {
     }
 
     @Test
-void quotedTextNeitherBeginsALineNorControlsTheTerminal() {
-assertThat(line("a\nERROR b\u001b[2J\u202e\u2028", null)).endsWith(" WARN  a?ERROR b?[2J??\n");
-assertThat(line(new IOException("\u001b[2J"))).contains("IOException: ?[2J");
-}
+    void quotedTextNeitherBeginsALineNorControlsTheTerminal() {
+        assertThat(line("a\nERROR b\u001b[2J\u202e\u2028", null)).endsWith(" WARN  a?ERROR b?[2J??\n");
+        assertThat(line(new IOException("\u001b[2J"))).contains("IOException: ?[2J");
+    }
 
-private String line(Throwable cause) { return line("it failed", cause); }
+    private String line(Throwable cause) {
+        return line("it failed", cause);
+    }
 
-private String line(String message, Throwable cause) {
+    private String line(String message, Throwable cause) {
         ILoggingEvent event =
                 new LoggingEvent("", context.getLogger("io.fluxkeeper"), Level.WARN, message, cause, null);
         ConsoleAppender<ILoggingEvent> appender = (ConsoleAppender<ILoggingEvent>)

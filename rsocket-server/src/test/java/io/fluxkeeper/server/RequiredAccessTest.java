@@ -10,6 +10,9 @@ import io.fluxkeeper.client.PeerStatus;
 import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.server.config.ConfigKey;
+import io.fluxkeeper.server.config.HostPort;
+import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -103,6 +106,47 @@ class RequiredAccessTest {
         assertThatThrownBy(
                         () -> bert.changeSettings(Map.of("ephemeralsMax", 5L)).block(SOON))
                 .hasMessageContaining("operator");
+    }
+
+    @Test
+    void clientsOfZooKeeperThatDoNotAuthenticateCannotUseUpTheSessions() throws Exception {
+        clients.get(0).changeSettings(Map.of("sessionsMax", 16L)).block(SOON);
+        HostPort address = server.zooKeeperAddress().orElseThrow();
+        byte[] connect = ByteBuffer.allocate(48)
+                .putInt(44)
+                .putInt(0)
+                .putLong(0)
+                .putInt(40_000)
+                .putLong(0)
+                .putInt(16)
+                .array();
+        List<Socket> strangers = new ArrayList<>();
+        try {
+            for (int i = 0; i < 24; i++) {
+                Socket socket = new Socket(address.host(), address.port());
+                strangers.add(socket);
+                socket.setSoTimeout((int) SOON.toMillis());
+                socket.getOutputStream().write(connect);
+                if (i % 3 != 0) {
+                    assertThat(socket.getInputStream().read())
+                            .as("the answer to stranger %d", i)
+                            .isZero();
+                }
+                if (i % 3 != 1) {
+                    socket.close();
+                }
+            }
+
+            client("user", "anna:secret").create("/a", null).block(SOON);
+            try (ZooKeeper bert = new ZooKeeper(address.toString(), 10_000, event -> {})) {
+                bert.addAuthInfo("user", "bert:secret".getBytes(StandardCharsets.UTF_8));
+                assertThat(bert.exists("/a", false)).isNotNull();
+            }
+        } finally {
+            for (Socket socket : strangers) {
+                socket.close();
+            }
+        }
     }
 
     @Test

@@ -1,7 +1,5 @@
 package io.fluxkeeper.server.admin;
 
-import io.netty.handler.codec.http.HttpStatusClass;
-import io.netty.handler.codec.http.HttpResponse;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufHolder;
 import io.netty.channel.Channel;
@@ -10,6 +8,8 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpStatusClass;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.AttributeKey;
 import io.netty.util.ReferenceCountUtil;
@@ -168,7 +168,9 @@ final class AdminConnections {
             int bytes = message instanceof ByteBufHolder content
                     ? content.content().readableBytes()
                     : message instanceof ByteBuf buffer ? buffer.readableBytes() : 0;
-            boolean last = message instanceof LastHttpContent && !(message instanceof HttpResponse response && response.status().codeClass() == HttpStatusClass.INFORMATIONAL);
+            boolean last = message instanceof LastHttpContent
+                    && !(message instanceof HttpResponse response
+                            && response.status().codeClass() == HttpStatusClass.INFORMATIONAL);
             unsentBytes += bytes;
             enforceBudget(this);
             ChannelPromise sent = context.newPromise();

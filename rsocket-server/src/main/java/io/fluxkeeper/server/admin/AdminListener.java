@@ -1,12 +1,12 @@
 package io.fluxkeeper.server.admin;
 
-import io.netty.handler.codec.http.DefaultHttpContent;
 import io.fluxkeeper.server.admin.Page.Answer;
 import io.fluxkeeper.server.front.FrontServices;
 import io.fluxkeeper.server.front.Identities;
 import io.fluxkeeper.server.tls.PortTls;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;

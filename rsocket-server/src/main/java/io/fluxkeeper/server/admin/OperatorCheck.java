@@ -16,6 +16,7 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,9 @@ final class OperatorCheck {
     private static final String WHAT_IS_NEEDED = "this needs the header \"Authorization: Bearer TOKEN\", with what "
             + Operators.TOKEN_FILE
             + " in the data directory says, or with NAME:TOKEN of a user whom access.super names";
+
+    /** Delays each response while the audit log has a backlog, so that requests cannot come faster than their lines. */
+    private static final Duration BACKLOG_PAUSE = Duration.ofMillis(200);
 
     private final FrontServices front;
 
@@ -85,6 +89,7 @@ final class OperatorCheck {
             }
         };
         return answer.doOnNext(given -> tell.accept(result(given)))
+                .delayUntil(given -> front.oversight().audit().hasBacklog() ? Mono.delay(BACKLOG_PAUSE) : Mono.empty())
                 .doOnCancel(() -> tell.accept(ErrorCode.OUTCOME_UNKNOWN.name())); // a change may be made all the same
     }
 

@@ -6,6 +6,7 @@ import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.server.loop.PeerMeters;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,6 +25,15 @@ public final class AuditLog {
     private static final Logger LINES = LoggerFactory.getLogger(LOGGER);
     private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
 
+    /** While there is a backlog, a client may still send requests as long as its own lines hold less than this. */
+    private static final long SMALL_HOLDING_BYTES = 8 << 10;
+
+    /** Beyond this backlog, all clients are held back. */
+    private static final long BACKLOG_BYTES_MAX = 3 * LogThread.BACKLOG_BYTES;
+
+    /** For the lines of requests that have no answer yet. */
+    private final AtomicLong reservedBytes = new AtomicLong();
+
     private final boolean on;
     private final boolean json;
     private final LogThread thread = new LogThread(this::tellDropped);
@@ -37,7 +47,7 @@ public final class AuditLog {
         AuditLog log = new AuditLog(settings);
         meters.counter(
                 "fluxkeeper.audit.dropped",
-                "Lines of the audit log that were dropped, since the disk was too slow for them",
+                "Lines of the audit log that were dropped because the disk did not respond",
                 log.thread::dropped);
         return log;
     }
@@ -56,19 +66,45 @@ public final class AuditLog {
         return on ? new AuditTrail(this, protocol, address, identities) : null;
     }
 
-    void write(AuditLine line) {
-        thread.write(() -> LINES.info(line.text(json)));
+    /** @param held the bytes that the lines of one client hold */
+    boolean hasRoom(long held) {
+        long backlog = thread.waitingBytes() + reservedBytes.get();
+        return backlog < LogThread.BACKLOG_BYTES
+                || (held < SMALL_HOLDING_BYTES && backlog < BACKLOG_BYTES_MAX)
+                || thread.hangs();
+    }
+
+    /** Whether lines come faster than they are written. */
+    public boolean hasBacklog() {
+        return thread.waitingBytes() >= LogThread.BACKLOG_BYTES;
+    }
+
+    void reserve(long bytes) {
+        reservedBytes.addAndGet(bytes);
+    }
+
+    /** @param held grows by {@code bytes} while the line waits */
+    void write(AuditLine line, long bytes, boolean admitted, AtomicLong held) {
+        held.addAndGet(bytes);
+        Runnable write = () -> {
+            held.addAndGet(-bytes);
+            LINES.info(line.text(json));
+        };
+        if (!thread.write(write, bytes, admitted)) {
+            held.addAndGet(-bytes);
+        }
     }
 
     /** The leader has heard nothing of it for too long. Any thread. */
     public void sessionExpired(SessionId session, Zxid zxid) {
         if (on) {
-            write(AuditLine.ofPeer(session, "session.expire", "", zxid));
+            AuditLine line = AuditLine.ofPeer(session, "session.expire", "", zxid);
+            thread.write(() -> LINES.info(line.text(json)));
         }
     }
 
     private void tellDropped(long count) {
-        LOG.warn("{} lines of the audit log were dropped, since the disk was too slow for them", count);
+        LOG.warn("{} lines of the audit log were dropped because the disk did not respond", count);
         LINES.info(AuditLine.ofPeer(null, "audit.drop", count + " lines", null).text(json));
     }
 }

@@ -11,6 +11,7 @@ import io.fluxkeeper.core.protocol.TraceParent;
 import io.fluxkeeper.core.znode.Identity;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,9 @@ public final class AuditTrail {
     private final String address;
     private final Supplier<List<Identity>> identities;
 
+    /** The bytes of this client's lines, reserved or waiting. Also written by the log's thread. */
+    private final AtomicLong held = new AtomicLong();
+
     /** Those that {@link #who} names. */
     private int named = -1;
 
@@ -46,6 +50,29 @@ public final class AuditTrail {
         this.protocol = protocol;
         this.address = LogText.address(address);
         this.identities = identities;
+    }
+
+    /**
+     * Whether the client may send another request that is audited. Holding it back when it may not is what keeps a flood of
+     * requests from displacing lines.
+     */
+    public boolean hasRoom() {
+        return log.hasRoom(held.get());
+    }
+
+    /** The heap that a waiting line about this path holds. */
+    public static long lineBytes(String path) {
+        return LogThread.LINE_BYTES + (long) Character.BYTES * Math.min(path.length(), LogText.CHARACTERS_MAX);
+    }
+
+    /** Reserves memory for the lines of a request until it is answered. */
+    public void reserve(long bytes) {
+        held.addAndGet(bytes);
+        log.reserve(bytes);
+    }
+
+    public void release(long bytes) {
+        reserve(-bytes);
     }
 
     /** What is told next belongs to that trace. @param traceParent null for none */
@@ -60,21 +87,34 @@ public final class AuditTrail {
 
     /** Something that was not the replica's to do. */
     public void done(String operation, String about, String result) {
-        done(operation, about, null, result, null);
+        write(operation, about, null, result, null, false);
     }
 
     private void done(String operation, String about, @Nullable SessionId session, String result, @Nullable Zxid zxid) {
-        log.write(new AuditLine(
+        write(operation, about, session, result, zxid, true);
+    }
+
+    private void write(
+            String operation,
+            String about,
+            @Nullable SessionId session,
+            String result,
+            @Nullable Zxid zxid,
+            boolean admitted) {
+        // Lines share the text of the identities, so only the first line with a new text is charged for it.
+        long bytes = lineBytes(about) + (refreshWho() ? (long) Character.BYTES * who.length() : 0);
+        AuditLine line = new AuditLine(
                 System.currentTimeMillis(),
                 protocol,
                 address,
-                who(),
+                who,
                 session,
                 operation,
                 LogText.cut(about),
                 result,
                 zxid,
-                trace));
+                trace);
+        log.write(line, bytes, admitted, held);
     }
 
     /** A write, with a line for each of its operations. */
@@ -125,14 +165,15 @@ public final class AuditTrail {
         return unknown || reply.zxid().equals(Zxid.ZERO) ? null : reply.zxid();
     }
 
-    /** Made anew when there are more: they never become fewer. */
-    private String who() {
+    /** Identities are only ever added, so their number shows a change. @return whether there was one */
+    private boolean refreshWho() {
         List<Identity> known = identities.get();
-        if (known.size() != named) {
-            named = known.size();
-            who = LogText.identities(known);
+        if (known.size() == named) {
+            return false;
         }
-        return who;
+        named = known.size();
+        who = LogText.identities(known);
+        return true;
     }
 
     private static final class Names implements Operation.Handler<Operation, String> {

@@ -6,33 +6,42 @@ import java.util.List;
 
 /** What clients wrote, as a string of JSON in visible characters: it can neither end its line nor pass for a field. */
 final class LogText {
-    /** Of a path, or of all identities; the rest is cut off. */
+    /** Of a path or an identity; the rest is cut off. */
     static final int CHARACTERS_MAX = 1_000;
+
+    /** Of each digest identity, however many share {@link #CHARACTERS_MAX}. */
+    private static final int DIGEST_CHARACTERS_MIN = 32;
 
     private LogText() {}
 
     /** What a line keeps of it while it waits. */
     static String cut(String text) {
-        return text.length() <= CHARACTERS_MAX ? text : text.substring(0, CHARACTERS_MAX) + "...";
+        return cut(text, CHARACTERS_MAX);
+    }
+
+    private static String cut(String text, int charactersMax) {
+        return text.length() <= charactersMax ? text : text.substring(0, charactersMax) + "...";
     }
 
     static String address(InetSocketAddress address) {
         return address.getAddress().getHostAddress() + ":" + address.getPort();
     }
 
-    /** A list as JSON has it, without what would prove them. */
+    /** All identities as a JSON list, without secrets. Only digest names are shortened: a client can invent a hundred. */
     static String identities(List<Identity> known) {
+        int digests = (int) known.stream().filter(LogText::isDigest).count();
+        int digestCharacters = Math.max(DIGEST_CHARACTERS_MIN, CHARACTERS_MAX / Math.max(1, digests));
         StringBuilder text = new StringBuilder("[");
         for (Identity identity : known) {
-            if (text.length() > CHARACTERS_MAX) {
-                text.append(",\"...\"");
-                break;
-            }
             Identity shown = identity.withoutSecret();
             text.append(text.length() == 1 ? "" : ",");
-            quote(cut(shown.scheme() + ":" + shown.id()), text);
+            quote(cut(shown.scheme() + ":" + shown.id(), isDigest(shown) ? digestCharacters : CHARACTERS_MAX), text);
         }
         return text.append(']').toString();
+    }
+
+    private static boolean isDigest(Identity identity) {
+        return identity.scheme().equals("digest");
     }
 
     static void quote(String text, StringBuilder out) {

@@ -6,21 +6,34 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes lines of logs for threads that must not wait for a disk. When the disk is too slow for them, it drops lines, counts
- * them, and says how many there were.
+ * Writes log lines for threads that must not wait for a disk. Clients are held back while it has a backlog (see
+ * {@link AuditTrail#hasRoom}), so it drops lines only while the disk hangs; it then counts them and says how many there were.
  */
 public final class LogThread implements PlainThread.Work {
     private static final Logger LOG = LoggerFactory.getLogger(LogThread.class);
 
-    /** Lines that wait to be written, a few hundred bytes each; more are dropped. */
-    static final int LINES_MAX = 10_000;
+    /** The backlog from which clients are held back, or lines dropped if the disk hangs. */
+    static final long BACKLOG_BYTES = 4 << 20;
+
+    /** Beyond this backlog, lines are dropped that no client could be held back for, such as those of expired sessions. */
+    private static final long BACKLOG_BYTES_MAX = 32 << 20;
+
+    /** The heap of a waiting line, without its path. */
+    static final int LINE_BYTES = 200;
+
+    /** The disk hangs if one line takes longer. */
+    private static final Duration HANGS_AFTER = Duration.ofSeconds(5);
+
+    private static final int LINES_PER_TURN = 10_000;
+    private static final long IDLE = Long.MIN_VALUE;
+
+    private record Line(Runnable write, long bytes) {}
 
     /** Between two words about dropped lines. */
     private static final long TELLING_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -28,12 +41,15 @@ public final class LogThread implements PlainThread.Work {
     /** For what still waits when the peer stops. */
     private static final Duration FLUSH_MAX = Duration.ofSeconds(3);
 
-    private final ConcurrentLinkedQueue<Runnable> lines = new ConcurrentLinkedQueue<>();
-    private final AtomicInteger waiting = new AtomicInteger();
+    private final ConcurrentLinkedQueue<Line> lines = new ConcurrentLinkedQueue<>();
+    private final AtomicLong waitingBytes = new AtomicLong();
+    private final long hangsAfterNanos;
     private final AtomicLong dropped = new AtomicLong();
     private final LongConsumer whenDropped;
     private final PlainThread thread;
     private final AtomicBoolean started = new AtomicBoolean();
+
+    private volatile long lineStartNanos = IDLE;
 
     /** Used by the thread alone, as the next one. */
     private long told;
@@ -42,6 +58,11 @@ public final class LogThread implements PlainThread.Work {
 
     /** @param whenDropped called on the thread, with how many lines were dropped since it was last called */
     LogThread(LongConsumer whenDropped) {
+        this(whenDropped, HANGS_AFTER);
+    }
+
+    LogThread(LongConsumer whenDropped, Duration hangsAfter) {
+        this.hangsAfterNanos = hangsAfter.toNanos();
         this.whenDropped = whenDropped;
         this.thread = new PlainThread(
                 "fluxkeeper-log", this, (part, broken) -> LOG.error("no more lines are written by {}", part, broken));
@@ -54,16 +75,37 @@ public final class LogThread implements PlainThread.Work {
 
     /** From any thread; never waits. @param line writes it */
     void write(Runnable line) {
-        if (waiting.incrementAndGet() > LINES_MAX) {
-            waiting.decrementAndGet();
+        write(line, LINE_BYTES, false);
+    }
+
+    /**
+     * @param bytes the heap that the line holds while it waits
+     * @param admitted whether its request was admitted by {@link AuditTrail#hasRoom}, which bounds such lines
+     * @return false if the line was dropped
+     */
+    boolean write(Runnable line, long bytes, boolean admitted) {
+        long after = waitingBytes.addAndGet(bytes);
+        boolean drop = after > BACKLOG_BYTES && (hangs() || (!admitted && after > BACKLOG_BYTES_MAX));
+        if (drop) {
+            waitingBytes.addAndGet(-bytes);
             dropped.incrementAndGet();
         } else {
-            lines.add(line);
+            lines.add(new Line(line, bytes));
         }
         if (!started.get() && started.compareAndSet(false, true)) { // many peers never write a line
             thread.start();
         }
         thread.wake();
+        return !drop;
+    }
+
+    long waitingBytes() {
+        return waitingBytes.get();
+    }
+
+    boolean hangs() {
+        long start = lineStartNanos;
+        return start != IDLE && System.nanoTime() - start > hangsAfterNanos;
     }
 
     /** How many there were. */
@@ -71,18 +113,21 @@ public final class LogThread implements PlainThread.Work {
         return dropped.get();
     }
 
-    /** No more lines than can wait, or drops would not be told while the disk stays behind. Later lines wake it again. */
+    /** A bounded number of lines, or drops would not be told while the disk stays behind.  */
     @Override
     public long turn() {
-        for (int left = LINES_MAX; left > 0; left--) {
-            Runnable line = lines.poll();
+        for (int left = LINES_PER_TURN; left > 0; left--) {
+            Line line = lines.poll();
             if (line == null) {
                 break;
             }
-            waiting.decrementAndGet();
-            run(line);
+            lineStartNanos = System.nanoTime();
+            run(line.write);
+            lineStartNanos = IDLE;
+            waitingBytes.addAndGet(-line.bytes);
         }
-        return tellDropped(false);
+        long rest = tellDropped(false);
+        return lines.isEmpty() ? rest : 0;
     }
 
     private static void run(Runnable line) {
@@ -111,6 +156,9 @@ public final class LogThread implements PlainThread.Work {
 
     @Override
     public void end() {
+        for (int left = lines.size(); left > 0; left -= LINES_PER_TURN) {
+            long unused = turn();
+        }
         tellDropped(true);
     }
 

@@ -3,14 +3,16 @@ package io.fluxkeeper.server.client;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WriteStamp;
 import io.fluxkeeper.server.audit.AuditTrail;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Tells the audit log what became of the requests of one connection. Used on its event loop. */
@@ -20,22 +22,62 @@ final class RequestAudit {
 
     private final AuditTrail trail;
 
-    /** Requests that the replica forgets with the connection, perhaps after it has carried them out. */
-    private final Set<PendingRequest> forgettable = new LinkedHashSet<>();
+    /** Requests that the replica has, each with the bytes that are reserved for its lines. */
+    private final Map<PendingRequest, Long> inFlight = new LinkedHashMap<>();
+
+    /** Requests that were refused unread since the last line. */
+    private long throttled;
 
     RequestAudit(AuditTrail trail) {
         this.trail = trail;
     }
 
-    /** The replica has it. */
-    void passed(PendingRequest pending) {
-        if (!pending.isNumbered() && concerns(pending.route.route())) {
-            forgettable.add(pending);
+    /** Null if a request of this route may be read; else its refusal, which is counted and has no line of its own. */
+    ServerReply.@Nullable Refused throttle(RouteTable.Entry route) {
+        if (!concerns(route.route())) {
+            return null;
+        }
+        if (trail.hasRoom()) {
+            reportThrottled();
+            return null;
+        }
+        throttled++;
+        return Refusal.because(ErrorCode.TOO_BUSY, "the audit log of this peer has a backlog; try again later");
+    }
+
+    private void reportThrottled() {
+        if (throttled > 0) {
+            trail.inTrace(null);
+            trail.done("audit.throttle", throttled + " requests", ErrorCode.TOO_BUSY.name());
+            throttled = 0;
         }
     }
 
+    /** The replica has it. */
+    void passed(PendingRequest pending) {
+        if (concerns(pending.route.route())) {
+            long bytes = AuditTrail.lineBytes("");
+            for (Operation operation : operationsOf(pending.request)) {
+                bytes += AuditTrail.lineBytes(operation.target());
+            }
+            trail.reserve(bytes);
+            inFlight.put(pending, bytes);
+        }
+    }
+
+    private static List<Operation> operationsOf(@Nullable ClientRequest request) {
+        if (request instanceof ClientRequest.When when) {
+            return Stream.concat(when.then().stream(), when.otherwise().stream())
+                    .toList();
+        }
+        return request instanceof ClientRequest.TreeWrite write ? write.operations() : List.of();
+    }
+
     void answered(PendingRequest pending, ServerReply answer) {
-        forgettable.remove(pending);
+        Long reserved = inFlight.remove(pending);
+        if (reserved != null) {
+            trail.release(reserved);
+        }
         trail.inTrace(pending.traceParent);
         ClientRequest request = pending.request;
         if (request != null) {
@@ -56,7 +98,11 @@ final class RequestAudit {
 
     /** The connection is over: what was asked last may have been done or not. */
     void closed() {
-        List.copyOf(forgettable).forEach(pending -> answered(pending, UNKNOWN));
+        reportThrottled();
+        // The replica answers numbered writes in any case, and forgets the others.
+        List.copyOf(inFlight.keySet()).stream()
+                .filter(pending -> !pending.isNumbered())
+                .forEach(pending -> answered(pending, UNKNOWN));
     }
 
     private static boolean concerns(Routes.Route<?, ?> route) {
@@ -95,6 +141,9 @@ final class RequestAudit {
         } else {
             String path = answer instanceof ServerReply.Refused refused ? refused.path() : null;
             trail.done(Routes.ZNODE_WHEN.name(), path == null ? "" : path, session, answer);
+            if (answer instanceof ServerReply.Refused refused && refused.code() == ErrorCode.OUTCOME_UNKNOWN) {
+                trail.written(operationsOf(when), session, answer); // or hanging up early would hide the paths
+            }
         }
     }
 

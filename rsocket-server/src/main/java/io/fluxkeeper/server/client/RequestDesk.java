@@ -76,6 +76,12 @@ final class RequestDesk {
             PendingRequest.Asker asker,
             int number) {
         asked.lazySet(asked.getPlain() + 1);
+        ServerReply.Refused throttled = audit == null ? null : audit.throttle(route);
+        if (throttled != null) {
+            listener.metrics().answered(route, throttled, startNanos);
+            asker.answered(number, throttled);
+            return;
+        }
         int begin = data.readerIndex();
         PendingRequest pending;
         try {

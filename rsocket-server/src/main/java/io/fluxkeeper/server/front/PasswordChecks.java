@@ -1,6 +1,7 @@
 package io.fluxkeeper.server.front;
 
 import io.fluxkeeper.core.znode.PasswordHash;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -8,11 +9,6 @@ import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.LinkedTransferQueue;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -23,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * again and again.
  */
 final class PasswordChecks {
-    /** As many clients as a peer has by default may come back at once, each with one password. */
-    static final int WAITING_MAX = 10_000;
+    /** Room for as many clients as a peer has by default, each with one password of ordinary length. */
+    static final long WAITING_BYTES_MAX = 6 << 20;
 
     /** Then all are forgotten, and checked again. */
     static final int REMEMBERED_MAX = 10_000;
@@ -41,71 +37,69 @@ final class PasswordChecks {
     /** Whether each was right. */
     private final Map<ByteBuffer, Boolean> known = new ConcurrentHashMap<>();
 
-    private final AtomicInteger waiting = new AtomicInteger();
+    private final FairExecutor executor = new FairExecutor("fluxkeeper-passwords", WAITING_BYTES_MAX);
 
-    /** Event loops hand over to it, and must never wait for a lock, as the usual queue has. */
-    private final ThreadPoolExecutor thread =
-            new ThreadPoolExecutor(1, 1, 1, TimeUnit.SECONDS, new LinkedTransferQueue<>(), PasswordChecks::newThread);
+    /** @param hash null if the user does not exist or has no password */
+    record Attempt(
+            InetAddress address, String user, @Nullable PasswordHash hash, String password) {}
 
     PasswordChecks() {
         new SecureRandom().nextBytes(key);
-        thread.allowCoreThreadTimeOut(true); // there is nobody to end it
-    }
-
-    private static Thread newThread(Runnable work) {
-        Thread thread = new Thread(work, "fluxkeeper-passwords");
-        thread.setDaemon(true);
-        return thread;
     }
 
     /**
-     * Whether that is the password.
+     * Checks a password.
      *
-     * @param hash null for whoever has none
      * @param wanted whether anybody still waits for it
-     * @param checked told the result, on any thread
-     * @return false if there is no room for it
+     * @param checked told whether it is right, on any thread
+     * @param rejected called instead, on any thread, if too many passwords are waiting
      */
-    boolean check(@Nullable PasswordHash hash, String password, BooleanSupplier wanted, Consumer<Boolean> checked) {
-        ByteBuffer pair = fingerprint(hash == null ? NOBODYS : hash, password);
-        Boolean before = known.get(pair);
+    void check(Attempt attempt, BooleanSupplier wanted, Consumer<Boolean> checked, Runnable rejected) {
+        ByteBuffer fingerprint = fingerprint(attempt);
+        Boolean before = known.get(fingerprint);
         if (before != null) {
             checked.accept(before);
-            return true;
+            return;
         }
-        if (waiting.incrementAndGet() > WAITING_MAX) {
-            waiting.decrementAndGet();
-            return false;
-        }
-        try {
-            thread.execute(() -> {
-                waiting.decrementAndGet();
-                if (known.size() >= REMEMBERED_MAX) {
-                    known.clear();
-                }
-                if (wanted.getAsBoolean()) {
-                    checked.accept(known.computeIfAbsent(pair, unknown -> isRight(hash, password)));
-                }
-            });
-            return true;
-        } catch (RejectedExecutionException stopped) {
-            waiting.decrementAndGet();
-            return false;
-        }
+        Runnable work = () -> {
+            if (known.size() >= REMEMBERED_MAX) {
+                known.clear();
+            }
+            if (wanted.getAsBoolean()) {
+                Boolean meanwhile = known.get(fingerprint);
+                boolean right = meanwhile == null ? isRight(attempt.hash, attempt.password) : meanwhile;
+                known.put(fingerprint, right);
+                checked.accept(right);
+            }
+        };
+        executor.execute(attempt.address, attempt.user, Character.BYTES * attempt.password.length(), work, rejected);
     }
 
+    /** A refusal costs at least the default number of iterations, also for an account that has fewer. */
     private static boolean isRight(@Nullable PasswordHash hash, String password) {
-        return (hash == null ? NOBODYS : hash).matches(password) && hash != null;
+        if (hash != null && hash.matches(password)) {
+            return true;
+        }
+        int missing = PasswordHash.ITERATIONS - (hash == null ? 0 : hash.iterations());
+        if (missing > 0) {
+            PasswordHash unused = PasswordHash.of(password, missing, NOBODYS.salt());
+        }
+        return false;
     }
 
-    /** Of a password and of what is kept of it, so that it is worth nothing once the password is another. */
-    private ByteBuffer fingerprint(PasswordHash hash, String password) {
+    /**
+     * Covers the stored hash, so that a result is forgotten with the password. Covers the name, or all unknown users would share
+     * their results, and a quick refusal would reveal that a name is unknown.
+     */
+    private ByteBuffer fingerprint(Attempt attempt) {
+        PasswordHash hash = attempt.hash == null ? NOBODYS : attempt.hash;
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");
             digest.update(key);
             digest.update(hash.hash());
             digest.update(hash.salt());
-            return ByteBuffer.wrap(digest.digest(password.getBytes(StandardCharsets.UTF_8)));
+            return ByteBuffer.wrap(
+                    digest.digest((attempt.user + ":" + attempt.password).getBytes(StandardCharsets.UTF_8)));
         } catch (NoSuchAlgorithmException everyJavaHasIt) {
             throw new IllegalStateException(everyJavaHasIt);
         }

@@ -13,7 +13,6 @@ import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.replica.contract.ReplyHandle;
 import io.fluxkeeper.core.znode.Account;
 import io.fluxkeeper.core.znode.Identity;
-import io.fluxkeeper.core.znode.PasswordHash;
 import io.fluxkeeper.core.znode.Users;
 import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.server.loop.Mailbox;
@@ -24,7 +23,9 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,6 +40,9 @@ public final class UserProofs {
 
     /** Longer ones are refused unread; with them, everybody could make this peer hash a lot. */
     private static final int PROOF_BYTES_MAX = 1_024;
+
+    /** No refusal is quicker, which hides that reading an account takes longer than finding none. */
+    private static final long REFUSAL_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(50);
 
     private static final int LOGGED_CHARS_MAX = 100;
     private static final byte[] NO_PASSWORD = {};
@@ -113,6 +117,7 @@ public final class UserProofs {
         private final String secret;
         private final boolean takesPassword;
         private final Consumer<@Nullable Refused> then;
+        private final long startNanos = System.nanoTime();
 
         Judgement(
                 FrontConnection connection,
@@ -182,11 +187,11 @@ public final class UserProofs {
                 refuse();
                 return;
             }
-            PasswordHash hash = account.password();
+
             Channel channel = connection.channel();
-            boolean room = passwords.check(
-                    hash,
-                    secret,
+            InetAddress address = ((InetSocketAddress) channel.remoteAddress()).getAddress();
+            passwords.check(
+                    new PasswordChecks.Attempt(address, user, account.password(), secret),
                     channel::isActive,
                     right -> onLoop(() -> {
                         if (right) {
@@ -194,10 +199,8 @@ public final class UserProofs {
                         } else {
                             refuse();
                         }
-                    }));
-            if (!room) {
-                then.accept(Refusals.busy());
-            }
+                    }),
+                    () -> onLoop(() -> then.accept(Refusals.busy())));
         }
 
         private void onLoop(Runnable task) {
@@ -227,7 +230,10 @@ public final class UserProofs {
                     "the client at {} is refused as user:{}: wrong password or token, or no such user",
                     connection.channel().remoteAddress(),
                     StrangersText.safe(user, LOGGED_CHARS_MAX));
-            then.accept(Refusals.noAuth("there is no user with this name and password or token"));
+            Refused refused = Refusals.noAuth("there is no user with this name and password or token");
+            long wait = REFUSAL_NANOS_MIN - (System.nanoTime() - startNanos);
+            Future<?> unused =
+                    connection.channel().eventLoop().schedule(() -> then.accept(refused), wait, TimeUnit.NANOSECONDS);
         }
     }
 

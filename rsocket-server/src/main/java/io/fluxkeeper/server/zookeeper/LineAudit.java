@@ -31,20 +31,36 @@ final class LineAudit {
     void asked(UnansweredRequest asked) {
         if (concerns(asked)) {
             unanswered.add(asked);
+            trail.reserve(lineBytes(asked));
         }
     }
 
     void answered(UnansweredRequest asked, ServerReply reply) {
         if (concerns(asked)) {
-            unanswered.poll();
+            if (unanswered.poll() != null) { // else the end of the connection has released it
+                trail.release(lineBytes(asked));
+            }
             tell(asked, reply);
         }
     }
 
     /** The replica answers nothing more, and may have carried out what it has. */
     void closed() {
-        unanswered.forEach(asked -> tell(asked, UNKNOWN));
+        for (UnansweredRequest asked : unanswered) {
+            trail.release(lineBytes(asked));
+            tell(asked, UNKNOWN);
+        }
         unanswered.clear();
+    }
+
+    /** A frame could not be decoded, which ends the connection. */
+    void malformed() {
+        trail.done("zookeeper.other", "", ErrorCode.MALFORMED.name());
+    }
+
+    private static long lineBytes(UnansweredRequest asked) {
+        return AuditTrail.lineBytes(asked.path())
+                + asked.paths().stream().mapToLong(AuditTrail::lineBytes).sum();
     }
 
     private static boolean concerns(UnansweredRequest asked) {

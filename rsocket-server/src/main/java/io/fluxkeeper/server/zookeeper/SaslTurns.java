@@ -39,17 +39,22 @@ final class SaslTurns {
      * Has a token judged.
      *
      * @param judged told later whether the client may go on
-     * @return false if there is no room for it
+     * @param rejected called instead if too many tokens are waiting
      */
-    boolean take(byte @Nullable [] token, Consumer<Boolean> judged) {
+    void take(byte @Nullable [] token, Consumer<Boolean> judged, Runnable rejected) {
         busy = true;
-        return exchange.take(token == null ? new byte[0] : token, step -> {
-            try {
-                loop.execute(() -> judged.accept(goesOn(step)));
-            } catch (RejectedExecutionException stopped) {
-                LOG.debug("an event loop has stopped, and its clients with it");
-            }
-        });
+        exchange.take(
+                token == null ? new byte[0] : token,
+                step -> onLoop(() -> judged.accept(goesOn(step))),
+                () -> onLoop(rejected));
+    }
+
+    private void onLoop(Runnable task) {
+        try {
+            loop.execute(task);
+        } catch (RejectedExecutionException stopped) {
+            LOG.debug("an event loop has stopped, and its clients with it");
+        }
     }
 
     private boolean goesOn(SaslStep step) {

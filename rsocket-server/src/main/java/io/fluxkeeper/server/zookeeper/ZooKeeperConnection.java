@@ -67,6 +67,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     private final UnansweredBytes.OfConnection unansweredBytes;
     private final Admission.Ticket ticket;
     private final FrameReader frames;
+    private final @Nullable AuditTrail trail;
     private final @Nullable LineAudit audit;
     private final Future<?> deadline;
 
@@ -92,6 +93,9 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     /** The last request that is read, since its client has not proved what it has to. */
     private @Nullable UnansweredRequest turnedAway;
 
+    /** Null unless the connection has opened a session without meeting {@code access.required}. */
+    private @Nullable ProvisionalSession provisional;
+
     // Written by the event loop, read by whoever lists the connections.
     private volatile int unanswered;
     private volatile ServerReply.@Nullable SessionOpened session;
@@ -108,7 +112,8 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         SaslService judge = services.settings().sasl();
         this.sasl = judge == null
                 ? null
-                : new SaslTurns(channel.eventLoop(), identities, judge.begin(String.valueOf(channel.remoteAddress())));
+                : new SaslTurns(
+                        channel.eventLoop(), identities, judge.begin((InetSocketAddress) channel.remoteAddress()));
         this.reader = new RequestReader(this, identities);
         this.writer = new ReplyWriter(channel.alloc());
         this.outbox = services.front().port().outboxOf(channel.eventLoop());
@@ -119,7 +124,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
                 services.settings().requestBytesMax(),
                 this,
                 services.front().unfinished().new OfConnection(channel, this::abort));
-        AuditTrail trail = services.front()
+        this.trail = services.front()
                 .oversight()
                 .audit()
                 .trail("zookeeper", (InetSocketAddress) channel.remoteAddress(), identities::known);
@@ -248,21 +253,34 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
                 timeout,
                 opens ? null : new SessionId(wanted),
                 opens || password == null ? services.front().passwords().next() : password);
-        ask(
-                new UnansweredRequest(this, 0, 0, connect, "", List.of(), List.of(), -1, baseCost, System.nanoTime()),
-                connect);
+        UnansweredRequest asked =
+                new UnansweredRequest(this, 0, 0, connect, "", List.of(), List.of(), -1, baseCost, System.nanoTime());
+        if (opens && !services.front().access().letsIn(identities.known())) {
+            setUnanswered(unanswered + 1);
+            provisional = new ProvisionalSession(this, services, trail);
+            provisional.open(lane, () -> tell(asked, connect));
+        } else {
+            ask(asked, connect);
+        }
     }
 
     /** The answer keeps its place behind those of earlier requests. */
     private void prove(SaslTurns turns, UnansweredRequest asked, byte @Nullable [] token) {
+        beginAuthentication();
+        turns.take(
+                token,
+                goesOn -> {
+                    if (channel.isActive()) { // else the replica has been told of its end
+                        tell(asked, goesOn ? new LineRequest.Pass() : asked.request());
+                    }
+                },
+                () -> close("too many clients are authenticating"));
+    }
+
+    private void beginAuthentication() {
         setUnanswered(unanswered + 1);
-        boolean room = turns.take(token, goesOn -> {
-            if (channel.isActive()) { // else the replica has been told of its end
-                tell(asked, goesOn ? new LineRequest.Pass() : asked.request());
-            }
-        });
-        if (!room) {
-            close("too many clients are proving who they are");
+        if (provisional != null) {
+            provisional.authenticating();
         }
     }
 
@@ -274,7 +292,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
 
     /** Nothing more is read meanwhile, so what comes behind it counts as asked by that user. */
     private void proveUser(UnansweredRequest asked, byte[] proof) {
-        setUnanswered(unanswered + 1);
+        beginAuthentication();
         provesUser = true;
         services.front().users().judge(this, proof, why -> {
             provesUser = false;
@@ -354,11 +372,19 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
 
     @Override
     public boolean admits(ByteBuf in, int offset, int bytes) {
-        boolean admitted = mayRead() && chargeIdentities() && chargeRequest(in, offset, bytes);
+        boolean admitted = mayRead() && hasAuditRoom() && chargeIdentities() && chargeRequest(in, offset, bytes);
         if (!admitted) {
             frames.autoRead(false); // what comes behind it stays with the client
         }
         return admitted;
+    }
+
+    private boolean hasAuditRoom() {
+        boolean room = trail == null || trail.hasRoom();
+        if (!room) {
+            awaitRoom();
+        }
+        return room;
     }
 
     private boolean chargeIdentities() {
@@ -449,6 +475,9 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         if (audit != null) {
             audit.answered(asked, reply);
         }
+        if (provisional != null) {
+            provisional.answered(asked, reply);
+        }
         if (asked.request() instanceof LineRequest.Connect) {
             connected(reply);
         } else if (asked.equals(turnedAway)) {
@@ -536,7 +565,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         out.closeSoon();
     }
 
-    private void abort(String reason) {
+    void abort(String reason) {
         logClosing(reason);
         closing = true;
         out.abort();
@@ -557,7 +586,12 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         }
         services.closed(this);
         ticket.leave();
-        lane.close(number, unansweredBytes.close());
+        Runnable release = unansweredBytes.close();
+        if (provisional == null) {
+            lane.close(number, release);
+        } else {
+            provisional.disconnected(() -> lane.close(number, release));
+        }
         context.fireChannelInactive();
     }
 
@@ -566,6 +600,9 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         Throwable why = cause instanceof DecoderException && cause.getCause() != null ? cause.getCause() : cause;
         if (why instanceof MalformedFrameException) {
             logClosing(why.getMessage());
+            if (audit != null) {
+                audit.malformed();
+            }
         } else if (why instanceof IOException) {
             LOG.debug("the connection of {} broke: {}", channel.remoteAddress(), why.getMessage());
         } else {

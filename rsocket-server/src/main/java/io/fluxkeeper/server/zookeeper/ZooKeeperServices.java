@@ -33,6 +33,7 @@ record ZooKeeperServices(
         String builtOn,
         long startNanos,
         ThrottledLog closings,
+        ProvisionalSessions provisional,
         AtomicLong warnedNanos) {
     private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperServices.class);
 
@@ -55,6 +56,7 @@ record ZooKeeperServices(
                 BuildDate.read(),
                 System.nanoTime(),
                 new ThrottledLog(LoggerFactory.getLogger(ZooKeeperConnection.class), Level.INFO),
+                new ProvisionalSessions(),
                 new AtomicLong(System.nanoTime() - WARNING_INTERVAL_NANOS));
     }
 

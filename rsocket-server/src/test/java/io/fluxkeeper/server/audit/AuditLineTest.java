@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.znode.Identity;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -58,5 +61,18 @@ class AuditLineTest {
     @Test
     void whatFillsALineIsCutOff() {
         assertThat(line("x".repeat(100_000)).text(false)).hasSizeLessThan(1_300).contains("xxx...\"");
+    }
+
+    @Test
+    void noDigestNameDisplacesAnotherIdentity() {
+        List<Identity> known = new ArrayList<>();
+        for (int i = 0; i < 97; i++) {
+            known.add(new Identity("digest", i + "x".repeat(950) + ":hash"));
+        }
+        known.addAll(List.of(new Identity("digest", "bert:hash"), new Identity("user", "anna"), Identity.SUPER));
+
+        assertThat(LogText.identities(known))
+                .endsWith("\"digest:bert:x\",\"user:anna\",\"super:\"]")
+                .hasSizeLessThan(4_000);
     }
 }

@@ -14,8 +14,11 @@ import org.junit.jupiter.api.Test;
 class LogThreadTest {
     private static final Duration SOON = Duration.ofSeconds(20);
 
+    private static final int LINES_MAX =
+            (int) (LogThread.BACKLOG_BYTES / LogThread.LINE_BYTES) - 1; // beside the one that hangs
+
     private final List<Long> told = new CopyOnWriteArrayList<>();
-    private final LogThread thread = new LogThread(told::add);
+    private final LogThread thread = new LogThread(told::add, Duration.ZERO);
     private final CountDownLatch disk = new CountDownLatch(1);
     private final CountDownLatch stuck = new CountDownLatch(1);
     private final AtomicInteger written = new AtomicInteger();
@@ -34,22 +37,36 @@ class LogThreadTest {
         thread.write(this::hang);
         assertThat(stuck.await(SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
 
-        for (int i = 0; i < LogThread.LINES_MAX + 7; i++) {
+        for (int i = 0; i < LINES_MAX + 7; i++) {
             thread.write(written::incrementAndGet);
         }
 
         assertThat(thread.dropped()).isEqualTo(7);
         disk.countDown();
         thread.stop().get(SOON.toSeconds(), TimeUnit.SECONDS);
-        assertThat(written).hasValue(LogThread.LINES_MAX);
+        assertThat(written).hasValue(LINES_MAX);
         assertThat(told).containsExactly(7L);
+    }
+
+    @Test
+    void aDiskThatIsOnlySlowLosesNoAdmittedLine() throws Exception {
+        LogThread patient = new LogThread(told::add, Duration.ofHours(1));
+        patient.write(this::hang);
+        for (int i = 0; i < 100; i++) {
+            assertThat(patient.write(written::incrementAndGet, 1 << 20, true)).isTrue();
+        }
+        assertThat(patient.write(written::incrementAndGet, 1, false)).isFalse();
+
+        disk.countDown();
+        patient.stop().get(SOON.toSeconds(), TimeUnit.SECONDS);
+        assertThat(written).hasValue(100);
     }
 
     @Test
     void dropsAreToldWhileTheDiskStaysBehind() throws Exception {
         thread.write(this::hang);
         assertThat(stuck.await(SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
-        for (int i = 0; i <= LogThread.LINES_MAX; i++) {
+        for (int i = 0; i <= LINES_MAX; i++) {
             thread.write(this::anotherUntilTold);
         }
 
@@ -57,7 +74,7 @@ class LogThreadTest {
 
         await().atMost(SOON).until(() -> !told.isEmpty());
         thread.stop().get(SOON.toSeconds(), TimeUnit.SECONDS);
-        assertThat(told).containsExactly(1L);
+        assertThat(told.get(0)).isPositive();
     }
 
     private void anotherUntilTold() {

@@ -3,10 +3,12 @@ package io.fluxkeeper.server.front;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.znode.PasswordHash;
+import java.net.InetAddress;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 /** Passwords, which take a while to check. */
@@ -16,8 +18,16 @@ class PasswordChecksTest {
     private final PasswordChecks checks = new PasswordChecks();
     private final BlockingQueue<Boolean> checked = new LinkedBlockingQueue<>();
 
+    private void submit(String user, PasswordHash hash, String password, BooleanSupplier wanted) {
+        checks.check(
+                new PasswordChecks.Attempt(InetAddress.getLoopbackAddress(), user, hash, password),
+                wanted,
+                checked::add,
+                () -> checked.add(false));
+    }
+
     private boolean check(PasswordHash hash, String password) throws InterruptedException {
-        assertThat(checks.check(hash, password, () -> true, checked::add)).isTrue();
+        submit("anna", hash, password, () -> true);
         return checked.poll(30, TimeUnit.SECONDS);
     }
 
@@ -28,7 +38,7 @@ class PasswordChecksTest {
         assertThat(check(null, "secret")).isFalse();
 
         CountDownLatch busy = new CountDownLatch(1);
-        checks.check(SECRET, "other", () -> holdsUp(busy), right -> {});
+        submit("anna", SECRET, "other", () -> holdsUp(busy));
         assertThat(check(SECRET, "secret")).isTrue();
         assertThat(check(SECRET, "wrong")).isFalse();
         assertThat(check(null, "secret")).isFalse();
@@ -47,15 +57,16 @@ class PasswordChecksTest {
     }
 
     @Test
-    void thereIsRoomForSoMany() {
-        CountDownLatch busy = new CountDownLatch(1);
-        checks.check(SECRET, "first", () -> holdsUp(busy), right -> {});
-        int taken = 0;
-        while (taken <= PasswordChecks.WAITING_MAX + 1
-                && checks.check(SECRET, "x" + taken, () -> false, checked::add)) {
-            taken++;
-        }
-        assertThat(taken).isBetween(PasswordChecks.WAITING_MAX - 1, PasswordChecks.WAITING_MAX);
-        busy.countDown();
+    void aSecondUnknownNameIsHashedLikeAKnownOne() throws Exception {
+        assertThat(check(null, "guess")).isFalse();
+        CountDownLatch queued = new CountDownLatch(1);
+
+        submit("bert", null, "guess", () -> {
+            queued.countDown();
+            return false;
+        });
+
+        assertThat(checked).as("answered from the result for another name").isEmpty();
+        assertThat(queued.await(30, TimeUnit.SECONDS)).isTrue();
     }
 }

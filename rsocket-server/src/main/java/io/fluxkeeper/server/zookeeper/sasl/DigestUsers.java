@@ -1,6 +1,7 @@
 package io.fluxkeeper.server.zookeeper.sasl;
 
 import java.util.Map;
+import java.util.UUID;
 import javax.security.auth.callback.CallbackHandler;
 import javax.security.sasl.Sasl;
 import javax.security.sasl.SaslException;
@@ -16,6 +17,9 @@ final class DigestUsers implements SaslMechanism {
 
     private final Map<String, String> passwords;
 
+    /** Stands in for the password of an unknown user, who is then refused as late as a known one. */
+    private final String unguessable = UUID.randomUUID().toString();
+
     DigestUsers(Map<String, String> passwords) {
         this.passwords = Map.copyOf(passwords);
     }
@@ -30,14 +34,13 @@ final class DigestUsers implements SaslMechanism {
     }
 
     @Override
-    public char @Nullable [] passwordOf(String user) {
-        String password = passwords.get(user);
-        return password == null ? null : password.toCharArray();
+    public char[] passwordOf(String user) {
+        return passwords.getOrDefault(user, unguessable).toCharArray();
     }
 
     @Override
-    public String listedNameOf(String proved) {
-        return proved;
+    public @Nullable String listedNameOf(String proved) {
+        return passwords.containsKey(proved) ? proved : null;
     }
 
     /** The JDK's own words may repeat what the client sent. */

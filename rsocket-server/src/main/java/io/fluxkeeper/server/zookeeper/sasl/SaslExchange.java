@@ -2,6 +2,7 @@ package io.fluxkeeper.server.zookeeper.sasl;
 
 import io.fluxkeeper.core.protocol.StrangersText;
 import io.fluxkeeper.core.znode.Identity;
+import java.net.InetSocketAddress;
 import java.util.function.Consumer;
 import javax.security.auth.callback.Callback;
 import javax.security.auth.callback.NameCallback;
@@ -29,7 +30,7 @@ public final class SaslExchange {
 
     private final SaslService service;
     private final SaslMechanism mechanism;
-    private final String client;
+    private final InetSocketAddress client;
 
     // Used by the service's thread, one token after another.
     private @Nullable SaslServer server;
@@ -37,7 +38,7 @@ public final class SaslExchange {
     private boolean over;
     private String claimed = "";
 
-    SaslExchange(SaslService service, SaslMechanism mechanism, String client) {
+    SaslExchange(SaslService service, SaslMechanism mechanism, InetSocketAddress client) {
         this.service = service;
         this.mechanism = mechanism;
         this.client = client;
@@ -47,10 +48,10 @@ public final class SaslExchange {
      * Judges a token on another thread; the next one may come when this one is answered.
      *
      * @param answered called on that thread
-     * @return false if there are too many clients with tokens, and nothing will come of this one
+     * @param rejected called instead, on any thread, if too many tokens are waiting
      */
-    public boolean take(byte[] token, Consumer<SaslStep> answered) {
-        return service.execute(() -> answered.accept(step(token)));
+    public void take(byte[] token, Consumer<SaslStep> answered, Runnable rejected) {
+        service.execute(client.getAddress(), token.length, () -> answered.accept(step(token)), rejected);
     }
 
     SaslStep step(byte[] token) {

@@ -1,24 +1,17 @@
 package io.fluxkeeper.server.zookeeper.sasl;
 
 import io.fluxkeeper.server.config.SaslSettings;
-import java.util.concurrent.LinkedTransferQueue;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import reactor.core.Disposable;
+import io.fluxkeeper.server.front.FairExecutor;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 
 /** Judges clients' proofs on a thread of its own, since that takes a while and may read files. */
-public final class SaslService implements Disposable {
-    /** Each client has one token here at most, so this many may come back at once. */
-    private static final int WAITING_MAX = 20_000;
+public final class SaslService {
+    /** Room for 10,000 clients with passwords, or a few thousand with Kerberos tickets. */
+    private static final long WAITING_BYTES_MAX = 8 << 20;
 
     private final SaslMechanism mechanism;
-    private final AtomicInteger waiting = new AtomicInteger();
-
-    /** Event loops hand over to it, and must never wait for a lock, as the usual queue has. */
-    private final ThreadPoolExecutor thread =
-            new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedTransferQueue<>(), SaslService::newThread);
+    private final FairExecutor executor = new FairExecutor("fluxkeeper-sasl", WAITING_BYTES_MAX);
 
     private SaslService(SaslMechanism mechanism) {
         this.mechanism = mechanism;
@@ -29,37 +22,11 @@ public final class SaslService implements Disposable {
         return new SaslService(JaasSection.read(settings));
     }
 
-    private static Thread newThread(Runnable work) {
-        Thread thread = new Thread(work, "fluxkeeper-sasl");
-        thread.setDaemon(true);
-        return thread;
-    }
-
-    /** @param client its address, for the log */
-    public SaslExchange begin(String client) {
+    public SaslExchange begin(InetSocketAddress client) {
         return new SaslExchange(this, mechanism, client);
     }
 
-    /** @return false if there is no room for it */
-    boolean execute(Runnable work) {
-        if (waiting.incrementAndGet() > WAITING_MAX) {
-            waiting.decrementAndGet();
-            return false;
-        }
-        try {
-            thread.execute(() -> {
-                waiting.decrementAndGet();
-                work.run();
-            });
-            return true;
-        } catch (RejectedExecutionException stopped) {
-            waiting.decrementAndGet();
-            return false;
-        }
-    }
-
-    @Override
-    public void dispose() {
-        thread.shutdown();
+    void execute(InetAddress client, int tokenBytes, Runnable work, Runnable rejected) {
+        executor.execute(client, "", tokenBytes, work, rejected); // the user's name is inside the token
     }
 }

@@ -3,16 +3,19 @@ package io.fluxkeeper.server.zookeeper.sasl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.server.config.SaslSettings;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Random;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What clients send that prove nothing. */
 class SaslExchangeTest {
+    private static final InetSocketAddress CLIENT = new InetSocketAddress("127.0.0.1", 1);
+
     private SaslService service;
     private SaslExchange exchange;
 
@@ -21,16 +24,11 @@ class SaslExchangeTest {
         Path jaas = Files.writeString(
                 directory.resolve("jaas.conf"), "Server { any.Module required user_anna=\"secret\"; };");
         service = SaslService.of(new SaslSettings(jaas, false, false));
-        exchange = service.begin("/127.0.0.1:1");
-    }
-
-    @AfterEach
-    void end() {
-        service.dispose();
+        exchange = service.begin(CLIENT);
     }
 
     private SaslExchange patient() {
-        return new SaslExchange(service, new PatientMechanism(), "/127.0.0.1:1");
+        return new SaslExchange(service, new PatientMechanism(), CLIENT);
     }
 
     @Test
@@ -65,11 +63,20 @@ class SaslExchangeTest {
     void rubbishIsRefused() {
         Random random = new Random(1);
         for (int i = 0; i < 100; i++) {
-            SaslExchange next = service.begin("/127.0.0.1:1");
+            SaslExchange next = service.begin(CLIENT);
             next.step(new byte[0]);
             byte[] token = new byte[random.nextInt(200)];
             random.nextBytes(token);
             assertThat(next.step(token)).isEqualTo(SaslStep.REFUSED);
         }
+    }
+
+    /** Without a password, the JDK would refuse at once, and the time would reveal the name. */
+    @Test
+    void anUnknownUserIsCheckedLikeAKnownOne() {
+        DigestUsers users = new DigestUsers(Map.of("anna", "secret"));
+
+        assertThat(users.passwordOf("nobody")).isNotEmpty();
+        assertThat(users.listedNameOf("nobody")).isNull();
     }
 }

@@ -1,0 +1,154 @@
+package io.fluxkeeper.server.front;
+
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.LinkedTransferQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs authentication work on one thread, so that a backlog of one client does not delay the others. Addresses take turns, and
+ * so do the user names of one address. Within an address, a new name and a new attempt go first: the client with the right
+ * password is then not behind the guesses that are already waiting. Thread-safe.
+ */
+public final class FairExecutor {
+    private static final Logger LOG = LoggerFactory.getLogger(FairExecutor.class);
+
+    /** What a waiting task holds besides its credential. */
+    static final int TASK_OVERHEAD_BYTES = 512;
+
+    /** One machine can use every address of an IPv6 /64. */
+    private static final int ADDRESS_BYTES_MAX = 8;
+
+    private record Task(int bytes, Runnable work, Runnable rejected) {}
+
+    private final long bytesMax;
+
+    /** Event loops hand over to it, and must never wait for a lock, as the usual queue has. */
+    private final ThreadPoolExecutor thread;
+
+    // Guarded by this object, which is never held while a task runs.
+    private final Map<ByteBuffer, Source> sources = new LinkedHashMap<>();
+    private long bytes;
+    private boolean draining;
+
+    /** @param bytesMax of waiting tasks; beyond it, the address that holds most loses its oldest */
+    public FairExecutor(String threadName, long bytesMax) {
+        this.bytesMax = bytesMax;
+        thread = new ThreadPoolExecutor(1, 1, 1, TimeUnit.SECONDS, new LinkedTransferQueue<>(), work -> {
+            Thread daemon = new Thread(work, threadName);
+            daemon.setDaemon(true);
+            return daemon;
+        });
+        thread.allowCoreThreadTimeOut(true); // so it needs no shutdown
+    }
+
+    /**
+     * Runs either {@code work} or, if there is no room for it, {@code rejected}, which may run on any thread.
+     *
+     * @param credentialBytes the memory that the task holds while it waits
+     */
+    public void execute(InetAddress address, String user, int credentialBytes, Runnable work, Runnable rejected) {
+        byte[] raw = address.getAddress();
+        ByteBuffer key = ByteBuffer.wrap(raw, 0, Math.min(raw.length, ADDRESS_BYTES_MAX));
+        List<Task> evicted = new ArrayList<>();
+        boolean start;
+        synchronized (this) {
+            sources.computeIfAbsent(key, Source::new)
+                    .add(user, new Task(TASK_OVERHEAD_BYTES + credentialBytes, work, rejected));
+            while (bytes > bytesMax) {
+                evicted.add(Collections.max(sources.values(), Comparator.comparingLong(source -> source.held))
+                        .removeLast());
+            }
+            start = !draining;
+            draining = true;
+        }
+        evicted.forEach(task -> task.rejected.run());
+        if (start) {
+            thread.execute(this::drain);
+        }
+    }
+
+    private void drain() {
+        for (Task task = next(); task != null; task = next()) {
+            try {
+                task.work.run();
+            } catch (RuntimeException bug) { // the other clients still need their answers
+                LOG.error("authenticating a client failed", bug);
+                task.rejected.run();
+            }
+        }
+    }
+
+    private synchronized @Nullable Task next() {
+        if (sources.isEmpty()) {
+            draining = false;
+            return null;
+        }
+        Source first = sources.values().iterator().next();
+        sources.remove(first.key);
+        sources.put(first.key, first);
+        return first.removeNext();
+    }
+
+    /** The waiting tasks of one address; never empty while it is in {@link #sources}. */
+    private final class Source {
+        private final ByteBuffer key;
+        private final ArrayDeque<User> turns = new ArrayDeque<>(1);
+        private final Map<String, User> users = new HashMap<>(2);
+        private long held;
+
+        private record User(String name, ArrayDeque<Task> newestFirst) {}
+
+        Source(ByteBuffer key) {
+            this.key = key;
+        }
+
+        void add(String name, Task task) {
+            User user = users.get(name);
+            if (user == null) {
+                user = new User(name, new ArrayDeque<>(1));
+                users.put(name, user);
+                turns.addFirst(user);
+            }
+            user.newestFirst.addFirst(task);
+            held += task.bytes;
+            bytes += task.bytes;
+        }
+
+        Task removeNext() {
+            User user = turns.removeFirst();
+            return removed(user, user.newestFirst.removeFirst());
+        }
+
+        Task removeLast() {
+            User user = turns.removeLast();
+            return removed(user, user.newestFirst.removeLast());
+        }
+
+        private Task removed(User user, Task task) {
+            if (user.newestFirst.isEmpty()) {
+                users.remove(user.name);
+            } else {
+                turns.addLast(user);
+            }
+            held -= task.bytes;
+            bytes -= task.bytes;
+            if (turns.isEmpty()) {
+                sources.remove(key);
+            }
+            return task;
+        }
+    }
+}

@@ -1,0 +1,213 @@
+package io.fluxkeeper.server.zookeeper;
+
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.protocol.ClientRequest;
+import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.Routes;
+import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.replica.contract.LineRequest;
+import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.core.replica.contract.ReplyHandle;
+import io.fluxkeeper.core.znode.Identity;
+import io.fluxkeeper.server.audit.AuditTrail;
+import io.fluxkeeper.server.front.FrontServices;
+import io.fluxkeeper.server.front.ReplicaLane;
+import io.netty.channel.EventLoop;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The session of a client that has yet to meet {@code access.required}; ZooKeeper's protocol opens the session before the
+ * client can authenticate. It ends with its connection. Used on the connection's event loop, except where noted.
+ */
+final class ProvisionalSession {
+    private static final long ADMISSION_RETRY_MILLIS = 50;
+    private static final long CLOSE_RETRY_MILLIS = 2_000;
+
+    /** For the client's first credentials to arrive. */
+    private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    private static final byte[] NO_PASSWORD = {};
+
+    private final ZooKeeperConnection connection;
+    private final FrontServices front;
+    private final ProvisionalSessions all;
+    private final @Nullable AuditTrail trail;
+    private final EventLoop loop;
+    private final InetAddress address;
+
+    /** Those that the session belongs to. */
+    private final List<Identity> opener;
+
+    private ServerReply.@Nullable SessionOpened session;
+    private boolean opening;
+    private boolean settled;
+
+    /** Tells the replica that the connection has ended; held back until the session is known. */
+    private @Nullable Runnable heldDisconnect;
+
+    // Read by the event loops of other connections.
+    private volatile boolean evictable;
+    private volatile long activeNanos;
+
+    ProvisionalSession(ZooKeeperConnection connection, ZooKeeperServices services, @Nullable AuditTrail trail) {
+        this.connection = connection;
+        this.front = services.front();
+        this.all = services.provisional();
+        this.trail = trail;
+        this.loop = connection.channel().eventLoop();
+        this.address = ((InetSocketAddress) connection.channel().remoteAddress()).getAddress();
+        this.opener = connection.who();
+    }
+
+    /** Runs {@code connect} as soon as this peer has room for the session. */
+    void open(ReplicaLane lane, Runnable connect) {
+        ReplyHandle handle = onLoop(reply -> {
+            if (reply instanceof ServerReply.Settings settings) {
+                admit(sessionsMax(settings), connect);
+            } else {
+                connection.close("this peer is shutting down");
+            }
+        });
+        lane.tell(new ReplicaInput.Requested(
+                connection.number(), handle, new ClientRequest.ListSettings(), NO_PASSWORD, opener));
+    }
+
+    private static long sessionsMax(ServerReply.Settings settings) {
+        return settings.settings().stream()
+                .filter(setting -> setting.name().equals("sessionsMax"))
+                .findFirst()
+                .orElseThrow()
+                .value();
+    }
+
+    /** The connection's own deadline for getting a session ends the retries. */
+    private void admit(long sessionsMax, Runnable connect) {
+        if (settled) {
+            return;
+        }
+        if (all.tryAdd(this, sessionsMax)) {
+            opening = true;
+            connect.run();
+        } else {
+            later(ADMISSION_RETRY_MILLIS, () -> admit(sessionsMax, connect));
+        }
+    }
+
+    /** The replica has answered a request of the connection. */
+    void answered(UnansweredRequest asked, ServerReply reply) {
+        if (reply instanceof ServerReply.SessionOpened opened) {
+            session = opened;
+            activeNanos = System.nanoTime();
+        }
+        opening = false;
+        boolean closed = asked.request() instanceof LineRequest.Close && !(reply instanceof ServerReply.Refused);
+        if (session == null || closed || front.access().letsIn(connection.who())) {
+            settle();
+        }
+        evictable = !settled;
+        disconnectNow();
+    }
+
+    /** The client has sent credentials; it is not evicted while they are being checked. */
+    void authenticating() {
+        evictable = false;
+        activeNanos = System.nanoTime();
+    }
+
+    /** The connection has ended. @param disconnect tells the replica so */
+    void disconnected(Runnable disconnect) {
+        heldDisconnect = disconnect;
+        if (opening) {
+            later(front.limits().setupTimeout().toMillis(), this::disconnectNow);
+        } else {
+            disconnectNow();
+        }
+    }
+
+    private void disconnectNow() {
+        Runnable disconnect = heldDisconnect;
+        heldDisconnect = null;
+        if (disconnect != null) {
+            disconnect.run();
+            if (session == null || front.access().letsIn(connection.who())) {
+                settle();
+            } else {
+                close(session);
+            }
+        }
+    }
+
+    /** Attaches the session first, since its client may have moved it to another connection to keep it alive. */
+    private void close(ServerReply.SessionOpened opened) {
+        evictable = false;
+        if (settled) {
+            return;
+        }
+        long number = front.port().nextNumber();
+        ReplicaLane lane = new ReplicaLane(loop, front.mailbox(), () -> {});
+        ReplyHandle closed = onLoop(reply -> {
+            if (trail != null) {
+                trail.done(Routes.SESSION_CLOSE.name(), "access.required", opened.session(), reply);
+            }
+            if (!(reply instanceof ServerReply.Refused)) {
+                settle();
+            }
+        });
+        ReplyHandle attached = onLoop(reply -> {
+            if (reply instanceof ServerReply.SessionOpened) {
+                lane.tell(new ReplicaInput.InLine(number, closed, new LineRequest.Close(), opener));
+            } else if (reply instanceof ServerReply.Refused refused && refused.code() == ErrorCode.SESSION_EXPIRED) {
+                settle();
+            }
+        });
+        LineRequest attach =
+                new LineRequest.Connect(Zxid.ZERO, opened.timeoutMillis(), opened.session(), opened.password());
+        lane.tell(new ReplicaInput.InLine(number, attached, attach, opener));
+        later(CLOSE_RETRY_MILLIS, () -> {
+            lane.tell(new ReplicaInput.ConnectionClosed(number));
+            close(opened);
+        });
+    }
+
+    /** The session is gone, or belongs to an authenticated client. */
+    private void settle() {
+        settled = true;
+        all.remove(this);
+    }
+
+    private ReplyHandle onLoop(Consumer<ServerReply> answered) {
+        return (reply, applied) -> connection.outbox().gather(() -> answered.accept(reply));
+    }
+
+    private void later(long millis, Runnable task) {
+        if (!loop.isShuttingDown()) {
+            Future<?> unused = loop.schedule(task, millis, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /** Any thread. */
+    InetAddress address() {
+        return address;
+    }
+
+    /** Any thread. */
+    boolean isEvictable() {
+        return evictable && System.nanoTime() - activeNanos > GRACE_NANOS;
+    }
+
+    /** Any thread. */
+    void evict() {
+        evictable = false;
+        loop.execute(() -> {
+            if (!settled) {
+                connection.abort("it has not authenticated, and other clients are waiting for a session");
+            }
+        });
+    }
+}
