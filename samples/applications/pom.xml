@@ -13,8 +13,9 @@
   <description>Builds applications that know nothing of this project but its coordinates, and runs them</description>
 
   <properties>
-    <!-- As in spring-boot/pom.xml. -->
+    <!-- As in the applications' POMs. -->
     <spring-boot.version>3.5.16</spring-boot.version>
+    <spring-boot-4.version>4.2.1</spring-boot-4.version>
   </properties>
 
   <dependencies>
@@ -25,6 +26,18 @@
     <dependency>
       <groupId>io.fluxkeeper</groupId>
       <artifactId>fluxkeeper-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.fluxkeeper</groupId>
+      <artifactId>fluxkeeper-spring-boot-starter</artifactId>
+      <version>${project.version}</version>
+      <exclusions>
+        <!-- This module only publishes the starter for the applications. -->
+        <exclusion>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.fluxkeeper</groupId>
@@ -50,12 +63,17 @@
             <extraArtifact>io.netty:netty-bom:4.1.142.Final:pom</extraArtifact>
             <extraArtifact>org.springframework.boot:spring-boot-dependencies:${spring-boot.version}:pom</extraArtifact>
             <extraArtifact>org.springframework.boot:spring-boot-starter-webflux:${spring-boot.version}:jar</extraArtifact>
+            <extraArtifact>org.springframework.boot:spring-boot-starter-rsocket:${spring-boot.version}:jar</extraArtifact>
+            <extraArtifact>org.springframework.boot:spring-boot-dependencies:${spring-boot-4.version}:pom</extraArtifact>
+            <extraArtifact>org.springframework.boot:spring-boot-starter-webflux:${spring-boot-4.version}:jar</extraArtifact>
+            <extraArtifact>org.springframework.boot:spring-boot-starter-rsocket:${spring-boot-4.version}:jar</extraArtifact>
           </extraArtifacts>
           <projectsDirectory>${project.basedir}</projectsDirectory>
           <pomIncludes>
             <pomInclude>plain/pom.xml</pomInclude>
             <pomInclude>netty-4.1/pom.xml</pomInclude>
             <pomInclude>spring-boot/pom.xml</pomInclude>
+            <pomInclude>starter-boot-*/pom.xml</pomInclude>
           </pomIncludes>
           <cloneProjectsTo>${project.build.directory}/applications</cloneProjectsTo>
           <settingsFile>settings.xml</settingsFile>
@@ -89,6 +107,7 @@
               <include>src/test/java/**/*.java</include>
               <include>plain/src/main/java/**/*.java</include>
               <include>spring-boot/src/main/java/**/*.java</include>
+              <include>starter-boot-3/src/main/java/**/*.java</include>
             </includes>
           </java>
           <pom>
@@ -97,6 +116,7 @@
               <include>plain/pom.xml</include>
               <include>netty-4.1/pom.xml</include>
               <include>spring-boot/pom.xml</include>
+              <include>starter-boot-*/pom.xml</include>
             </includes>
           </pom>
         </configuration>

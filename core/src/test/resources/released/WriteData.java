@@ -7,8 +7,10 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Algorithm;
 import io.fluxkeeper.core.journal.DiskFiles;
 import io.fluxkeeper.core.journal.JournalSettings;
+import io.fluxkeeper.core.journal.ValueFiles;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Condition;
+import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.ServerReply;
@@ -16,6 +18,7 @@ import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.state.PeerRecovery;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.store.MvStateStores;
+import io.fluxkeeper.core.value.ValueName;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Identity;
@@ -25,6 +28,7 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.server.released.Unfinished;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
@@ -34,9 +38,11 @@ import java.nio.file.attribute.FileTime;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -60,6 +66,7 @@ final class WriteData {
     private static final String[] QUEUES = {"/queue/job-", "/очередь/задача-", "/queue/"};
     private static final String OPERATOR = "root:secret";
     private static final String CONFIG = "store: {commitInterval: 700ms}\nhistory: {entriesKept: 0}\n"
+            + "limits: {requestBytesMax: 4MiB}\n"
             + "access: {super: 'digest:root:J1scEM42CKaLPP5+ElgpgGsuONg='}\n";
 
     private final Path jar;
@@ -93,6 +100,7 @@ final class WriteData {
             writing.write(work.resolve("data"));
             writing.record(target);
             zip(work.resolve("data"), target.resolve("data.zip"));
+            writing.writeMembers(target.resolve("members"));
             System.out.println("written: " + target);
         } finally {
             for (int id = 1; id <= 3; id++) {
@@ -112,6 +120,7 @@ final class WriteData {
         contents(first);
         Unfinished.leave(first);
         access(first);
+        largeValues(first, "/large");
         loseSession(first);
         first.close().block(PATIENCE); // an ended session with ephemerals
         for (int id = 1; id <= 3; id++) {
@@ -200,6 +209,11 @@ final class WriteData {
         anna.close().block(PATIENCE);
         client.setAcl("/config/empty", annas, 0).block(PATIENCE);
         client.setAcl("/config/empty", null, 1).block(PATIENCE);
+        List<Acl> subjects = List.of(
+                new Acl(Acl.ALL, new Identity("x509", "CN=ann,O=Example")),
+                new Acl(Acl.READ, new Identity("ip", "10.0.0.0/8")),
+                new Acl(Acl.READ, new Identity("sasl", "hbase")));
+        client.create("/subjects", text("theirs"), CreateMode.PERSISTENT, subjects).block(PATIENCE);
 
         client.create(CreateSpec.of("/config/long-lived")
                         .timeToLive(Duration.ofMillis(Operation.Create.TTL_MILLIS_MAX)))
@@ -207,6 +221,69 @@ final class WriteData {
         client.create(CreateSpec.of("/config/brief").timeToLive(Duration.ofMillis(1)))
                 .block(PATIENCE);
         await("its time is over", () -> client.exists("/config/brief").block(PATIENCE) == null);
+    }
+
+    /** Values that stay in the journal: at the threshold, replaced, deleted, and too long for one message between peers. */
+    private static void largeValues(FluxkeeperClient client, String parent) {
+        client.create(parent, null).block(PATIENCE);
+        for (int size : new int[] {511, 512, 5_000, 2_100_000}) {
+            client.create(parent + "/" + size, pattern(size)).block(PATIENCE);
+        }
+        client.create(parent + "/replaced", pattern(3_000)).block(PATIENCE);
+        client.set(parent + "/replaced", pattern(4_000)).block(PATIENCE);
+        client.create(parent + "/deleted", pattern(6_000)).block(PATIENCE);
+        client.delete(parent + "/deleted").block(PATIENCE);
+        client.multi(List.of(
+                        new Operation.Create(parent + "/first", pattern(1_000), CreateMode.PERSISTENT, null),
+                        new Operation.Create(parent + "/second", pattern(2_000), CreateMode.EPHEMERAL, null)))
+                .block(PATIENCE);
+    }
+
+    /** Compresses well, and differs for each size. */
+    private static byte[] pattern(int size) {
+        byte[] bytes = new byte[size];
+        for (int i = 0; i < size; i++) {
+            bytes[i] = (byte) (size + i / 97);
+        }
+        return bytes;
+    }
+
+    /** The reply table keeps the refusal. */
+    private static void exceedQuota(FluxkeeperClient client) {
+        client.create("/limited", null).block(PATIENCE);
+        client.setQuota("/limited", new QuotaLimits(null, null, 1L, null)).block(PATIENCE);
+        try {
+            client.create("/limited/child", null).block(PATIENCE);
+            throw new IllegalStateException("the quota was not enforced");
+        } catch (io.fluxkeeper.client.RefusedException refused) {
+            if (refused.code() != ErrorCode.QUOTA_EXCEEDED) {
+                throw refused;
+            }
+        }
+    }
+
+    /**
+     * A second ensemble, whose members an operator has changed. Such peers keep their addresses, so later versions open
+     * these directories but cannot run them on other ports.
+     */
+    private void writeMembers(Path target) throws Exception {
+        for (int id = 1; id <= 3; id++) {
+            kill(id);
+        }
+        Path data = work.resolve("members");
+        startAll(data);
+        FluxkeeperClient client = connect(true);
+        await("the semantics version has risen", () -> semanticsVersion(client) == SemanticsVersion.known());
+        int follower = follower();
+        String observer = "127.0.0.1:" + ports.get(follower - 1) + ":" + ports.get(follower + 2) + ":observer";
+        client.members().change(Map.of(follower, observer)).block(PATIENCE);
+        client.create("/after-the-change", null).block(PATIENCE);
+        client.close().block(PATIENCE);
+        for (int id = 1; id <= 3; id++) {
+            stop(id);
+        }
+        recordPeers(data, target);
+        zip(data, target.resolve("data.zip"));
     }
 
     /** A session of a user at that peer. */
@@ -256,6 +333,8 @@ final class WriteData {
             // The reply table keeps refusals too.
         }
         severalThings(client);
+        largeValues(client, "/large-in-journal");
+        exceedQuota(client);
         set(client, "/config/last", "acknowledged by three");
     }
 
@@ -282,16 +361,21 @@ final class WriteData {
     // ---- what this version says of it
 
     private void record(Path target) throws Exception {
-        Files.createDirectories(target);
+        recordPeers(work.resolve("data"), target);
         Path copy = work.resolve("copy");
         copy(work.resolve("data"), copy);
+        startAll(copy);
+        Files.write(target.resolve("ensemble.txt"), ensemble());
+    }
+
+    private void recordPeers(Path data, Path target) throws IOException {
+        Files.createDirectories(target);
+        Path copy = work.resolve("opened");
+        copy(data, copy);
         for (int id = 1; id <= 3; id++) {
             Files.write(target.resolve("peer-" + id + ".txt"), peer(id, copy.resolve("data-" + id)));
         }
         delete(copy);
-        copy(work.resolve("data"), copy);
-        startAll(copy);
-        Files.write(target.resolve("ensemble.txt"), ensemble());
     }
 
     private List<String> peer(int id, Path directory) throws IOException {
@@ -307,6 +391,7 @@ final class WriteData {
         List<String> lines = new ArrayList<>();
         try (PeerRecovery.Recovered recovered = PeerRecovery.start(files, new MvStateStores(files, self), options)) {
             StateMachine state = recovered.state();
+            state.tree().values().comeFrom((name, from, to) -> Arrays.copyOfRange(read(recovered.values(), name), from, to));
             lines.add("membership " + recovered.log().membership());
             lines.add("ensemble " + Long.toHexString(recovered.log().ensembleId()));
             lines.add("journal " + recovered.log().base() + " to " + recovered.log().last());
@@ -362,6 +447,19 @@ final class WriteData {
         for (String name : children.apply(path).names()) {
             znodes((path.equals("/") ? "" : path) + "/" + name, data, children, lines);
         }
+    }
+
+    private static byte[] read(ValueFiles files, ValueName name) {
+        byte[] value = new byte[name.length()];
+        try {
+            ValueFiles.Found found = files.read(name, value);
+            if (found != ValueFiles.Found.WHOLE) {
+                throw new IOException(name + ": " + found);
+            }
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
+        }
+        return value;
     }
 
     private static String digest(byte[] data) {

@@ -70,6 +70,8 @@ class ReleasedConfigurationTest {
                 "--websocket-port=8480",
                 "--websocket-origins=https://other.example,http://localhost:3000",
                 "--zookeeper-port=8481",
+                "--peer=127.0.0.1:8509",
+                "--admin=127.0.0.1:8609",
                 "--consensus=zab",
                 "--accept-loss",
                 "--found=2,3");
@@ -81,6 +83,8 @@ class ReleasedConfigurationTest {
         assertThat(config.webSocket()).hasToString("127.0.0.1:8480");
         assertThat(config.webSocketOrigins()).containsExactly("http://localhost:3000", "https://other.example");
         assertThat(config.zooKeeper()).hasToString("127.0.0.1:8481");
+        assertThat(config.peers()).hasToString("127.0.0.1:8509");
+        assertThat(config.admin()).hasToString("127.0.0.1:8609");
         assertThat(config.consensus()).isEqualTo(Algorithm.ZAB);
         assertThat(config.acceptLoss()).isTrue();
         assertThat(config.found()).containsExactly(new PeerId(2), new PeerId(3));

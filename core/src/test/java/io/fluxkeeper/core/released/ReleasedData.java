@@ -16,12 +16,13 @@ import java.util.zip.ZipInputStream;
  * killed.
  *
  * @param commit of the version that wrote them
+ * @param folder of the data below that of the algorithm; empty for the main ensemble
  */
-public record ReleasedData(String commit, Algorithm consensus) {
+public record ReleasedData(String commit, Algorithm consensus, String folder) {
     public static final int PEERS = 3;
 
     /** The released versions, the oldest first. */
-    private static final List<String> COMMITS = List.of("9b902d5", "5cbbbc4");
+    private static final List<String> COMMITS = List.of("9b902d5", "5cbbbc4", "31d7d29");
 
     /** Of all released versions; what their programs rely on is recorded by these names too. */
     public static Stream<String> commits() {
@@ -30,7 +31,21 @@ public record ReleasedData(String commit, Algorithm consensus) {
 
     public static Stream<ReleasedData> all() {
         return commits()
-                .flatMap(commit -> Stream.of(Algorithm.values()).map(consensus -> new ReleasedData(commit, consensus)));
+                .flatMap(commit -> Stream.of(Algorithm.values()).map(consensus -> new ReleasedData(commit, consensus, "")));
+    }
+
+    /**
+     * Ensembles whose members an operator changed, which were stopped in order. Their peers keep the addresses that they had,
+     * so tests open these directories but do not run them.
+     */
+    static Stream<ReleasedData> withChangedMembers() {
+        return all().filter(ReleasedData::hasAccessControl)
+                .map(data -> new ReleasedData(data.commit, data.consensus, "/members"));
+    }
+
+    /** Whether the version has the features of semantics version 4, such as users and enforced ACLs. */
+    public boolean hasAccessControl() {
+        return COMMITS.indexOf(commit) >= COMMITS.indexOf("31d7d29");
     }
 
     /** Puts the directories {@code data-1} to {@code data-3} into that one. */
@@ -64,7 +79,7 @@ public record ReleasedData(String commit, Algorithm consensus) {
     }
 
     private InputStream open(String name) {
-        String path = "/released/" + commit + "/" + consensus + "/" + name;
+        String path = "/released/" + commit + "/" + consensus + folder + "/" + name;
         InputStream found = ReleasedData.class.getResourceAsStream(path);
         if (found == null) {
             throw new AssertionError("no resource " + path);
@@ -74,6 +89,6 @@ public record ReleasedData(String commit, Algorithm consensus) {
 
     @Override
     public String toString() {
-        return commit + " " + consensus;
+        return commit + " " + consensus + folder;
     }
 }

@@ -1,5 +1,10 @@
 package io.fluxkeeper.core.released;
 
+import io.fluxkeeper.core.journal.ValueFiles;
+import io.fluxkeeper.core.value.ValueName;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Arrays;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.RecoveredLog;
@@ -26,6 +31,7 @@ public final class StateText {
     static List<String> of(PeerRecovery.Recovered recovered) {
         RecoveredLog log = recovered.log();
         StateMachine state = recovered.state();
+        state.tree().values().comeFrom((name, from, to) -> Arrays.copyOfRange(read(recovered.values(), name), from, to));
         List<String> lines = new ArrayList<>();
         lines.add("membership " + log.membership());
         lines.add("ensemble " + Long.toHexString(log.ensembleId()));
@@ -70,6 +76,19 @@ public final class StateText {
         for (String name : children.apply(path).names()) {
             addZnodes((path.equals("/") ? "" : path) + "/" + name, data, children, lines);
         }
+    }
+
+    private static byte[] read(ValueFiles files, ValueName name) {
+        byte[] value = new byte[name.length()];
+        try {
+            ValueFiles.Found found = files.read(name, value);
+            if (found != ValueFiles.Found.WHOLE) {
+                throw new IOException(name + ": " + found);
+            }
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
+        }
+        return value;
     }
 
     private static String digest(byte @Nullable [] data) {

@@ -20,7 +20,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * that begins with {@code $} is a command; below it come its output, what it complained of behind {@code !}, and {@code =}
  * with the exit code. What differs from run to run is {@code ZXID}, {@code TIME}, {@code ADDRESS} or {@code VERSION}.
  *
- * <p>What a command reads follows it behind {@code <}, escaped as in Java.
+ * <p>What a command reads follows it behind {@code <}, escaped as in Java. The argument {@code TOKEN} is the file with
+ * the operator token.
  */
 final class CliTranscript {
     private static final Duration SOON = Duration.ofSeconds(30);
@@ -86,7 +87,8 @@ final class CliTranscript {
             server.ready().block(SOON);
             String address = server.clientAddress().toString();
             awaitNewestSettings(address);
-            return commands.stream().map(command -> run(command, address)).toList();
+            Path token = server.dataDirectory().resolve("operator.token");
+            return commands.stream().map(command -> run(command, address, token)).toList();
         } finally {
             server.stop().block(SOON);
         }
@@ -95,17 +97,18 @@ final class CliTranscript {
     /** A new service raises its semantics version a moment after its start, and takes changes of settings from then on. */
     private static void awaitNewestSettings(String address) {
         long end = System.nanoTime() + SOON.toNanos();
-        while (run("settings sessionsMax=100000", address).code() != 0) {
+        while (run("settings sessionsMax=100000", address, Path.of("")).code() != 0) {
             if (System.nanoTime() > end) {
                 throw new IllegalStateException("the settings cannot be changed");
             }
         }
     }
 
-    private static Ran run(String command, String address) {
+    private static Ran run(String command, String address, Path token) {
         String[] parts = command.split(READS, 2);
         List<String> words = new ArrayList<>(List.of("-c", address));
         words.addAll(List.of(parts[0].split(" ")));
+        words.replaceAll(word -> word.equals("TOKEN") ? token.toString() : word);
         InputStream in = parts.length == 1
                 ? InputStream.nullInputStream()
                 : new ByteArrayInputStream(parts[1].translateEscapes().getBytes(StandardCharsets.UTF_8));
@@ -130,6 +133,7 @@ final class CliTranscript {
                 .replaceAll("(?<=^fluxkeeper )(\\d\\S+|\\(built from source\\))", "VERSION")
                 .replaceAll("(?m)(?<=^semanticsVersion {1,99})\\d+", "VERSION")
                 .replaceAll("(?<=\"semanticsVersion\",\"value\":)\\d+", "\"VERSION\"")
+                .replaceAll("(?<=-)\\d{23}\\b", "ZXID")
                 .lines()
                 .toList();
     }

@@ -1,5 +1,8 @@
 package io.fluxkeeper.server.released;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.znode.Identity;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -81,7 +84,11 @@ class ReleasedEnsembleTest {
             FluxkeeperClient again = connect();
             assertThat(tree(again)).isEqualTo(written);
             assertThat(finished(released)).isEqualTo(said(released, true));
-            goesOnWithAclsEnforced(again, released);
+            if (released.hasAccessControl()) {
+                keepsItsUsersAclsAndQuotas(again);
+            } else {
+                goesOnWithAclsEnforced(again, released);
+            }
             again.close().block(SOON);
         } finally {
             Flux.fromIterable(peers).flatMap(FluxkeeperServer::kill).blockLast(SOON);
@@ -89,7 +96,7 @@ class ReleasedEnsembleTest {
         }
     }
 
-    /** These semantics versions have no conditions, by which a czxid is checked otherwise. @return the status */
+    /** Before semantics version 4 there are no conditions, by which a czxid is checked otherwise. @return the status */
     private int savedByTheConsole(String path, Zxid czxid) throws IOException, InterruptedException {
         FluxkeeperServer peer = peers.get(0);
         String token = Files.readString(peer.dataDirectory().resolve("operator.token"));
@@ -119,6 +126,20 @@ class ReleasedEnsembleTest {
         FluxkeeperClient stranger = asStranger().withoutSession().connect().block(SOON);
         await().atMost(SOON).untilAsserted(() -> assertThat(tree(stranger)).isEqualTo(tree(operator)));
         stranger.close().block(SOON);
+    }
+
+    private void keepsItsUsersAclsAndQuotas(FluxkeeperClient operator) {
+        assertThat(refusedToStranger()).containsExactly(GUARDED);
+        assertThat(operator.acl("/subjects").block(SOON).acl())
+                .contains(new Acl(Acl.ALL, new Identity("x509", "CN=ann,O=Example")));
+        FluxkeeperClient anna = asStranger().authenticate("user", "anna:secret").connect().block(SOON);
+        try {
+            anna.set("/anna", null).block(SOON);
+            assertThatThrownBy(() -> anna.get("/subjects").block(SOON)).hasMessageContaining("NO_AUTH");
+            assertThatThrownBy(() -> anna.create("/limited/child", null).block(SOON)).hasMessageContaining("QUOTA_EXCEEDED");
+        } finally {
+            anna.close().block(SOON);
+        }
     }
 
     /** Sets each child of {@code /config}. */

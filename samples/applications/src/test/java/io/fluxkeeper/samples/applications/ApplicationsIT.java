@@ -86,6 +86,8 @@ class ApplicationsIT {
         assertThat(nettyOf("plain")).containsOnly("4.2");
         assertThat(nettyOf("netty-4.1")).containsOnly("4.1");
         assertThat(nettyOf("spring-boot")).containsOnly("4.1");
+        assertThat(nettyOf("starter-boot-3")).containsOnly("4.1");
+        assertThat(nettyOf("starter-boot-4")).containsOnly("4.2");
     }
 
     private static Stream<String> nettyOf(String application) throws IOException {

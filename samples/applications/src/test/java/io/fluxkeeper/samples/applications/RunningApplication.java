@@ -31,7 +31,7 @@ final class RunningApplication implements AutoCloseable {
     static RunningApplication start(String name, List<String> args) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of("-Xmx512m", "-cp"));
+        command.addAll(List.of("-Xmx512m", "-XX:TieredStopAtLevel=1", "-cp"));
         command.add(BUILT.resolve(name).resolve("target/classes")
                 + File.pathSeparator
                 + String.join(File.pathSeparator, classPath(name)));

@@ -1,0 +1,128 @@
+package io.fluxkeeper.server.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxkeeper.server.TestPorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The unpacked archive, and the processes that a test starts from it. */
+@Timeout(180)
+abstract class Installation {
+    /**
+     * The deadline for anything that must happen. To show that a duration was shortened, a test repeats the timed action so
+     * often that the default duration would exceed this deadline.
+     */
+    static final Duration DEADLINE = Duration.ofSeconds(40);
+
+    /** How long a test watches for something that must not happen. */
+    static final Duration QUIET = Duration.ofMillis(1_500);
+
+    static Path home;
+
+    @TempDir
+    Path directory;
+
+    private final List<LaunchedPeer> peers = new ArrayList<>();
+    private final List<Process> processes = new ArrayList<>();
+    private final List<Integer> ports = new ArrayList<>();
+
+    /** The exit code of a program, and what it printed to both streams. */
+    record Result(int code, String output) {}
+
+    @BeforeAll
+    static void unpack(@TempDir Path folder) throws Exception {
+        try (Stream<Path> built = Files.list(Path.of("target"))) {
+            Path archive = built.filter(file -> file.getFileName().toString().matches("fluxkeeper-[0-9].*\\.tar\\.gz"))
+                    .findFirst()
+                    .orElseThrow();
+            Process tar = new ProcessBuilder(
+                            "tar", "-xzf", archive.toString(), "--strip-components=1", "-C", folder.toString())
+                    .start();
+            assertThat(tar.waitFor()).isZero();
+        }
+        home = folder;
+    }
+
+    @AfterEach
+    void stopProcessesAndVerifyKeysWereSet(TestInfo test) throws InterruptedException {
+        for (LaunchedPeer peer : peers) {
+            peer.kill();
+        }
+        for (Process process : processes) {
+            process.destroyForcibly().waitFor();
+        }
+        TestPorts.giveBack(ports);
+        ChecksKeys checked = test.getTestMethod().orElseThrow().getAnnotation(ChecksKeys.class);
+        if (checked != null) {
+            assertThat(peers.stream().flatMap(peer -> peer.keys().stream()))
+                    .as("keys that the test has set")
+                    .contains(checked.value());
+        }
+    }
+
+    static ConditionFactory await() {
+        return Awaitility.await()
+                .atMost(DEADLINE)
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(20))
+                .pollInSameThread();
+    }
+
+    /** A peer that is not started yet, with its own directory, client port and admin port. */
+    LaunchedPeer peer() throws IOException {
+        Path folder = Files.createDirectory(directory.resolve("peer-" + (peers.size() + 1)));
+        LaunchedPeer peer = new LaunchedPeer(launcher(), folder, port(), port());
+        peers.add(peer);
+        return peer;
+    }
+
+    int port() {
+        ports.addAll(TestPorts.take(1));
+        return ports.get(ports.size() - 1);
+    }
+
+    /** Runs the launcher to its end. */
+    Result fluxkeeper(Object... arguments) throws Exception {
+        return run(Stream.concat(Stream.of(launcher()), Stream.of(arguments)).toArray());
+    }
+
+    Result run(Object... command) throws Exception {
+        Path output = Files.createTempFile(directory, "output", ".txt");
+        Process process = start(output, command);
+        assertThat(process.waitFor(DEADLINE.toSeconds(), TimeUnit.SECONDS))
+                .as("has ended: %s", Files.readString(output))
+                .isTrue();
+        return new Result(process.exitValue(), Files.readString(output));
+    }
+
+    /** Starts a program that runs until the end of the test at most. */
+    Process start(Path output, Object... command) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder(
+                        Stream.of(command).map(String::valueOf).toList())
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile());
+        builder.environment().keySet().removeIf(name -> name.startsWith("FLUXKEEPER_"));
+        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        Process process = builder.start();
+        processes.add(process);
+        return process;
+    }
+
+    private static Path launcher() {
+        return home.resolve("bin/fluxkeeper");
+    }
+}
