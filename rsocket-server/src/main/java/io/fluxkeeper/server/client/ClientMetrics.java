@@ -40,7 +40,8 @@ final class ClientMetrics {
         gauge("handshakes", front.admission()::handshakes, "Connections that have not finished their SETUP");
         gauge("connection.bytes", front.admission()::bytes, "Estimated heap of open connections");
         gauge("unanswered.bytes", front.unanswered()::counted, "Bytes of requests that are not answered yet");
-        gauge("unfinished.bytes", front.unfinished()::counted, "Bytes held by frames that have not come whole yet");
+        gauge("unread.bytes", front.unread()::counted, "Memory of responses that clients have not read");
+gauge("unfinished.bytes", front.unfinished()::counted, "Bytes held by frames that have not come whole yet");
         gauge("subscriptions", front.port()::subscriptions, "Watches");
         gauge("watch.bytes", watchRoom::taken, "Bytes that watches take of the heap, about");
     }

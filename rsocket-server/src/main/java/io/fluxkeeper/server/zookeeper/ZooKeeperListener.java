@@ -1,4 +1,5 @@
 package io.fluxkeeper.server.zookeeper;
+import io.fluxkeeper.server.front.UnreadResponses;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.server.config.HostPort;
@@ -83,6 +84,7 @@ public final class ZooKeeperListener {
         }
         ZooKeeperConnection client = new ZooKeeperConnection(channel, services, ticket);
         services.opened(client);
+services.front().unread().monitor(channel, () -> UnreadResponses.pendingIn(channel));
         connection.addHandlerLast("zookeeper.frames", client.frames()).addHandlerLast("zookeeper.connection", client);
         client.readOn();
         Mono.<Void>never().subscribe(connection.disposeSubscriber());

@@ -1,0 +1,173 @@
+package io.fluxkeeper.server.front;
+
+import java.util.Set;
+import java.util.Comparator;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.ChannelFuture;
+import io.netty.util.concurrent.Future;
+import io.netty.util.internal.PlatformDependent;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * The last bound on what clients have not read, over all connections and of every kind. Large answers and watch items are
+ * produced only as fast as they are read, and stay well below it. Refusals, small answers and keep-alives cannot wait, so
+ * at this bound the connection that has gone longest without reading is closed. Used by all event loops.
+ */
+public final class UnreadResponses {
+    /** Backlogs are charged in whole steps, rounded down: a connection that keeps up never touches shared state. */
+    private static final int STEP_BYTES = 4 << 10;
+
+    /** Netty does not report that a socket has taken something, so a connection with a backlog is sampled. */
+    static final long SAMPLE_MILLIS = 100;
+
+    /** The objects and the smallest pooled buffer of a frame that waits. */
+    private static final int FRAME_OVERHEAD_BYTES = 512;
+
+    private final ThrottledLog log = new ThrottledLog(LoggerFactory.getLogger(UnreadResponses.class), Level.WARN);
+    private final long max;
+    private final AtomicLong bytes = new AtomicLong();
+
+    /** Orders the moments at which connections were seen to read. */
+    private final AtomicLong sequence = new AtomicLong();
+
+    private final Set<Meter> backlogged = ConcurrentHashMap.newKeySet();
+
+    UnreadResponses(long max) {
+        this.max = max;
+    }
+
+    /** With a quarter of the direct memory, where responses wait. */
+    static UnreadResponses ofThisJvm() {
+        long memory = Math.min(PlatformDependent.maxDirectMemory(), Runtime.getRuntime().maxMemory());
+        return new UnreadResponses(Math.max(32 << 20, memory / 4));
+    }
+
+    public long counted() {
+        return bytes.get();
+    }
+
+    /** The memory of the frames that Netty has not written to the socket yet. */
+    public static long pendingIn(Channel channel) {
+        ChannelOutboundBuffer pending = channel.unsafe().outboundBuffer(); // null once the channel is closed
+        return pending == null ? 0 : pending.totalPendingWriteBytes() + (long) pending.size() * FRAME_OVERHEAD_BYTES;
+    }
+
+    /** @param backlog the memory of everything that the channel has not sent; called on its event loop */
+    public void monitor(Channel channel, LongSupplier backlog) {
+        channel.pipeline().addFirst(new Meter(channel, backlog));
+    }
+
+    /** A lone connection has its own limits. */
+    private synchronized void makeRoom() {
+        while (bytes.get() > max && backlogged.size() > 1) {
+            backlogged.stream().min(Comparator.comparingLong(meter -> meter.lastRead)).ifPresent(Meter::evict);
+        }
+    }
+
+    private final class Meter extends ChannelDuplexHandler {
+        private final Channel channel;
+        private final LongSupplier backlog;
+
+        /** Changed under the lock of this, since another event loop may evict the connection. */
+        private volatile long charged;
+
+        private boolean over;
+        private volatile long lastRead;
+        private boolean sampling;
+
+        /** The frame at the head of the queue, and how much of it was sent, at the last sample. */
+        private int headIdentity;
+
+        private long headProgress;
+
+        Meter(Channel channel, LongSupplier backlog) {
+            this.channel = channel;
+            this.backlog = backlog;
+        }
+
+        @Override
+        public void flush(ChannelHandlerContext context) {
+            context.flush();
+            sample();
+        }
+
+        /** Refusals are made while reading, and may be queued above Netty without a flush. */
+        @Override
+        public void channelReadComplete(ChannelHandlerContext context) {
+            context.fireChannelReadComplete();
+            sample();
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext context) {
+            end();
+            context.fireChannelInactive();
+        }
+
+        private void sample() {
+            ChannelOutboundBuffer pending = channel.unsafe().outboundBuffer();
+            long now = pending == null || pending.isEmpty() ? 0 : backlog.getAsLong() / STEP_BYTES * STEP_BYTES;
+            long before = charged;
+            if (pending != null && now > 0) {
+                noteProgress(pending, before == 0);
+                sampleLater();
+            }
+            if (now != before) {
+                charge(now);
+            }
+            if (now > before && bytes.get() > max) {
+                makeRoom();
+            }
+        }
+
+        private void noteProgress(ChannelOutboundBuffer pending, boolean backlogBegins) {
+            int identity = System.identityHashCode(pending.current());
+            if (backlogBegins || identity != headIdentity || pending.currentProgress() != headProgress) {
+                headIdentity = identity;
+                headProgress = pending.currentProgress();
+                lastRead = sequence.incrementAndGet();
+            }
+        }
+
+        private void sampleLater() {
+            if (!sampling) {
+                sampling = true;
+                Future<?> unused = channel.eventLoop().schedule(() -> { sampling = false; sample(); }, SAMPLE_MILLIS, TimeUnit.MILLISECONDS);
+            }
+        }
+
+        private synchronized void charge(long now) {
+            if (over) {
+                return;
+            }
+            bytes.addAndGet(now - charged);
+            charged = now;
+            if (now == 0) {
+                backlogged.remove(this);
+            } else {
+                backlogged.add(this);
+            }
+        }
+
+        private synchronized void end() {
+            charge(0);
+            over = true;
+        }
+
+        /** On any event loop. The reason cannot be sent: it would wait behind what the client does not read. */
+        private void evict() {
+            log.log("Closing the connection of " + channel.remoteAddress() + ": it has not read " + charged
+                    + " bytes, and all unread responses exceed " + max + " bytes");
+            end();
+            channel.eventLoop().execute(() -> { ChannelFuture unused = channel.close(); });
+        }
+    }
+}
