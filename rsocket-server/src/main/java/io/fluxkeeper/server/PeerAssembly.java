@@ -1,5 +1,6 @@
 package io.fluxkeeper.server;
 
+import io.fluxkeeper.core.watch.WatchBudget;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.consensus.Algorithm;
@@ -103,6 +104,9 @@ final class PeerAssembly implements PeerParts {
     /** Set before the other parts are opened; null if there is no such port. */
     private @Nullable AdminPort admin;
 
+    /** Shared by the replica and the client port; set when the replica is opened. */
+    private @Nullable WatchBudget watchBudget;
+
     @Override
     public Admin admin(ServerConfig config, Vitals vitals, Exposition metrics) {
         HostPort address = Objects.requireNonNull(config.admin(), "an address of the admin port");
@@ -127,12 +131,13 @@ final class PeerAssembly implements PeerParts {
                 true,
                 FoldBounds.DEFAULT,
                 new PeerAccess(config.access().isRestricted(), isPeerPortExposed(config)));
+        watchBudget = new WatchBudget(clientLimits(config).watchBytesMax());
         Replica replica = new Replica(
                 replicaConfig,
                 broadcast(config, ensemble, config.found(), recovered.log()),
                 recovered.state(),
                 recovered.lastBatch(),
-                recovered.versionNeeded());
+                recovered.versionNeeded(), watchBudget);
         StateSize stateSize = new StateSize();
         Closeable lock = recovered.lock(); // and not all that was recovered: the entries alone are many
         return new Opened(
@@ -366,7 +371,7 @@ final class PeerAssembly implements PeerParts {
                 config.access(),
                 tls,
                 host.oversight());
-        ClientListener listener = new ClientListener(front, host.meters(), loops);
+        ClientListener listener = new ClientListener(front, Objects.requireNonNull(watchBudget, "the replica is opened first"), host.meters(), loops);
         HostPort webSocket = config.webSocket();
         List<Listening.Port> ports = new ArrayList<>(List.of(new Listening.Port("clients", config.clients())));
         if (webSocket != null) {

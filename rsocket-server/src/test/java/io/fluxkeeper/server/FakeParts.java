@@ -1,5 +1,6 @@
 package io.fluxkeeper.server;
 
+import io.fluxkeeper.core.watch.EventBatch;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
@@ -127,13 +128,13 @@ final class FakeParts implements PeerParts {
 
     private static final class NoClients implements ClientPort {
         @Override
-        public void emit(long subscription, List<WatchItem> items) {}
+        public void emit(long connection, long subscription, List<WatchItem> items) {}
 
         @Override
         public void end(long subscription, ServerReply.Refused why) {}
 
         @Override
-        public void event(long connection, WatchedEvent event) {}
+        public void events(long connection, EventBatch.Selection events) {}
 
         @Override
         public void close(long connection, String reason) {}

@@ -1,5 +1,7 @@
 package io.fluxkeeper.core.replica;
 
+import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.watch.WatchBudget;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.ServerReply;
@@ -16,8 +18,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers what does not go into the log, from the present state and the connection's watches. There is no answer where
- * there is no room for another watch: one that is not kept must not look as if it were.
+ * Answers what does not go into the log, from the present state and the connection's watches. A watch beyond the budget is
+ * refused. ZooKeeper's clients ignore errors of {@code setWatches}, so that request gets no answer, and the connection is
+ * closed: a watch that was not registered must not look as if it were.
  */
 final class LineAnswers implements LineRequest.Answerer<Line> {
     /** Bytes of a listing, or of several reads together; ZooKeeper has no bound, and its clients take 1 to 4 MiB. */
@@ -25,8 +28,10 @@ final class LineAnswers implements LineRequest.Answerer<Line> {
 
     private final ReplicaContext context;
     private final Registrations registrations;
+    private final WatchBudget watchBudget;
 
-    LineAnswers(ReplicaContext context, Registrations registrations) {
+    LineAnswers(ReplicaContext context, Registrations registrations, WatchBudget watchBudget) {
+        this.watchBudget = watchBudget;
         this.context = context;
         this.registrations = registrations;
     }
@@ -37,7 +42,7 @@ final class LineAnswers implements LineRequest.Answerer<Line> {
     }
 
     @Override
-    public @Nullable ServerReply read(Line line, LineRequest.Read request) {
+    public ServerReply read(Line line, LineRequest.Read request) {
         context.accessTrial.read(request.request(), line.who);
         int bytesMax = request.request() instanceof ClientRequest.GetData ? LineRequest.BYTES_MAX : REPLY_BYTES_MAX;
         ServerReply reply = context.state.read(request.request(), bytesMax, line.who);
@@ -46,7 +51,7 @@ final class LineAnswers implements LineRequest.Answerer<Line> {
         if (watched == null || reply instanceof Refused || absent && !request.watchAbsent()) {
             return reply;
         }
-        return registrations.add(line.connection, watched, request.path()) ? reply : null;
+        return registrations.add(line.connection, watched, request.path()) ? reply : noRoomForWatch();
     }
 
     /** Those for which the others leave no room are refused. */
@@ -77,9 +82,9 @@ final class LineAnswers implements LineRequest.Answerer<Line> {
     }
 
     @Override
-    public @Nullable ServerReply watch(Line line, LineRequest.Watch request) {
+    public ServerReply watch(Line line, LineRequest.Watch request) {
         context.accessTrial.watches(request.path(), line.who);
-        return registrations.add(line.connection, request.subject(), request.path()) ? done() : null;
+        return registrations.add(line.connection, request.subject(), request.path()) ? done() : noRoomForWatch();
     }
 
     /** Whether a watch was used up would tell of a change that its client may not know of: there it is always found. */
@@ -103,6 +108,10 @@ final class LineAnswers implements LineRequest.Answerer<Line> {
     @Override
     public @Nullable ServerReply restore(Line line, LineRequest.Restore request) {
         return registrations.restore(line.connection, request.watched(), context.state.tree()) ? done() : null;
+    }
+
+    private ServerReply noRoomForWatch() {
+        return Refused.of(context.state.applied(), ErrorCode.LIMIT_REACHED, watchBudget.exhaustedMessage());
     }
 
     private ServerReply done() {

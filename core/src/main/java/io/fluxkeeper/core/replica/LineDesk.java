@@ -1,5 +1,10 @@
 package io.fluxkeeper.core.replica;
 
+import java.util.function.Predicate;
+import java.util.function.BiConsumer;
+import io.fluxkeeper.core.watch.EventBatch;
+import io.fluxkeeper.core.watch.WatchBudget;
+import io.fluxkeeper.core.watch.PendingEvents;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
@@ -38,6 +43,8 @@ final class LineDesk implements Desk, LineRequest.Handler<Place>, LineRequest.Su
     private final AnswerRoom room;
     private final Function<List<Identity>, ServerReply> status;
     private final Registrations registrations;
+    private final PendingEvents events;
+    private final WatchBudget watchBudget;
     private final LineAnswers answers;
     private final Map<Long, Line> lines = new HashMap<>();
     private final Map<SessionId, Line> bySession = new HashMap<>();
@@ -50,13 +57,16 @@ final class LineDesk implements Desk, LineRequest.Handler<Place>, LineRequest.Su
             FrontDesk front,
             AnswerRoom room,
             Function<List<Identity>, ServerReply> status,
-            Registrations.Output events) {
+            WatchBudget watchBudget,
+ BiConsumer<Long, EventBatch.Selection> eventOutput) {
         this.context = context;
         this.front = front;
         this.room = room;
         this.status = status;
-        this.registrations = new Registrations(events, this::mayRead);
-        this.answers = new LineAnswers(context, registrations);
+        this.watchBudget = watchBudget;
+        this.events = new PendingEvents(eventOutput);
+        this.registrations = new Registrations(events, new EventAccess(), watchBudget);
+        this.answers = new LineAnswers(context, registrations, watchBudget);
     }
 
     // A request comes.
@@ -70,26 +80,57 @@ final class LineDesk implements Desk, LineRequest.Handler<Place>, LineRequest.Su
         }
     }
 
-    private boolean mayRead(long connection, String path, List<Acl> acl) {
-        Line line = lines.get(connection);
-        List<Identity> who = line == null ? List.of() : Standing.of(line.who, context.state.tree());
-        if (AccessRules.allow(acl, Acl.READ, who)) {
-            return true;
+    /** Checks ACLs for the receivers of events. */
+    private final class EventAccess implements Registrations.Readers {
+        @Override
+        public boolean mayRead(long connection, String path, List<Acl> acl) {
+            List<Identity> who = identitiesOf(connection);
+            if (AccessRules.allow(acl, Acl.READ, who)) {
+                return true;
+            }
+            boolean onTrial = AccessRules.allow(acl, Acl.READ, who, enforcesAcls());
+            if (onTrial) {
+                context.accessTrial.shown(path, who);
+            }
+            return onTrial;
         }
-        boolean onTrial = AccessRules.allow(acl, Acl.READ, who, context.state.enforcesAcls());
-        if (onTrial) {
-            context.accessTrial.shown(path, who);
+
+        @Override
+        public Predicate<List<Acl>> permissions(long connection, boolean enforced) {
+            List<Identity> who = identitiesOf(connection);
+            return acl -> AccessRules.allow(acl, Acl.READ, who, enforced);
         }
-        return onTrial;
+
+        @Override
+        public boolean enforcesAcls() {
+            return context.state.enforcesAcls();
+        }
+
+        @Override
+        public void wouldHide(long connection, String path) {
+            context.accessTrial.shown(path, identitiesOf(connection));
+        }
+
+        private List<Identity> identitiesOf(long connection) {
+            Line line = lines.get(connection);
+            return line == null ? List.of() : Standing.of(line.who, context.state.tree());
+        }
+    }
+
+    /** Events come before any reply that could show their changes. */
+    private void reply(Place place, ServerReply reply) {
+        events.flush(place.line.connection);
+        context.output.replyInLine(place.line.connection, place.input.handle(), reply, context.state.applied());
+    }
+
+    /** Sends the events that no reply has followed; the last step of a drain that can execute transactions. */
+    void flushEvents() {
+        events.flushAll();
     }
 
     @Override
     public void onStatus(Place place, LineRequest.Status request) {
-        context.output.replyInLine(
-                place.line.connection,
-                place.input.handle(),
-                status.apply(place.input.identities()),
-                context.state.applied());
+        reply(place, status.apply(place.input.identities()));
     }
 
     @Override
@@ -179,7 +220,7 @@ final class LineDesk implements Desk, LineRequest.Handler<Place>, LineRequest.Su
         } else if (refused != null && isOfThisPeer(refused)) {
             end(line, "this peer cannot serve it: " + refused);
         } else if (place.input.request() instanceof LineRequest.Heartbeat) {
-            context.output.replyInLine(place.line.connection, place.input.handle(), reply, context.state.applied());
+            reply(place, reply);
         } else {
             place.answer = reply;
             advance(line);
@@ -241,7 +282,7 @@ final class LineDesk implements Desk, LineRequest.Handler<Place>, LineRequest.Su
         } else {
             head.answer = request.answeredBy(answers, line);
             if (head.answer == null) {
-                end(line, "this peer has its " + Registrations.MAX + " watches");
+                end(line, watchBudget.exhaustedMessage());
             }
         }
     }
@@ -267,7 +308,7 @@ final class LineDesk implements Desk, LineRequest.Handler<Place>, LineRequest.Su
             bySession.put(line.session(), line);
         }
         room.answered(line.connection, answer);
-        context.output.replyInLine(line.connection, head.input.handle(), answer, context.state.applied());
+        reply(head, answer);
     }
 
     /** Its client has seen what comes later than its own attachment: it cannot have seen it here. */
@@ -280,7 +321,7 @@ final class LineDesk implements Desk, LineRequest.Handler<Place>, LineRequest.Su
 
     /** A transaction was applied; before any reply that could show it. */
     void applied(List<Change> changes) {
-        registrations.applied(changes);
+        registrations.applied(changes, context.state.tree(), context.state.changes());
     }
 
     /** The same transaction has been answered by now: whoever loses a session it did not close, loses its connection. */
@@ -343,6 +384,7 @@ final class LineDesk implements Desk, LineRequest.Handler<Place>, LineRequest.Su
             line.end();
             held.remove(line);
             registrations.connectionClosed(line.connection);
+            events.flush(line.connection);
             context.output.closeConnection(line.connection, reason);
         }
     }

@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.replica;
 
+import io.fluxkeeper.core.watch.WatchBudget;
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SessionId;
@@ -39,6 +40,9 @@ import org.jspecify.annotations.Nullable;
  * effects. The host calls {@link #handle} for each waiting input and then {@link #endOfDrain} once.
  */
 public final class Replica {
+    /** How long a connection may leave watch items unread while others wait for their memory. */
+    private static final int UNSENT_STALL_MILLIS = 2_000;
+
     private final ReplicaContext context;
     private final DurabilityGate gate;
     private final VersionDesk versions;
@@ -84,6 +88,17 @@ public final class Replica {
     /** @param versionNeeded by what is in the journal, or in the state */
     public Replica(
             ReplicaConfig config, AtomicBroadcast broadcast, StateMachine state, long lastBatch, int versionNeeded) {
+        this(config, broadcast, state, lastBatch, versionNeeded, WatchBudget.ofDefaultSize());
+    }
+
+    /** @param watchBudget shared with the host, which charges the watches of the native port */
+    public Replica(
+            ReplicaConfig config,
+            AtomicBroadcast broadcast,
+            StateMachine state,
+            long lastBatch,
+            int versionNeeded,
+            WatchBudget watchBudget) {
         gate = new DurabilityGate(lastBatch);
         context = new ReplicaContext(config, broadcast, new Sink(), new Output(), state);
         versions = new VersionDesk(context, versionNeeded);
@@ -102,10 +117,11 @@ public final class Replica {
                 front,
                 room,
                 this::overview,
-                (connection, event) -> values.toConnection(connection, new ReplicaEffect.TellEvent(connection, event)));
+                watchBudget,
+(connection, events) -> values.toConnection(connection, new ReplicaEffect.TellEvent(connection, events)));
         ReplicaConfig.Bounds bounds = config.bounds();
         watches = new Watches(
-                new Watches.Bounds(bounds.subscriptionsMax(), bounds.bookmarkTicks(), bounds.subscriberStallTicks()),
+                new Watches.Bounds(bounds.subscriptionsMax(), bounds.bookmarkTicks(), bounds.subscriberStallTicks(), watchBudget, 2 * bounds.answerBytesMax(), Math.max(1, UNSENT_STALL_MILLIS / config.tickMillis())),
                 state.changes(),
                 state.tree(),
                 state.applied(),
@@ -154,6 +170,7 @@ public final class Replica {
         desks.forEach(Desk::endOfDrain);
         context.broadcast.handle(new Input.EndOfDrain(), context.effects);
         reads.applied();
+        lines.flushEvents();
         watches.catchUp(context.config.bounds().sliceMax());
         gate.flush(context.broadcast.lastCommitted(), versions.needed(), effects);
         versions.endOfDrain(effects);
@@ -323,11 +340,11 @@ public final class Replica {
                     subscribed.subscription(),
                     Refused.of(context.state.applied(), code, "this peer does not serve now; try another peer")));
         } else {
-            if (subscribed.request() instanceof ClientRequest.Watch watch && watch.scope() != WatchScope.CHILDREN) {
+            if (subscribed.request() instanceof ClientRequest.Watch watch) {
                 context.accessTrial.watches(watch.path().value(), subscribed.identities());
             }
             watches.subscribe(
-                    subscribed.connection(), subscribed.subscription(), subscribed.request(), subscribed.identities());
+                    subscribed.connection(), subscribed.subscription(), subscribed.request(), subscribed.identities(), subscribed.flowControlled());
         }
     }
 
@@ -454,6 +471,11 @@ public final class Replica {
         @Override
         public void onConnectionCongested(ReplicaInput.ConnectionCongested input) {
             watches.congested(input.connection(), input.congested());
+        }
+
+        @Override
+        public void onItemsSent(ReplicaInput.ItemsSent input) {
+            watches.itemsSent(input.connection(), input.bytes());
         }
 
         @Override
@@ -655,8 +677,8 @@ public final class Replica {
         }
 
         @Override
-        public void emit(long subscription, List<WatchItem> items) {
-            values.toSubscription(subscription, new ReplicaEffect.Emit(subscription, items));
+        public void emit(long connection, long subscription, List<WatchItem> items) {
+            values.toSubscription(subscription, new ReplicaEffect.Emit(connection, subscription, items));
         }
 
         @Override

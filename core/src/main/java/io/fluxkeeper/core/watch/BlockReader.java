@@ -1,5 +1,8 @@
 package io.fluxkeeper.core.watch;
 
+import java.util.List;
+import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.tree.Change;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.MalformedBytesException;
@@ -148,17 +151,25 @@ final class BlockReader {
         in.skip(end - in.position());
     }
 
-    /** Whether whoever that is may see the change, and as what; null for what is not told. */
-    @Nullable EventType seenBy(Sight sight) {
+    /** The current change, as far as access control needs it. */
+    Change withoutData() {
         ChangeType type = type();
-        if (!sight.isLimited()) {
-            return type.event();
-        }
-        BinaryReader in = atData();
+        BinaryReader in = new BinaryReader(bytes, changeAt + 1, length - changeAt - 1);
+        ZnodePath path = new ZnodePath(in.readString());
+        Stat stat = type == ChangeType.DELETED ? null : StatCodec.read(in);
         if (ValueName.readIfMarked(in) == null) {
             in.skip(Math.max(0, in.readInt())); // -1 for null
         }
-        return sight.of(type, AclCodec.readAcl(in), type == ChangeType.ACL_CHANGED ? AclCodec.readAcl(in) : null);
+        List<Acl> acl = AclCodec.readAcl(in);
+        return new Change(
+                new Zxid(zxid), ordinal, ordinal == count - 1, type, path, stat, null, acl, AclCodec.readAcl(in), null);
+    }
+
+    /** The length of the data of the current change, wherever they are stored. */
+    int dataLength() {
+        BinaryReader in = atData();
+        ValueName name = ValueName.readIfMarked(in);
+        return name == null ? Math.max(0, in.readInt()) : name.length();
     }
 
     private BinaryReader atData() {
@@ -182,7 +193,7 @@ final class BlockReader {
      * A change of the present transaction.
      *
      * @param at as {@link #changeAt} said
-     * @param seenAs as {@link #seenBy} said
+     * @param seenAs the type that the subscriber sees
      * @param values null for an item without data
      */
     WatchItem.Changed item(

@@ -1,5 +1,8 @@
 package io.fluxkeeper.core.watch;
 
+import io.fluxkeeper.core.tree.Ancestry;
+import io.fluxkeeper.core.tree.ChangeType;
+import io.fluxkeeper.core.tree.Change;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ApiCodec;
 import io.fluxkeeper.core.protocol.ChangePosition;
@@ -19,10 +22,10 @@ import org.jspecify.annotations.Nullable;
  * pinned or kept for it: a position and a path are all it needs.
  */
 final class CatchUp {
-    /** Bytes of data in the items of a turn, roughly; the last item goes beyond. */
+    /** Bytes of paths and data in the items of a turn, roughly; the last transaction goes beyond. */
     private static final int TURN_BYTES_MAX = 256 << 10;
 
-    /** Rough bytes of an item without its data. */
+    /** Rough bytes of an item without its path and data. */
     private static final int ITEM_BYTES = 160;
 
     /** How a turn ended. */
@@ -31,6 +34,8 @@ final class CatchUp {
         PAUSED,
         /** There is something for it, and it has to ask for it. */
         AWAITS_DEMAND,
+        /** There is something for it, and no room in the {@link SendBudget}. */
+        AWAITS_ROOM,
         /** It is up to date. */
         CAUGHT_UP,
         /** What comes next is in the store alone. */
@@ -44,6 +49,7 @@ final class CatchUp {
     private final ChangeLog log;
     private final ZnodeTree tree;
     private final ChangePages pages;
+    private final SendBudget budget;
     private final Subscription subscription;
     private final Zxid applied;
     private final List<WatchItem> items = new ArrayList<>();
@@ -52,14 +58,21 @@ final class CatchUp {
     private int visits;
     private int bytes;
 
+    /** Why {@link #reserve} failed. */
+    private End shortage = End.AWAITS_DEMAND;
+
+    /** The last znode shown in UTF-8, once it was needed in this turn. */
+    private byte @Nullable [] shownBytes;
+
     /** The first znode with data that no item can carry; nothing behind it is among the items. */
     private @Nullable ZnodePath tooLong;
 
     /** @param visitsMax changes and znodes to look at */
-    CatchUp(ChangeLog log, ZnodeTree tree, ChangePages pages, Subscription subscription, Zxid applied, int visitsMax) {
+    CatchUp(ChangeLog log, ZnodeTree tree, ChangePages pages, SendBudget budget, Subscription subscription, Zxid applied, int visitsMax) {
         this.log = log;
         this.tree = tree;
         this.pages = pages;
+        this.budget = budget;
         this.subscription = subscription;
         this.applied = applied;
         this.visitsMax = visitsMax;
@@ -70,7 +83,7 @@ final class CatchUp {
         return items;
     }
 
-    /** The paths of those items that access control lists would hide, were they enforced. */
+    /** The znodes whose ACLs would hide some of those items if they were enforced. */
     List<ZnodePath> onTrial() {
         return onTrial;
     }
@@ -96,8 +109,8 @@ final class CatchUp {
         if (!subscription.resetDue && !log.reachesBackTo(subscription.position)) {
             subscription.resetDue = true;
         }
-        if (!hasRoom() && (subscription.resetDue || !subscription.started)) {
-            return End.AWAITS_DEMAND;
+        if ((subscription.resetDue || !subscription.started) && !reserve(ItemSize.BASE_BYTES)) {
+            return shortage;
         }
         if (subscription.resetDue && !reset()) {
             return End.AHEAD_OF_STATE;
@@ -118,7 +131,7 @@ final class CatchUp {
                 }
                 block.isRead(content);
                 if (!read(new BlockReader(content, block.length()), block.historyBefore())) {
-                    return End.AWAITS_DEMAND;
+                    return subscription.resetDue ? End.PAUSED : shortage;
                 }
             } else if (!subscription.showing) {
                 return End.CAUGHT_UP;
@@ -126,8 +139,8 @@ final class CatchUp {
                 return End.AHEAD_OF_STATE;
             } else if (!hasRoom()) {
                 return End.AWAITS_DEMAND;
-            } else {
-                show();
+            } else if (!show()) {
+                return shortage;
             }
         }
         return End.PAUSED;
@@ -166,6 +179,12 @@ final class CatchUp {
         return items.size() < subscription.demand;
     }
 
+    /** Whether one more item of that size may be sent. */
+    private boolean reserve(long itemBytes) {
+        shortage = hasRoom() ? End.AWAITS_ROOM : End.AWAITS_DEMAND;
+        return hasRoom() && budget.tryReserve(subscription, itemBytes);
+    }
+
     private boolean hasShareLeft() {
         return visits < visitsMax && bytes < TURN_BYTES_MAX;
     }
@@ -182,13 +201,13 @@ final class CatchUp {
         subscription.resetDue = false;
         subscription.started = true;
         subscription.showing = true;
-        subscription.shown(null);
+        shown(null);
         subscription.position = ChangePosition.after(applied, log.history());
         items.add(new WatchItem.Reset(applied));
         return true;
     }
 
-    /** @return false when it has come to a change that was not asked for */
+    /** @return false when it has come to a change that cannot be sent now, or that needs a reset */
     private boolean read(BlockReader block, int historyBefore) {
         int history = historyBefore;
         ChangePosition from = subscription.position;
@@ -216,31 +235,70 @@ final class CatchUp {
         EventType waitingAs = null;
         while (block.nextChange()) {
             visits++;
-            EventType seenAs = block.ordinal() < fromOrdinal ? null : subscription.wanted(block);
-            if (seenAs == null) {
+            Visibility visibility = block.ordinal() < fromOrdinal ? Visibility.HIDDEN : visibilityOf(block);
+            if (visibility == Visibility.HIDDEN) {
                 continue;
             }
             if (waitingAs != null) {
                 add(block, waitingAt, waitingAs, waitingOrdinal, false, history);
             }
-            if (!hasRoom()) {
+            subscription.resetDue = visibility == Visibility.RESET;
+            if (subscription.resetDue
+                    || !reserve(ItemSize.of(block.pathLength(), subscription.withData ? block.dataLength() : 0))) {
                 subscription.position = new ChangePosition(
                         new Zxid(block.zxid()), block.ordinal(), History.told(block.ordinal() == 0 ? before : history));
                 return false;
             }
-            if (subscription.trial.isLimited() && block.seenBy(subscription.trial) == null) {
-                onTrial.add(new ZnodePath(
-                        new String(block.bytes(), block.pathAt(), block.pathLength(), StandardCharsets.UTF_8)));
+            if (subscription.trial.isLimited()) {
+                dryRun(block.withoutData());
             }
             waitingAt = block.changeAt();
             waitingOrdinal = block.ordinal();
-            waitingAs = seenAs;
+            waitingAs = visibility.event();
         }
         if (waitingAs != null) {
             add(block, waitingAt, waitingAs, waitingOrdinal, true, history);
         }
         subscription.position = ChangePosition.after(new Zxid(block.zxid()), History.told(history));
         return true;
+    }
+
+    private Visibility visibilityOf(BlockReader block) {
+        if (!concerns(block)) {
+            return Visibility.HIDDEN;
+        }
+        if (!subscription.sight.isLimited()) {
+            return subscription.filtered(Visibility.of(block.type().event()));
+        }
+        Change change = block.withoutData();
+        PathAcls acls = PathAcls.since(change, tree, log.acls());
+        return subscription.filtered(Visibility.of(change, acls, subscription.sight, subscription.interest));
+    }
+
+    /** While the state is sent, a change of a znode that is still to come is not needed. */
+    private boolean concerns(BlockReader change) {
+        int at = change.pathAt();
+        int length = change.pathLength();
+        Interest interest = subscription.interest;
+        if (!interest.covers(change.bytes(), at, length)
+                && !(change.type() == ChangeType.ACL_CHANGED && interest.isTop(change.bytes(), at, length))) {
+            return false;
+        }
+        String shown = subscription.shown;
+        if (!subscription.showing || shown == null) {
+            return !subscription.showing;
+        }
+        if (shownBytes == null) {
+            shownBytes = shown.getBytes(StandardCharsets.UTF_8);
+        }
+        return Interest.compare(change.bytes(), at, length, shownBytes) <= 0;
+    }
+
+    private void dryRun(Change change) {
+        ZnodePath denied = subscription.deniedInDryRun(change, PathAcls.since(change, tree, log.acls()));
+        if (denied != null) {
+            onTrial.add(denied);
+        }
     }
 
     private void add(BlockReader block, int at, EventType seenAs, int ordinal, boolean last, int history) {
@@ -255,27 +313,30 @@ final class CatchUp {
         add(item, item.path(), item.data());
     }
 
-    /** One znode, or the end of the state. */
-    private void show() {
+    /** One znode, or the end of the state. @return false if there is no room for it */
+    private boolean show() {
         visits++;
         subscription.position = ChangePosition.after(applied, log.history());
         String top = subscription.interest.path().value();
-        String next = tree.next(top, subscription.shown, subscription.interest.lowestLevel());
-        if (next != null && next.equals(top) && !subscription.interest.includesTop()) {
-            subscription.shown(top);
-            return;
-        }
+        String next = nextToShow(top);
         Znode znode = next == null ? null : tree.get(next);
         if (next == null || znode == null) {
+            if (!reserve(ItemSize.BASE_BYTES)) {
+                return false;
+            }
             subscription.showing = false;
-            subscription.shown(null);
+            shown(null);
             items.add(new WatchItem.Exact(applied, log.history()));
-            return;
+            return true;
         }
-        subscription.shown(next);
-        if (!subscription.sight.shows(znode.acl())) {
-            return;
+        if (next.equals(top) && !subscription.interest.includesTop() || !subscription.sight.shows(znode.acl())) {
+            shown(next);
+            return true;
         }
+        if (!reserve(ItemSize.of(next.length(), subscription.withData ? znode.dataLength() : 0))) {
+            return false;
+        }
+        shown(next);
         byte[] data = subscription.withData ? tree.values().of(znode) : null;
         ZnodePath path = new ZnodePath(next);
         if (!subscription.trial.shows(znode.acl())) {
@@ -285,11 +346,36 @@ final class CatchUp {
                 new WatchItem.Present(applied, path, subscription.withStat ? znode.stat() : null, data, log.history()),
                 path,
                 data);
+        return true;
+    }
+
+    /**
+     * Skips everything below a znode that the client may not read. All ancestors of the last znode are checked each time,
+     * because a client that resumes can name any path as the last one.
+     */
+    private @Nullable String nextToShow(String top) {
+        String last = subscription.shown;
+        if (last == null) {
+            return tree.next(top, null, 0);
+        }
+        int denied = subscription.sight.isLimited()
+                ? PathAcls.current(tree, last).firstDenied(top.length(), subscription.sight::shows)
+                : PathAcls.NONE;
+        if (denied != PathAcls.NONE) {
+            return tree.next(top, last.substring(0, denied), 0);
+        }
+        String after = Ancestry.firstMissing(tree, last);
+        return after.length() < top.length() ? null : tree.next(top, after, subscription.interest.lowestLevel());
+    }
+
+    private void shown(@Nullable String path) {
+        subscription.shown = path;
+        shownBytes = null;
     }
 
     private void add(WatchItem item, ZnodePath path, byte @Nullable [] data) {
         int length = data == null ? 0 : data.length;
-        bytes += ITEM_BYTES + length;
+        bytes += ITEM_BYTES + path.value().length() + length;
         tooLong = tooLong == null && length > ApiCodec.DATA_BYTES_MAX ? path : tooLong;
         if (tooLong == null) {
             items.add(item);

@@ -40,6 +40,7 @@ public final class ChangeLog {
     /** Sealed ones whose bytes are here, oldest first. */
     private final ArrayDeque<ChangeBlock> inMemory = new ArrayDeque<>();
 
+    private final AclHistory acls = new AclHistory();
     private final SpareArrays spare = new SpareArrays();
 
     private final int countMax;
@@ -119,6 +120,9 @@ public final class ChangeLog {
         }
         long before = block.weight();
         int from = block.append(zxid, said, changes);
+        for (int i = 0; i < changes.size(); i++) {
+            acls.record(changes.get(i));
+        }
         byte[] written = block.bytes();
         if (written == null) {
             throw new IllegalStateException("a block that grows has its bytes");
@@ -210,9 +214,26 @@ public final class ChangeLog {
             if (mark != null && reader.zxid() == mark.value()) {
                 historyAtMark = history;
             }
+            restoreAcls(reader);
         }
         committed(last, LOADED_BYTES_KEPT);
         return block.hash();
+    }
+
+    private void restoreAcls(BlockReader transaction) {
+        try {
+            while (transaction.nextChange()) {
+                if (AclHistory.records(transaction.type())) {
+                    acls.record(transaction.withoutData());
+                }
+            }
+        } catch (IllegalArgumentException invalid) {
+            throw new MalformedBytesException("a change has an invalid path or ACL: " + invalid.getMessage());
+        }
+    }
+
+    AclHistory acls() {
+        return acls;
     }
 
     /** The block's next transaction, which ends there, is in it. */

@@ -15,7 +15,14 @@ final class Connection {
     /** Cursors that have something to do once it is not congested any more. */
     final Set<Subscription> resting = new LinkedHashSet<>();
 
-    Connection(long number) {
+    final SendBudget.Account unsent;
+
+    /** Pays for the paths at which its observations have paused. */
+    final WatchBudget.Account memory;
+
+    Connection(long number, WatchBudget budget) {
         this.number = number;
+        this.unsent = new SendBudget.Account(number);
+        this.memory = budget.newAccount();
     }
 }

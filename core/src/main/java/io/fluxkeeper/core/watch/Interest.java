@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.watch;
 
+import java.util.Arrays;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.EventType;
 import io.fluxkeeper.core.protocol.WatchScope;
@@ -57,6 +58,25 @@ record Interest(
     /** Whether the znode itself is in it; the children of one are not the one. */
     boolean includesTop() {
         return scope != WatchScope.CHILDREN;
+    }
+
+    /** Whether the children of a znode at or below the watched path are in scope. */
+    boolean reachesBelow(String znode) {
+        return levelOf(znode) - levelOf(path.value()) < lowestLevel();
+    }
+
+    /** 0 for the root. */
+    static int levelOf(String path) {
+        int level = 0;
+        for (int i = 0; i < path.length() - 1; i++) {
+            level += path.charAt(i) == '/' ? 1 : 0;
+        }
+        return level;
+    }
+
+    /** Whether these bytes are the watched path in UTF-8. */
+    boolean isTop(byte[] bytes, int at, int length) {
+        return prefix.length == 0 ? length == 1 : Arrays.equals(bytes, at, at + length, prefix, 0, prefix.length);
     }
 
     /** Whether a path belongs to it. @param bytes have the path in UTF-8, from {@code at} on */

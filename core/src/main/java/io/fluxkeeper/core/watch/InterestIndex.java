@@ -1,5 +1,7 @@
 package io.fluxkeeper.core.watch;
 
+import io.fluxkeeper.core.tree.ChangeType;
+import io.fluxkeeper.core.tree.Change;
 import io.fluxkeeper.core.protocol.WatchScope;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.HashMap;
@@ -11,23 +13,30 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the live subscriptions that a change of a path concerns. A change costs one look-up for the znode, one for its
- * parent and one for each level above it; subscriptions elsewhere cost nothing.
+ * Finds the live subscriptions that a change of a path concerns. A change costs one lookup for the znode, one for its
+ * parent and one pass over its path; subscriptions elsewhere cost nothing.
  */
 final class InterestIndex {
     private final Map<ZnodePath, Set<Subscription>> ofZnode = new HashMap<>();
     private final Map<ZnodePath, Set<Subscription>> ofChildren = new HashMap<>();
 
-    /** By path and then by depth, so that one that does not reach down to a change is not met. */
-    private final Map<ZnodePath, TreeMap<Integer, Set<Subscription>>> ofSubtree = new HashMap<>();
+    /** The subtree subscriptions of one path by depth, so that those that do not reach down to a change are not visited. */
+    private record Subtrees(int level, TreeMap<Integer, Set<Subscription>> byDepth) {}
+
+    private final PathTrie<Subtrees> ofSubtree = new PathTrie<>();
 
     private long lookUps;
 
     void add(Subscription subscription) {
         Interest interest = subscription.interest;
         if (interest.scope() == WatchScope.SUBTREE) {
-            ofSubtree
-                    .computeIfAbsent(interest.path(), path -> new TreeMap<>())
+            String path = interest.path().value();
+            Subtrees subtrees = ofSubtree.get(path);
+            if (subtrees == null) {
+                subtrees = new Subtrees(Interest.levelOf(path), new TreeMap<>());
+                ofSubtree.put(path, subtrees);
+            }
+            subtrees.byDepth
                     .computeIfAbsent(interest.depth(), depth -> new LinkedHashSet<>())
                     .add(subscription);
         } else {
@@ -44,11 +53,11 @@ final class InterestIndex {
             remove(paths(interest.scope()), interest.path(), subscription);
             return;
         }
-        TreeMap<Integer, Set<Subscription>> byDepth = ofSubtree.get(interest.path());
-        if (byDepth != null) {
-            remove(byDepth, interest.depth(), subscription);
-            if (byDepth.isEmpty()) {
-                ofSubtree.remove(interest.path());
+        Subtrees subtrees = ofSubtree.get(interest.path().value());
+        if (subtrees != null) {
+            remove(subtrees.byDepth, interest.depth(), subscription);
+            if (subtrees.byDepth.isEmpty()) {
+                ofSubtree.remove(interest.path().value());
             }
         }
     }
@@ -64,21 +73,24 @@ final class InterestIndex {
      * Shows every subscription whose scope has the path, each once, in an order that only registrations decide. None may
      * be added or removed meanwhile.
      */
-    void forEachConcernedBy(ZnodePath changed, Consumer<Subscription> action) {
+    void forEachConcernedBy(Change change, Consumer<Subscription> action) {
+        ZnodePath changed = change.path();
         forEachAt(ofZnode, changed, action);
-        forEachAt(ofChildren, changed.parent(), action);
+        if (!ofChildren.isEmpty()) {
+            forEachAt(ofChildren, changed.parent(), action);
+            if (change.type() == ChangeType.ACL_CHANGED) { // it may hide or reveal the children
+                forEachAt(ofChildren, changed, action);
+            }
+        }
         if (ofSubtree.isEmpty()) {
             return;
         }
-        int levelsBelow = 0;
-        for (ZnodePath at = changed; at != null; at = at.parent()) {
-            lookUps++;
-            TreeMap<Integer, Set<Subscription>> byDepth = ofSubtree.get(at);
-            if (byDepth != null) {
-                byDepth.tailMap(levelsBelow).values().forEach(there -> there.forEach(action));
-            }
-            levelsBelow++;
-        }
+        lookUps++;
+        int level = Interest.levelOf(changed.value());
+        ofSubtree.forEachAlong(changed.value(), (subtrees, pathLength) -> subtrees.byDepth
+                .tailMap(level - subtrees.level)
+                .values()
+                .forEach(there -> there.forEach(action)));
     }
 
     /** How often it has looked a path up. */

@@ -43,7 +43,7 @@ final class PathFilter {
 
     /** False for certain; true for perhaps. */
     boolean mayConcern(Interest interest) {
-        boolean itself = interest.includesTop() && has(interest.pathHash(), ITSELF);
+        boolean itself = has(interest.pathHash(), ITSELF); // its ACL concerns a watch of its children too
         boolean below = interest.scope() != WatchScope.ZNODE && has(interest.pathHash(), BELOW);
         return itself || below;
     }

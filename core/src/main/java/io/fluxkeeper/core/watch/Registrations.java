@@ -1,5 +1,8 @@
 package io.fluxkeeper.core.watch;
 
+import io.fluxkeeper.core.tree.ChangeType;
+import java.util.function.Predicate;
+import java.util.LinkedHashMap;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.tree.Change;
 import io.fluxkeeper.core.tree.Znode;
@@ -22,8 +25,11 @@ import org.jspecify.annotations.Nullable;
  * and are never behind: an event is told in the step that changed the znode, before any reply that could show it.
  */
 public final class Registrations {
-    /** Of all connections of a peer together; each takes about 200 bytes. */
-    public static final int MAX = 2_000_000;
+    /** The heap that a watch takes beside its path: its key, and its entries in both tables. */
+    private static final int WATCH_BYTES = 360;
+
+    /** What a recursive watch takes in addition: up to two nodes of the trie. */
+    private static final int RECURSIVE_BYTES = 280;
 
     /** What is watched. */
     public enum Subject {
@@ -45,22 +51,47 @@ public final class Registrations {
     public interface Readers {
         /** Whether the client of the connection may be told of a znode with that access control list; it is, if so. */
         boolean mayRead(long connection, String path, List<Acl> acl);
+
+        /** Whether an ACL allows the client to read. @param enforced false if only the ACL of user accounts counts */
+        Predicate<List<Acl>> permissions(long connection, boolean enforced);
+
+        boolean enforcesAcls();
+
+        /** The client gets an event from below that znode only because ACLs are not enforced. */
+        void wouldHide(long connection, String path);
     }
 
-    private record Key(Subject subject, String path) {}
+    /** Comparable, so that a hash table stays fast when a client chooses paths with equal hash codes. */
+    private record Key(Subject subject, String path) implements Comparable<Key> {
+        @Override
+        public int compareTo(Key other) {
+            return subject == other.subject ? path.compareTo(other.path) : subject.compareTo(other.subject);
+        }
+
+        long heapBytes() {
+            long pathBytes = WatchBudget.bytesOf(path);
+            return WATCH_BYTES + pathBytes + (subject == Subject.RECURSIVE ? RECURSIVE_BYTES + pathBytes : 0);
+        }
+    }
+
+    /** The watches of one connection. */
+    private record Owned(Set<Key> keys, WatchBudget.Account memory) {}
 
     private final Map<Key, Set<Long>> byKey = new HashMap<>();
-    private final Map<Long, Set<Key>> byConnection = new HashMap<>();
+
+    /** The sets in {@link #byKey} for {@link Subject#RECURSIVE}, by path. */
+    private final PathTrie<Set<Long>> recursive = new PathTrie<>();
+
+    private final Map<Long, Owned> byConnection = new HashMap<>();
     private final Output output;
     private final Readers readers;
+    private final WatchBudget budget;
     private int size;
 
-    /** Of {@link Subject#RECURSIVE}: without any, nobody looks above a path. */
-    private int recursive;
-
-    public Registrations(Output output, Readers readers) {
+    public Registrations(Output output, Readers readers, WatchBudget budget) {
         this.output = output;
         this.readers = readers;
+        this.budget = budget;
     }
 
     public int size() {
@@ -69,30 +100,37 @@ public final class Registrations {
 
     /** How many that connection has. */
     public int sizeOf(long connection) {
-        return byConnection.getOrDefault(connection, Set.of()).size();
+        return keysOf(connection).size();
     }
 
-    /** @return false when there are {@link #MAX} already */
+    private Set<Key> keysOf(long connection) {
+        Owned owned = byConnection.get(connection);
+        return owned == null ? Set.of() : owned.keys;
+    }
+
+    /** @return false if the watch budget has no room for it */
     public boolean add(long connection, Subject subject, String path) {
-        if (size >= MAX) {
+        Key key = new Key(subject, path);
+        Owned owned = byConnection.computeIfAbsent(connection, c -> new Owned(new HashSet<>(), budget.newAccount()));
+        if (owned.keys.contains(key)) {
+            return true;
+        }
+        if (!owned.memory.tryCharge(key.heapBytes())) {
             return false;
         }
-        Key key = new Key(subject, path);
-        if (byKey.computeIfAbsent(key, k -> new LinkedHashSet<>(2)).add(connection)) {
-            byConnection.computeIfAbsent(connection, c -> new HashSet<>()).add(key);
-            count(key, 1);
+        owned.keys.add(key);
+        Set<Long> connections = byKey.computeIfAbsent(key, k -> new LinkedHashSet<>(2));
+        connections.add(connection);
+        if (subject == Subject.RECURSIVE) {
+            recursive.put(path, connections);
         }
+        size++;
         return true;
-    }
-
-    private void count(Key key, int change) {
-        size += change;
-        recursive += key.subject == Subject.RECURSIVE ? change : 0;
     }
 
     /** Whether the connection watches any of that there. */
     public boolean has(long connection, Set<Subject> subjects, String path) {
-        Set<Key> keys = byConnection.getOrDefault(connection, Set.of());
+        Set<Key> keys = keysOf(connection);
         return subjects.stream().anyMatch(subject -> keys.contains(new Key(subject, path)));
     }
 
@@ -101,27 +139,42 @@ public final class Registrations {
         boolean found = false;
         for (Subject subject : subjects) {
             Key key = new Key(subject, path);
-            Set<Key> keys = byConnection.get(connection);
-            if (keys != null && keys.remove(key)) {
+            if (disown(connection, key)) {
                 found = true;
                 forget(key, connection);
-                if (keys.isEmpty()) {
-                    byConnection.remove(connection);
-                }
             }
         }
         return found;
     }
 
     public void connectionClosed(long connection) {
-        Set<Key> keys = byConnection.remove(connection);
-        if (keys != null) {
-            keys.forEach(key -> forget(key, connection));
+        for (Key key : List.copyOf(keysOf(connection))) {
+            disown(connection, key);
+            forget(key, connection);
         }
+        byConnection.remove(connection);
     }
 
-    /** One transaction was applied: tells whoever watches what it changed, operation by operation. */
-    public void applied(List<Change> changes) {
+    /** Removes a watch from its connection and releases its memory. @return whether it was there */
+    private boolean disown(long connection, Key key) {
+        Owned owned = byConnection.get(connection);
+        if (owned == null || !owned.keys.remove(key)) {
+            return false;
+        }
+        owned.memory.release(key.heapBytes());
+        size--;
+        if (owned.keys.isEmpty()) {
+            byConnection.remove(connection);
+        }
+        return true;
+    }
+
+    /**
+     * One transaction was applied: tells whoever watches what it changed, operation by operation.
+     *
+     * @param tree and {@code log} already contain the transaction
+     */
+    public void applied(List<Change> changes, ZnodeTree tree, ChangeLog log) {
         if (size == 0) {
             return;
         }
@@ -131,16 +184,22 @@ public final class Registrations {
             ZnodePath parent = change.path().parent();
             switch (change.type()) {
                 case CREATED ->
-                    tell(ofZnode(path), new WatchedEvent(WatchedEvent.Kind.CREATED, path, zxid), change.acl());
+                    tell(
+                            ofZnode(change, tree, log),
+                            new WatchedEvent(WatchedEvent.Kind.CREATED, path, zxid),
+                            change.acl());
                 case ACL_CHANGED -> {
                     continue; // no event in ZooKeeper
                 }
                 case DATA_CHANGED -> {
-                    tell(ofZnode(path), new WatchedEvent(WatchedEvent.Kind.DATA_CHANGED, path, zxid), change.acl());
+                    tell(
+                            ofZnode(change, tree, log),
+                            new WatchedEvent(WatchedEvent.Kind.DATA_CHANGED, path, zxid),
+                            change.acl());
                     continue;
                 }
                 case DELETED -> {
-                    Set<Long> once = ofZnode(path); // also whoever watches both the znode and its children
+                    Set<Long> once = ofZnode(change, tree, log); // also whoever watches both the znode and its children
                     once.addAll(take(new Key(Subject.CHILDREN, path)));
                     tell(once, new WatchedEvent(WatchedEvent.Kind.DELETED, path, zxid), change.acl());
                 }
@@ -155,16 +214,45 @@ public final class Registrations {
     }
 
     /** Who is to hear of a change of the znode itself. What was good for one event is used up. */
-    private Set<Long> ofZnode(String path) {
+    private Set<Long> ofZnode(Change change, ZnodeTree tree, ChangeLog log) {
+        String path = change.path().value();
         Set<Long> watching = new LinkedHashSet<>(take(new Key(Subject.DATA, path)));
         watching.addAll(look(Subject.PERSISTENT, path));
-        for (String at = path; recursive > 0 && !at.isEmpty(); at = at.substring(0, at.lastIndexOf('/'))) {
-            watching.addAll(look(Subject.RECURSIVE, at));
+        if (recursive.isEmpty()) {
+            return watching;
         }
-        if (recursive > 0 && path.length() > 1) {
-            watching.addAll(look(Subject.RECURSIVE, "/"));
+        if (!PathAcls.exist(tree, log.acls())) {
+            recursive.forEachAlong(path, (connections, top) -> watching.addAll(connections));
+            return watching;
+        }
+        Map<Long, Integer> deepestWatch = new LinkedHashMap<>(); // it has the fewest ACLs to pass
+        recursive.forEachAlong(path, (connections, top) -> connections.forEach(each -> deepestWatch.put(each, top)));
+        if (!deepestWatch.isEmpty()) {
+            PathAcls acls = PathAcls.since(change, tree, log.acls());
+            if (change.type() == ChangeType.DELETED && change.otherAcl() != null) {
+                acls.add(change.otherAcl(), Math.max(1, path.lastIndexOf('/')));
+            }
+            deepestWatch.forEach((connection, top) -> {
+                if (!watching.contains(connection) && mayListDownTo(connection, path, top, acls)) {
+                    watching.add(connection);
+                }
+            });
         }
         return watching;
+    }
+
+    /** Whether the client could find the path by listing, from its prefix of length {@code top} on. */
+    private boolean mayListDownTo(long connection, String path, int top, PathAcls acls) {
+        boolean enforced = readers.enforcesAcls();
+        Predicate<List<Acl>> allows = readers.permissions(connection, enforced);
+        if (acls.firstDenied(top, allows) < path.length()) {
+            return false;
+        }
+        int deniedOnceEnforced = enforced ? PathAcls.NONE : acls.firstDenied(top, readers.permissions(connection, true));
+        if (deniedOnceEnforced < path.length()) {
+            readers.wouldHide(connection, path.substring(0, deniedOnceEnforced));
+        }
+        return true;
     }
 
     private Set<Long> look(Subject subject, String path) {
@@ -185,22 +273,18 @@ public final class Registrations {
         if (connections == null) {
             return Set.of();
         }
-        count(key, -connections.size());
         for (Long connection : connections) {
-            Set<Key> keys = byConnection.get(connection);
-            if (keys != null && keys.remove(key) && keys.isEmpty()) {
-                byConnection.remove(connection);
-            }
+            disown(connection, key);
         }
         return connections;
     }
 
     private void forget(Key key, long connection) {
         Set<Long> there = byKey.get(key);
-        if (there != null && there.remove(connection)) {
-            count(key, -1);
-            if (there.isEmpty()) {
-                byKey.remove(key);
+        if (there != null && there.remove(connection) && there.isEmpty()) {
+            byKey.remove(key);
+            if (key.subject == Subject.RECURSIVE) {
+                recursive.remove(key.path);
             }
         }
     }
@@ -208,7 +292,7 @@ public final class Registrations {
     /**
      * Registers again what a client watched at another peer, and tells it at once what has happened since.
      *
-     * @return false when there are {@link #MAX} already
+     * @return false if the watch budget has no room for all of them
      */
     public boolean restore(long connection, Watched watched, ZnodeTree tree) {
         List<WatchedEvent> missed = new ArrayList<>();

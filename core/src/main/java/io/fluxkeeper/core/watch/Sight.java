@@ -13,7 +13,7 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a client may see of the tree and of its changes: each by the access control list that the znode had then. */
+/** Checks single ACLs for the client of a stream. {@link Visibility} combines those along a path. */
 final class Sight {
     private static final ZnodePath USERS = new ZnodePath(Users.PATH);
 
@@ -57,17 +57,10 @@ final class Sight {
 
     /** What the change looks like; null for nothing. */
     @Nullable EventType of(Change change) {
-        return isLimited()
-                ? of(change.type(), change.acl(), change.otherAcl())
-                : change.type().event();
-    }
-
-    /** @param before of a changed list, the one before it */
-    @Nullable EventType of(ChangeType type, @Nullable List<Acl> acl, @Nullable List<Acl> before) {
-        boolean shown = shows(acl);
-        if (type != ChangeType.ACL_CHANGED) {
-            return shown ? type.event() : null;
+        boolean shown = shows(change.acl());
+        if (change.type() != ChangeType.ACL_CHANGED) {
+            return shown ? change.type().event() : null;
         }
-        return shown == shows(before) ? null : shown ? EventType.CREATED : EventType.DELETED;
+        return shown == shows(change.otherAcl()) ? null : shown ? EventType.CREATED : EventType.DELETED;
     }
 }

@@ -1,5 +1,7 @@
 package io.fluxkeeper.core.watch;
 
+import io.fluxkeeper.core.znode.ZnodePath;
+import io.fluxkeeper.core.tree.ChangeType;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.protocol.EventType;
@@ -65,8 +67,20 @@ final class Subscription {
     /** The last znode shown; null for none yet. */
     @Nullable String shown;
 
-    /** {@link #shown} in UTF-8. */
-    private byte @Nullable [] shownBytes;
+    /** What is charged to the watch budget for {@link #shown}. */
+    long shownBytesCharged;
+
+    /** Whether the host reports when its items have been sent, so that they count towards the {@link SendBudget}. */
+    boolean flowControlled;
+
+    /** Whether it waits in the {@link SendBudget}. */
+    boolean awaitsRoom;
+
+    /** The size of the item for which there was no room. */
+    long bytesWanted;
+
+    /** Reserved for items that have not been emitted yet. */
+    long bytesReserved;
 
     /** Whether nothing more can be done for it before it asks for more; so it is at first. */
     boolean awaitsDemand = true;
@@ -126,29 +140,23 @@ final class Subscription {
         return !connection.congested && !awaitsDemand;
     }
 
-    /** What it is told of a change at a path that the index says is concerned; null for nothing. */
-    @Nullable EventType wanted(Change change) {
-        EventType seen = position.precedes(change.zxid(), change.ordinal()) ? sight.of(change) : null;
-        return seen != null && interest.wants(seen) ? seen : null;
+    /** Applies the filter on event types, which does not apply while the state is sent. */
+    Visibility filtered(Visibility visibility) {
+        EventType event = visibility.event();
+        return event == null || showing || interest.wants(event) ? visibility : Visibility.HIDDEN;
     }
 
-    /** Of the change that the reader is at. While the state is shown, what is not shown yet is not missed. */
-    @Nullable EventType wanted(BlockReader change) {
-        int at = change.pathAt();
-        int length = change.pathLength();
-        if (!interest.covers(change.bytes(), at, length)) {
-            return null;
+    /**
+     * The znode whose ACL would hide a change from this client if ACLs were enforced; null for none.
+     *
+     * @param acls along the path of the change
+     */
+    @Nullable ZnodePath deniedInDryRun(Change change, PathAcls acls) {
+        if (!trial.shows(change.acl())) {
+            return change.path();
         }
-        if (showing) {
-            boolean shownBefore = shownBytes != null && Interest.compare(change.bytes(), at, length, shownBytes) <= 0;
-            return shownBefore ? change.seenBy(sight) : null;
-        }
-        EventType seen = change.seenBy(sight);
-        return seen != null && interest.wants(seen) ? seen : null;
-    }
-
-    void shown(@Nullable String path) {
-        shown = path;
-        shownBytes = path == null ? null : path.getBytes(StandardCharsets.UTF_8);
+        String path = change.path().value();
+        int denied = acls.firstDenied(interest.path().value().length(), trial::shows);
+        return denied < path.length() ? new ZnodePath(path.substring(0, denied)) : null;
     }
 }

@@ -8,7 +8,9 @@ import java.util.List;
 
 /** Where watches put what they have to say. */
 public interface WatchOutput {
-    void emit(long subscription, List<WatchItem> items);
+    void emit(long connection, long subscription, List<WatchItem> items);
+
+    void closeConnection(long connection, String reason);
 
     void end(long subscription, ServerReply.Refused why);
 

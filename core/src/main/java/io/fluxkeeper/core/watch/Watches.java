@@ -1,5 +1,8 @@
 package io.fluxkeeper.core.watch;
 
+import io.fluxkeeper.core.memory.MemoryBudgets;
+import io.fluxkeeper.core.znode.AccessRules;
+import io.fluxkeeper.core.memory.FairShare;
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ApiCodec;
@@ -39,13 +42,17 @@ public final class Watches {
     /** Bookmarks of a connection in the time between two of one watch. */
     private static final int BOOKMARKS_MAX = 1_000;
 
+    /** The part of the path at which an observation pauses that is covered by the fixed price of a watch. */
+    private static final int SHOWN_BYTES_FREE = 256;
+
     private final Bounds bounds;
+    private final SendBudget sendBudget;
     private final WatchOutput output;
     private final InterestIndex interest = new InterestIndex();
     private final ChangePages pages;
     private final Map<Long, Subscription> byId = new HashMap<>();
 
-    /** Those with subscriptions, and those that are congested. */
+    /** Those with subscriptions or unsent items, and those that are congested. */
     private final Map<Long, Connection> connections = new HashMap<>();
 
     /** Cursors that may be sent something, in the order they asked. */
@@ -75,12 +82,22 @@ public final class Watches {
      * @param bookmarkTicks quiet ticks after which one gets a bookmark
      * @param stallTicks ticks without taking anything, while there may be something for it, after which one is ended
      *     with {@code SUBSCRIBER_STALLED}; 0 for never
+     * @param memory the heap for all watches of this peer
+     * @param unsentBytesMax items that have been emitted and not sent, of all connections; beyond, streams wait
+     * @param unsentStallTicks ticks after which a connection that reads nothing is closed, if streams of others wait
      */
-    public record Bounds(int subscriptionsMax, int bookmarkTicks, int stallTicks) {}
+    public record Bounds(
+            int subscriptionsMax,
+            int bookmarkTicks,
+            int stallTicks,
+            WatchBudget memory,
+            long unsentBytesMax,
+            int unsentStallTicks) {}
 
     /** @param applied what log and tree are of */
     public Watches(Bounds bounds, ChangeLog log, ZnodeTree tree, Zxid applied, WatchOutput output) {
         this.bounds = bounds;
+        this.sendBudget = new SendBudget(bounds.unsentBytesMax(), bounds.unsentStallTicks());
         this.log = log;
         this.tree = tree;
         this.applied = applied;
@@ -110,22 +127,31 @@ public final class Watches {
      * Registers a stream; nothing is sent before it asks. Its start is fixed now: {@code from}, or this moment.
      *
      * @param who everything that was proved of its client
+     * @param flowControlled whether {@link #itemsSent} will be called for its items
      */
-    public void subscribe(long connectionNumber, long id, ClientRequest.StreamRequest request, List<Identity> who) {
-        if (byId.size() >= bounds.subscriptionsMax()) {
+    public void subscribe(
+            long connectionNumber,
+            long id,
+            ClientRequest.StreamRequest request,
+            List<Identity> who,
+            boolean flowControlled) {
+        // The peer follows its user accounts as an operator, and clients must not be able to prevent that.
+        if (!FairShare.admits(bounds.subscriptionsMax(), byId.size(), sizeOf(connectionNumber), 1)
+                && !AccessRules.isSuper(who)) {
             output.end(
                     id,
                     Refused.of(
                             applied,
                             ErrorCode.LIMIT_REACHED,
-                            "this peer has " + byId.size()
-                                    + " watches, as many as it may (replica.subscriptionsMax); try another peer"));
+                            "Too many watches: this peer has " + byId.size() + " of at most " + bounds.subscriptionsMax()
+                                    + " (replica.subscriptionsMax), and the last eighth is reserved for connections with"
+                                    + " few watches. Cancel some watches, or try another peer"));
             return;
         }
         Zxid seen = request.atLeast() == null ? Zxid.ZERO : request.atLeast();
         ChangePosition from = request.from() == null ? ChangePosition.after(applied, log.history()) : request.from();
         boolean withStat = !(request instanceof ClientRequest.Watch watch) || watch.stat();
-        Connection connection = connections.computeIfAbsent(connectionNumber, Connection::new);
+        Connection connection = connection(connectionNumber);
         Subscription subscription = new Subscription(
                 id,
                 connection,
@@ -139,16 +165,21 @@ public final class Watches {
                 who,
                 Sight.of(who, request.path(), limited, tree));
         subscription.trial = trialOf(subscription);
+        subscription.flowControlled = flowControlled;
         if (request instanceof ClientRequest.Observe observe) {
             subscription.resetDue = observe.from() == null;
         }
         if (request.shown() != null) {
             subscription.showing = true;
-            subscription.shown(request.shown().value());
+            subscription.shown = request.shown().value();
         }
         byId.put(id, subscription);
         connection.subscriptions.add(subscription);
         bucketOf(subscription).add(subscription);
+    }
+
+    private Connection connection(long number) {
+        return connections.computeIfAbsent(number, created -> new Connection(created, bounds.memory()));
     }
 
     /** Whether access control lists count from now on. Whoever was shown the state is shown it anew, if it is another. */
@@ -203,6 +234,16 @@ public final class Watches {
         Connection closed = connections.remove(connection);
         if (closed != null) {
             List.copyOf(closed.subscriptions).forEach(this::remove);
+            sendBudget.close(closed.unsent);
+        }
+    }
+
+    /** The socket has taken items of that {@link ItemSize}; 0 for a part of a large one. */
+    public void itemsSent(long connectionNumber, long bytes) {
+        Connection connection = connections.get(connectionNumber);
+        if (connection != null) {
+            sendBudget.sent(connection.unsent, bytes);
+            forgetIfIdle(connection);
         }
     }
 
@@ -219,7 +260,7 @@ public final class Watches {
 
     /** While a connection is congested its subscriptions are cursors, also those it makes meanwhile. */
     public void congested(long connectionNumber, boolean congested) {
-        Connection connection = connections.computeIfAbsent(connectionNumber, Connection::new);
+        Connection connection = connection(connectionNumber);
         connection.congested = congested;
         if (!congested) {
             List<Subscription> rested = List.copyOf(connection.resting);
@@ -230,7 +271,7 @@ public final class Watches {
     }
 
     private void forgetIfIdle(Connection connection) {
-        if (connection.subscriptions.isEmpty() && !connection.congested) {
+        if (connection.subscriptions.isEmpty() && !connection.congested && connection.unsent.isSettled()) {
             connections.remove(connection.number);
         }
     }
@@ -251,16 +292,18 @@ public final class Watches {
 
     /** Whether cursors have more to read. */
     public boolean hasMoreToDo() {
-        return !catchingUp.isEmpty() && output.hasRoomForValues();
+        return (!catchingUp.isEmpty() || sendBudget.canResume()) && output.hasRoomForValues();
     }
 
     /** Lets cursors read on, up to {@code visitsMax} changes and znodes in all; those with more to read go to the end. */
     public void catchUp(int visitsMax) {
         int budget = visitsMax;
         while (budget > 0 && hasMoreToDo()) {
-            Subscription subscription = catchingUp.iterator().next();
+            Subscription resumed = sendBudget.resumeNext();
+            Subscription subscription = resumed == null ? catchingUp.iterator().next() : resumed;
             catchingUp.remove(subscription);
             budget -= readOn(subscription, Math.min(budget, visitsMax / 4 + 1));
+            sendBudget.endTurn();
         }
     }
 
@@ -281,6 +324,11 @@ public final class Watches {
     /** One tick: subscriptions whose turn it is get a bookmark if they are quiet, and end if they take nothing. */
     public void tick(long tick) {
         askForThoseAhead();
+        for (SendBudget.Account account : sendBudget.tick(tick)) {
+            output.closeConnection(
+                    account.connection,
+                    "The client does not read its watch events, and other clients are waiting for the memory");
+        }
         List<Subscription> stalled = new ArrayList<>();
         for (Subscription subscription : buckets.get((int) (tick % bounds.bookmarkTicks()))) {
             if (subscription.live) {
@@ -366,7 +414,7 @@ public final class Watches {
     }
 
     private void bookmark(Subscription subscription) {
-        if (subscription.mayBeSent() && applied.isAfter(subscription.lastSent)) {
+        if (subscription.mayBeSent() && applied.isAfter(subscription.lastSent) && sendBudget.tryReserve(subscription, ItemSize.BASE_BYTES)) {
             send(subscription, List.of(new WatchItem.Bookmark(applied, log.history())));
         }
     }
@@ -411,33 +459,84 @@ public final class Watches {
     }
 
     private void fanOut(List<Change> changes) {
-        Map<Subscription, List<Change>> concerned = new LinkedHashMap<>();
-        List<Subscription> fallenBehind = new ArrayList<>(0);
-        for (Change change : changes) {
-            interest.forEachConcernedBy(change.path(), subscription -> {
-                visits++;
-                if (!subscription.live || subscription.wanted(change) == null) {
-                    return;
-                }
-                boolean takes =
-                        subscription.demand > pendingFor(concerned, subscription) && !subscription.connection.congested;
-                Change told = !takes ? null : subscription.withData ? withData(change) : change;
-                if (told == null) {
-                    becomeCursor(subscription, new ChangePosition(change.zxid(), change.ordinal()));
-                    subscription.awaitsDemand = !takes && !subscription.connection.congested;
-                    wakeReader(subscription);
-                    fallenBehind.add(subscription);
-                } else {
-                    concerned
-                            .computeIfAbsent(subscription, s -> new ArrayList<>(2))
-                            .add(told);
-                }
-            });
-        }
-        fallenBehind.forEach(interest::remove);
-        if (!concerned.isEmpty()) {
+        FanOut fanOut = new FanOut();
+        changes.forEach(fanOut::offer);
+        if (!fanOut.concerned.isEmpty()) {
             SharedItems shared = new SharedItems(changes.size(), log.history());
-            concerned.forEach((subscription, wanted) -> sendLive(subscription, wanted, shared));
+            fanOut.concerned.forEach((subscription, wanted) -> sendLive(subscription, wanted, shared));
+        }
+    }
+
+    /** Distributes the changes of one transaction to the live subscriptions. */
+    private final class FanOut {
+        private final Map<Subscription, List<Change>> concerned = new LinkedHashMap<>();
+        private final List<Subscription> fallenBehind = new ArrayList<>(0);
+
+        /** Of the current change, once a subscription has needed them. */
+        private @Nullable PathAcls acls;
+
+        void offer(Change change) {
+            acls = null;
+            interest.forEachConcernedBy(change, subscription -> offer(change, subscription));
+            fallenBehind.forEach(interest::remove);
+            fallenBehind.clear();
+        }
+
+        private void offer(Change change, Subscription subscription) {
+            visits++;
+            Visibility visibility = visibilityOf(change, subscription);
+            if (visibility == Visibility.HIDDEN) {
+                return;
+            }
+            boolean takes =
+                    subscription.demand > pendingFor(concerned, subscription) && !subscription.connection.congested;
+            Change told = takes && visibility != Visibility.RESET ? reserved(change, subscription) : null;
+            if (told == null) {
+                becomeCursor(subscription, new ChangePosition(change.zxid(), change.ordinal()));
+                subscription.resetDue = visibility == Visibility.RESET;
+                subscription.awaitsDemand = !takes && !subscription.connection.congested;
+                wakeReader(subscription);
+                fallenBehind.add(subscription);
+                return;
+            }
+            concerned.computeIfAbsent(subscription, s -> new ArrayList<>(2)).add(told);
+            ZnodePath denied =
+                    subscription.trial.isLimited() ? subscription.deniedInDryRun(change, aclsOf(change)) : null;
+            if (denied != null) {
+                output.wouldHide(denied, subscription.who);
+            }
+        }
+
+        private Visibility visibilityOf(Change change, Subscription subscription) {
+            if (!subscription.position.precedes(change.zxid(), change.ordinal())) {
+                return Visibility.HIDDEN;
+            }
+            return subscription.filtered(
+                    subscription.sight.isLimited()
+                            ? Visibility.of(change, aclsOf(change), subscription.sight, subscription.interest)
+                            : Visibility.of(change.type().event()));
+        }
+
+        private PathAcls aclsOf(Change change) {
+            if (acls == null) {
+                acls = PathAcls.since(change, tree, log.acls());
+            }
+            return acls;
+        }
+
+        /** The change as it is sent, with room reserved for it; null if it cannot be sent now. */
+        private @Nullable Change reserved(Change change, Subscription subscription) {
+            Stat stat = change.stat();
+            long bytes = ItemSize.of(
+                    change.path().value().length(), subscription.withData && stat != null ? stat.dataLength() : 0);
+            if (!sendBudget.tryReserve(subscription, bytes)) {
+                return null;
+            }
+            Change whole = subscription.withData ? withData(change) : change;
+            if (whole == null) {
+                sendBudget.cancel(subscription, bytes);
+            }
+            return whole;
         }
     }
 
@@ -478,9 +577,6 @@ public final class Watches {
             boolean last = i == wanted.size() - 1 && subscription.live;
             Change change = wanted.get(i);
             EventType seenAs = Objects.requireNonNull(subscription.sight.of(change), "it was wanted");
-            if (!subscription.trial.shows(change.acl())) {
-                output.wouldHide(change.path(), subscription.who);
-            }
             items.add(shared.of(change, seenAs, last, subscription.withStat, subscription.withData));
         }
         send(subscription, items);
@@ -493,20 +589,41 @@ public final class Watches {
             restIfCongested(subscription);
             return 1; // its connection became congested meanwhile
         }
-        CatchUp turn = new CatchUp(log, tree, pages, subscription, applied, visitsMax);
+        CatchUp turn = new CatchUp(log, tree, pages, sendBudget, subscription, applied, visitsMax);
         CatchUp.End end = turn.run();
-        if (!turn.items().isEmpty()) {
+        if (turn.items().isEmpty()) {
+            sendBudget.settle(subscription, 0);
+        } else {
             send(subscription, turn.items());
             subscription.awaitsValues = output.holdsBack(subscription.id);
         }
         turn.onTrial().forEach(path -> output.wouldHide(path, subscription.who));
         ZnodePath tooLong = turn.tooLong();
-        if (tooLong == null) {
+        if (tooLong != null) {
+            endAt(tooLong, subscription);
+        } else if (chargeShown(subscription)) {
             goOn(subscription, end);
         } else {
-            endAt(tooLong, subscription);
+            remove(subscription);
+            output.end(
+                    subscription.id,
+                    Refused.of(applied, ErrorCode.LIMIT_REACHED, bounds.memory().exhaustedMessage()));
         }
         return Math.max(turn.visits(), 1);
+    }
+
+    /** An observation keeps the path of the last znode that it has sent, which may be far longer than its own. */
+    private static boolean chargeShown(Subscription subscription) {
+        String shown = subscription.shown;
+        long bytes = shown == null ? 0 : Math.max(0, WatchBudget.bytesOf(shown) - SHOWN_BYTES_FREE);
+        long more = bytes - subscription.shownBytesCharged;
+        if (more < 0) {
+            subscription.connection.memory.release(-more);
+        } else if (more > 0 && !subscription.connection.memory.tryCharge(more)) {
+            return false;
+        }
+        subscription.shownBytesCharged = bytes;
+        return true;
     }
 
     private void endAt(ZnodePath tooLong, Subscription subscription) {
@@ -538,6 +655,8 @@ public final class Watches {
             isOfAnotherHistory(subscription);
         } else if (end == CatchUp.End.AWAITS_DEMAND) {
             subscription.awaitsDemand = true;
+        } else if (end == CatchUp.End.AWAITS_ROOM && !subscription.awaitsValues) {
+            sendBudget.block(subscription);
         }
     }
 
@@ -548,7 +667,7 @@ public final class Watches {
     }
 
     private void wakeReader(Subscription subscription) {
-        if (subscription.awaitsValues) {
+        if (subscription.awaitsValues || subscription.awaitsRoom) {
             return;
         }
         if (subscription.mayRead()) {
@@ -575,7 +694,8 @@ public final class Watches {
         subscription.demand -= items.size();
         subscription.lastSent = items.get(items.size() - 1).zxid();
         subscription.timesFoundStalled = 0;
-        output.emit(subscription.id, items);
+        sendBudget.settle(subscription, ItemSize.of(items));
+        output.emit(subscription.connection.number, subscription.id, items);
     }
 
     private void remove(Subscription subscription) {
@@ -587,6 +707,9 @@ public final class Watches {
         pages.leave(subscription);
         Connection connection = subscription.connection;
         connection.resting.remove(subscription);
+        sendBudget.unblock(subscription);
+        connection.memory.release(subscription.shownBytesCharged);
+        subscription.shownBytesCharged = 0;
         if (connection.subscriptions.remove(subscription)) {
             forgetIfIdle(connection);
         }

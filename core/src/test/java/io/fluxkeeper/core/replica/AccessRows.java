@@ -193,8 +193,9 @@ final class AccessRows {
                     true,
                     null,
                     null);
-            row("watch a change, " + scope, NONE, READS, s -> s.shows(watch.apply(s), set(s)));
-            row("watch a deletion, " + scope, NONE, READS, s -> s.shows(watch.apply(s), delete(s)));
+            List<Integer> ofParent = scope == WatchScope.ZNODE ? NONE : READS;
+            row("watch a change, " + scope, ofParent, READS, s -> s.shows(watch.apply(s), set(s)));
+            row("watch a deletion, " + scope, ofParent, READS, s -> s.shows(watch.apply(s), delete(s)));
         }
         row(
                 "persistent watch",
@@ -208,7 +209,7 @@ final class AccessRows {
                 s -> s.tells(new LineRequest.Watch(Subject.PERSISTENT, s.parent.value()), delete(s)));
         row(
                 "recursive watch",
-                NONE,
+                READS,
                 READS,
                 s -> s.tells(new LineRequest.Watch(Subject.RECURSIVE, s.parent.value()), delete(s)));
         row(

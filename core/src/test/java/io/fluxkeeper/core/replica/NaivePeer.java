@@ -26,6 +26,7 @@ final class NaivePeer {
     static final int EPHEMERALS_MAX = 1;
 
     final NaiveTree tree = new NaiveTree();
+    final NaiveHistory history = new NaiveHistory();
     int version;
     boolean enforced;
     Zxid applied = Zxid.ZERO;

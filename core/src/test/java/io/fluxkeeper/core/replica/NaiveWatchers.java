@@ -1,5 +1,7 @@
 package io.fluxkeeper.core.replica;
 
+import java.util.Comparator;
+import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.core.tree.ChangeType;
 import io.fluxkeeper.core.tree.NaiveTree;
 import io.fluxkeeper.core.watch.Registrations.Subject;
@@ -24,6 +26,9 @@ final class NaiveWatchers {
     private final Set<Watch> watches = new LinkedHashSet<>();
     private final Map<Long, List<Identity>> known = new HashMap<>();
     private final TreeMap<Long, List<WatchedEvent>> told = new TreeMap<>();
+
+    /** Of the current change in the history. */
+    private int index;
 
     NaiveWatchers(NaivePeer peer) {
         this.peer = peer;
@@ -57,7 +62,9 @@ final class NaiveWatchers {
 
     /** The last transaction of the model was carried out. */
     void applied() {
+        index = peer.history.entries.size() - peer.tree.events.size() - 1;
         for (NaiveTree.Event event : peer.tree.events) {
+            index++;
             String path = event.path();
             String above = path.substring(0, Math.max(1, path.lastIndexOf('/')));
             switch (event.type()) {
@@ -74,15 +81,25 @@ final class NaiveWatchers {
         }
     }
 
+    private boolean mayListDown(ZnodePath top, List<Identity> who) {
+        ZnodePath closed = peer.history.closedAncestor(index, top, acl -> peer.access(who).isListed(acl, Acl.READ));
+        if (closed != null && !peer.enforced) {
+            peer.lacks("READ on " + closed);
+        }
+        return closed == null || !peer.enforced;
+    }
+
     /** @param once what is used up by it, whether or not its client may know of the change */
     private void tell(Kind kind, String path, @Nullable List<Acl> acl, Set<Subject> once) {
         Set<Long> concerned = new LinkedHashSet<>();
+        Map<Long, ZnodePath> deepestRecursive = new HashMap<>();
         for (Watch watch : List.copyOf(watches)) {
             boolean used = watch.path.equals(path) && once.contains(watch.subject);
-            boolean stays = watch.subject == Subject.PERSISTENT && watch.path.equals(path)
-                    || watch.subject == Subject.RECURSIVE
-                            && kind != Kind.CHILDREN_CHANGED
-                            && (path + "/").startsWith(watch.path.equals("/") ? "/" : watch.path + "/");
+            boolean stays = watch.subject == Subject.PERSISTENT && watch.path.equals(path);
+            ZnodePath top = ZnodePath.of(watch.path);
+            if (watch.subject == Subject.RECURSIVE && kind != Kind.CHILDREN_CHANGED && top.contains(ZnodePath.of(path))) {
+                deepestRecursive.merge(watch.connection, top, (a, b) -> a.contains(b) ? b : a);
+            }
             if (used) {
                 watches.remove(watch);
             }
@@ -90,6 +107,11 @@ final class NaiveWatchers {
                 concerned.add(watch.connection);
             }
         }
+        deepestRecursive.forEach((connection, top) -> {
+            if (!concerned.contains(connection) && mayListDown(top, known.get(connection))) {
+                concerned.add(connection);
+            }
+        });
         for (long connection : concerned) {
             if (peer.access(known.get(connection)).may(acl, Acl.READ)) {
                 peer.lacks(peer.lackOf(path, acl, known.get(connection)));

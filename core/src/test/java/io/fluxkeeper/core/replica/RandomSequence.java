@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.replica;
 
+import io.fluxkeeper.core.protocol.ChangePosition;
 import static io.fluxkeeper.core.replica.RandomOperations.ANNA;
 import static io.fluxkeeper.core.replica.RandomOperations.BERT;
 import static io.fluxkeeper.core.replica.RandomOperations.CARL;
@@ -83,7 +84,6 @@ final class RandomSequence {
         final long id;
         final NaiveStream expected;
         final List<String> got = new ArrayList<>();
-        long asked;
 
         Subscriber(long id, NaiveStream expected) {
             this.id = id;
@@ -355,13 +355,17 @@ final class RandomSequence {
     }
 
     private void subscribe(Client client) {
-        ZnodePath path = ZnodePath.of(operations.path());
+        ZnodePath path = ZnodePath.of(random.nextInt(4) == 0 ? "/" : operations.path());
+        List<NaiveHistory.Entry> past = model.history.entries;
+        ChangePosition from = past.isEmpty() || random.nextBoolean()
+                ? null
+                : ChangePosition.after(past.get(random.nextInt(past.size())).zxid());
         boolean data = random.nextBoolean();
         WatchScope scope = WatchScope.values()[random.nextInt(3)];
         Set<EventType> types = random.nextBoolean() ? null : Set.of(EventType.values()[random.nextInt(3)]);
         ClientRequest.StreamRequest request = random.nextBoolean()
                 ? new ClientRequest.Observe(path, null, null, null, data, null, null)
-                : new ClientRequest.Watch(path, scope, null, types, null, null, data, true, null, null);
+                : new ClientRequest.Watch(path, scope, null, types, from, null, data, true, null, null);
         Subscriber subscriber = new Subscriber(
                 ++lastNumber, new NaiveStream(model, client.connection, request, List.copyOf(client.who)));
         subscribers.add(subscriber);
@@ -371,15 +375,14 @@ final class RandomSequence {
 
     /** It asks for some more, and gets what there is of it, now or later. */
     private void take(Subscriber subscriber, long items) {
-        subscriber.asked += items;
+        subscriber.expected.demand(items);
         harness.drain(new ReplicaInput.Demanded(subscriber.id, items));
         told();
     }
 
     private void takeAll(Subscriber subscriber) {
-        long missing = subscriber.expected.items.size() - subscriber.asked;
-        if (missing > 0) {
-            take(subscriber, missing);
+        while (subscriber.expected.awaitsDemand()) {
+            take(subscriber, 1);
         }
     }
 
@@ -459,8 +462,9 @@ final class RandomSequence {
 
     /** The model has carried out a transaction. */
     private void changed() {
+        model.history.add(model.applied, model.tree.events);
         watchers.applied();
-        subscribers.forEach(subscriber -> subscriber.expected.applied());
+        subscribers.forEach(subscriber -> subscriber.expected.advance());
         model.tree.events.clear();
     }
 
@@ -507,14 +511,13 @@ final class RandomSequence {
     private void told() {
         TreeMap<Long, List<WatchedEvent>> events = new TreeMap<>();
         for (ReplicaEffect.TellEvent told : harness.asked(ReplicaEffect.TellEvent.class)) {
-            events.computeIfAbsent(told.connection(), c -> new ArrayList<>()).add(told.event());
+            told.events().forEach(events.computeIfAbsent(told.connection(), c -> new ArrayList<>())::add);
         }
         assertThat(events).isEqualTo(watchers.take());
         for (ReplicaEffect.Emit emit : harness.asked(ReplicaEffect.Emit.class)) {
             for (Subscriber subscriber : subscribers) {
                 if (subscriber.id == emit.subscription()) {
                     for (WatchItem item : emit.items()) {
-                        model.lacks(subscriber.expected.lacks.get(subscriber.got.size()));
                         subscriber.got.add(Told.text(item));
                     }
                 }
@@ -522,10 +525,9 @@ final class RandomSequence {
         }
         for (Subscriber subscriber : subscribers) {
             List<WatchItem> expected = subscriber.expected.items;
-            int due = (int) Math.min(subscriber.asked, expected.size());
             assertThat(subscriber.got)
                     .as("%s", subscriber.expected)
-                    .isEqualTo(expected.subList(0, due).stream().map(Told::text).toList());
+                    .isEqualTo(expected.stream().map(Told::text).toList());
         }
         assertThat(harness.asked(ReplicaEffect.WouldRefuse.class))
                 .extracting(ReplicaEffect.WouldRefuse::what)

@@ -398,8 +398,8 @@ class ReplicaTest {
                         Refused.of(
                                 Zxid.ZERO,
                                 ErrorCode.LIMIT_REACHED,
-                                "this peer has 1 watches, as many as it may (replica.subscriptionsMax);"
-                                        + " try another peer")));
+                                "Too many watches: this peer has 1 of at most 1 (replica.subscriptionsMax), and the last eighth is"
+ + " reserved for connections with few watches. Cancel some watches, or try another peer")));
     }
 
     @Test

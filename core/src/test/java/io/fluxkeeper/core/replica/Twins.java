@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.replica;
 
+import io.fluxkeeper.core.protocol.ChangePosition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.SessionId;
@@ -202,7 +203,7 @@ final class Twins {
                             ZnodePath.of(path), closedList(rights(tree.get(path).acl())), -1);
         }
         return tree.get(secret.value()) == null
-                ? new Operation.Create(secret.value(), null, null, closedList())
+                ? new Operation.Create(secret.value(), null, null, random.nextBoolean() ? null : closedList())
                 : new Operation.Delete(secret, -1);
     }
 
@@ -416,9 +417,11 @@ final class Twins {
     private void subscribes() {
         ZnodePath path = ZnodePath.of(operations.path());
         long id = ++lastNumber;
+        ChangePosition from = random.nextBoolean() ? null : ChangePosition.after(Zxid.ZERO);
+        WatchScope scope = random.nextInt(3) == 0 ? WatchScope.CHILDREN : WatchScope.SUBTREE;
         ClientRequest.StreamRequest request = random.nextBoolean()
                 ? new ClientRequest.Observe(path, null, null, null, true, null, null)
-                : new ClientRequest.Watch(path, WatchScope.SUBTREE, null, null, null, null, true, true, null, null);
+                : new ClientRequest.Watch(path, scope, null, null, from, null, true, true, null, null);
         trace.add(id + " is " + request);
         drain(peer -> peer.drain(
                 new ReplicaInput.Subscribed(nativeConnection, id, request, SPY),

@@ -67,6 +67,7 @@ final class ClientWatch {
     /** What asks for it, or for the rest of it. */
     ClientRequest.StreamRequest request(@Nullable SessionId session, @Nullable Zxid seen) {
         this.seen = seen == null ? Zxid.ZERO : seen;
+        stream.comesFromPeerAt(this.seen);
         ZnodePath top = ZnodePath.of(path);
         return observes
                 ? new ClientRequest.Observe(top, null, position, shown, true, session, seen)

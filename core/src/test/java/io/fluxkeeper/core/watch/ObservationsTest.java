@@ -54,7 +54,7 @@ class ObservationsTest {
                 7,
                 1,
                 new ClientRequest.Observe(ZnodePath.of("/a"), 1, null, null, false, null, null),
-                List.of(Identity.ANYONE));
+                List.of(Identity.ANYONE), false);
         scene.demand(1, 100);
         scene.sets("/a/b/c", "1");
         scene.sets("/a/b", "1");
@@ -98,7 +98,7 @@ class ObservationsTest {
         scene.watches.cancel(1);
         scene.sets("/a/1", "x");
         scene.deletes("/a/2");
-        scene.watches.subscribe(8, 2, restBehindA1(null), List.of(Identity.ANYONE));
+        scene.watches.subscribe(8, 2, restBehindA1(null), List.of(Identity.ANYONE), false);
         scene.demand(2, 100);
         assertThat(story(2)).containsExactly("started", "DATA_CHANGED /a/1", "/a/3", "exact");
     }
@@ -122,7 +122,7 @@ class ObservationsTest {
                 7,
                 1,
                 new ClientRequest.Observe(ZnodePath.of("/a"), null, null, null, true, null, Zxid.of(1, 3)),
-                List.of(Identity.ANYONE));
+                List.of(Identity.ANYONE), false);
         scene.demand(1, 100);
         scene.sets("/a", "2");
         scene.catchUp();
@@ -137,7 +137,7 @@ class ObservationsTest {
     @Test
     void theRestOfAStateIsNotShownFromOneOlderThanWhatTheClientHasSeenEither() {
         scene.creates("/a", "/a/1", "/a/2");
-        scene.watches.subscribe(7, 1, restBehindA1(Zxid.of(1, 3)), List.of(Identity.ANYONE));
+        scene.watches.subscribe(7, 1, restBehindA1(Zxid.of(1, 3)), List.of(Identity.ANYONE), false);
         scene.demand(1, 100);
         scene.sets("/a/1", "2");
         scene.catchUp();
@@ -253,7 +253,7 @@ class ObservationsTest {
                 if (random.nextInt(20) == 0) {
                     each.watches.cancel(id++);
                     seen = 0;
-                    each.watches.subscribe(7, id, copy.request(), List.of(Identity.ANYONE));
+                    each.watches.subscribe(7, id, copy.request(), List.of(Identity.ANYONE), false);
                 }
                 each.watches.demand(id, random.nextInt(4));
                 each.watches.catchUp(1 + random.nextInt(5));

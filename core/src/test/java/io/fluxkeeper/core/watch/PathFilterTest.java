@@ -56,7 +56,7 @@ class PathFilterTest {
     /** What 300 watches, each of a znode, cost that come back behind 2,000 changes of which each concerns one of them. */
     @Test
     void thousandsOfCursorsDoNotGoThroughTheSameChangesOneByOne() {
-        WatchScene scene = new WatchScene(new Watches.Bounds(10_000, 20, 0), 100_000, 1 << 24);
+        WatchScene scene = new WatchScene(WatchScene.bounds(10_000, 20, 0), 100_000, 1 << 24);
         for (int i = 0; i < CHANGES; i++) {
             scene.happens("/a/" + i);
         }

@@ -1,5 +1,7 @@
 package io.fluxkeeper.core.watch;
 
+import java.util.Set;
+import java.util.LinkedHashSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.SemanticsVersion;
@@ -35,7 +37,9 @@ final class WatchScene implements WatchOutput, ChangeLog.Sink {
     static final int BOOKMARK_TICKS = 4;
     static final int STALL_TICKS = 40;
     static final int SUBSCRIPTIONS_MAX = 100;
-    static final Watches.Bounds BOUNDS = new Watches.Bounds(SUBSCRIPTIONS_MAX, BOOKMARK_TICKS, STALL_TICKS);
+    static final long UNSENT_BYTES_MAX = 8 << 20;
+    static final int UNSENT_STALL_TICKS = 10;
+    static final Watches.Bounds BOUNDS = bounds(SUBSCRIPTIONS_MAX, BOOKMARK_TICKS, STALL_TICKS);
     static final ChangeLog.Hash NO_HASH = (key, bytes, from, length) -> length;
 
     final Map<Long, List<WatchItem>> got = new HashMap<>();
@@ -48,6 +52,11 @@ final class WatchScene implements WatchOutput, ChangeLog.Sink {
     @Nullable Zxid serviceIsAt;
 
     final Map<Long, Refused> ended = new HashMap<>();
+    final Set<Long> closed = new LinkedHashSet<>();
+
+    /** The size of the items emitted to each connection, until a test takes it. */
+    final Map<Long, Long> unsent = new HashMap<>();
+
     final TreeMap<String, byte[]> rows = new TreeMap<>();
     final ChangeLog log;
     final ZnodeTree tree = ZnodeTree.withBuiltIns();
@@ -79,8 +88,18 @@ final class WatchScene implements WatchOutput, ChangeLog.Sink {
         watches = new Watches(bounds, log, tree, as.last(), this);
     }
 
+    static Watches.Bounds bounds(int subscriptionsMax, int bookmarkTicks, int stallTicks) {
+        return new Watches.Bounds(subscriptionsMax, bookmarkTicks, stallTicks, WatchBudget.ofDefaultSize(), UNSENT_BYTES_MAX, UNSENT_STALL_TICKS);
+    }
+
     @Override
-    public void emit(long subscription, List<WatchItem> items) {
+    public void closeConnection(long connection, String reason) {
+        closed.add(connection);
+    }
+
+    @Override
+    public void emit(long connection, long subscription, List<WatchItem> items) {
+        unsent.merge(connection, ItemSize.of(items), Long::sum);
         emits++;
         got.computeIfAbsent(subscription, s -> new ArrayList<>())
                 .addAll(items.stream()
@@ -171,7 +190,7 @@ final class WatchScene implements WatchOutput, ChangeLog.Sink {
                 7,
                 id,
                 new ClientRequest.Watch(ZnodePath.of(path), scope, null, null, from, null, false, true, null, null),
-                List.of(Identity.ANYONE));
+                List.of(Identity.ANYONE), false);
     }
 
     static ClientRequest.Watch watchOf(String path, WatchScope scope) {
@@ -183,7 +202,7 @@ final class WatchScene implements WatchOutput, ChangeLog.Sink {
                 7,
                 id,
                 new ClientRequest.Observe(ZnodePath.of(path), null, null, null, true, null, null),
-                List.of(Identity.ANYONE));
+                List.of(Identity.ANYONE), false);
     }
 
     void demand(long id, long items) {

@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.watch;
 
+import io.fluxkeeper.core.memory.FairShare;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.Zxid;
@@ -52,9 +53,9 @@ class WatchesTest {
             each.watch(4, "/", WatchScope.SUBTREE, null);
             each.watch(5, "/", WatchScope.CHILDREN, null);
             each.watch(6, "/", WatchScope.ZNODE, null);
-            each.watches.subscribe(7, 7, subtree("/a", 1), List.of(Identity.ANYONE));
-            each.watches.subscribe(7, 8, subtree("/", 0), List.of(Identity.ANYONE));
-            each.watches.subscribe(7, 9, subtree("/", 2), List.of(Identity.ANYONE));
+            each.watches.subscribe(7, 7, subtree("/a", 1), List.of(Identity.ANYONE), false);
+            each.watches.subscribe(7, 8, subtree("/", 0), List.of(Identity.ANYONE), false);
+            each.watches.subscribe(7, 9, subtree("/", 2), List.of(Identity.ANYONE), false);
             if (later) {
                 each.happens("/", "/a", "/a/b", "/a/b/c", "/ab", "/b");
             }
@@ -79,8 +80,8 @@ class WatchesTest {
     @Test
     void onlyTheTypesAskedForComeLiveAndLater() {
         Set<EventType> types = Set.of(EventType.CREATED, EventType.DELETED);
-        scene.watches.subscribe(7, 1, watch("/", types, true, true), List.of(Identity.ANYONE));
-        scene.watches.subscribe(7, 2, watch("/", types, true, true), List.of(Identity.ANYONE));
+        scene.watches.subscribe(7, 1, watch("/", types, true, true), List.of(Identity.ANYONE), false);
+        scene.watches.subscribe(7, 2, watch("/", types, true, true), List.of(Identity.ANYONE), false);
         scene.demand(1, 100);
         scene.creates("/a");
         scene.sets("/a", "1");
@@ -95,10 +96,10 @@ class WatchesTest {
 
     @Test
     void dataAndStatComeToWhomAskedForThem() {
-        scene.watches.subscribe(7, 1, watch("/", null, true, true), List.of(Identity.ANYONE));
-        scene.watches.subscribe(7, 2, watch("/", null, false, false), List.of(Identity.ANYONE));
-        scene.watches.subscribe(7, 3, watch("/", null, true, true), List.of(Identity.ANYONE));
-        scene.watches.subscribe(7, 4, watch("/", null, false, false), List.of(Identity.ANYONE));
+        scene.watches.subscribe(7, 1, watch("/", null, true, true), List.of(Identity.ANYONE), false);
+        scene.watches.subscribe(7, 2, watch("/", null, false, false), List.of(Identity.ANYONE), false);
+        scene.watches.subscribe(7, 3, watch("/", null, true, true), List.of(Identity.ANYONE), false);
+        scene.watches.subscribe(7, 4, watch("/", null, false, false), List.of(Identity.ANYONE), false);
         scene.demand(1, 10);
         scene.demand(2, 10);
         scene.creates("/a");
@@ -115,8 +116,8 @@ class WatchesTest {
     @Test
     void whatManyWantInTheSameFormIsOneObjectWhichIsThenEncodedOnce() {
         for (long id = 1; id <= 2; id++) {
-            scene.watches.subscribe(7, id, watch("/", null, true, true), List.of(Identity.ANYONE));
-            scene.watches.subscribe(7, id + 2, watch("/", null, false, false), List.of(Identity.ANYONE));
+            scene.watches.subscribe(7, id, watch("/", null, true, true), List.of(Identity.ANYONE), false);
+            scene.watches.subscribe(7, id + 2, watch("/", null, false, false), List.of(Identity.ANYONE), false);
         }
         for (long id = 1; id <= 4; id++) {
             scene.demand(id, 10);
@@ -174,7 +175,7 @@ class WatchesTest {
                 1,
                 new ClientRequest.Watch(
                         ZnodePath.ROOT, WatchScope.SUBTREE, null, null, null, null, false, true, null, Zxid.of(1, 3)),
-                List.of(Identity.ANYONE));
+                List.of(Identity.ANYONE), false);
         scene.demand(1, 100);
         scene.happens("/2");
         scene.happens("/3");
@@ -231,13 +232,19 @@ class WatchesTest {
     }
 
     @Test
-    void moreSubscriptionsThanAllowedAreRefused() {
-        for (long id = 1; id <= WatchScene.SUBSCRIPTIONS_MAX + 1; id++) {
+    void oneConnectionCannotTakeAllSubscriptionsAndNobodyButOperatorsGetsMore() {
+        for (long id = 1; id <= WatchScene.SUBSCRIPTIONS_MAX; id++) {
             scene.watch(id, "/", WatchScope.ZNODE, null);
         }
-        assertThat(scene.ended.get(101L).code()).isEqualTo(ErrorCode.LIMIT_REACHED);
-        assertThat(scene.ended.get(101L).message())
-                .isEqualTo("this peer has 100 watches, as many as it may (replica.subscriptionsMax); try another peer");
+        assertThat(scene.watches.sizeOf(7)).isEqualTo(FairShare.unreserved(WatchScene.SUBSCRIPTIONS_MAX));
+        for (long id = 101; id <= 200; id++) {
+            scene.watches.subscribe(id, id, watchOf("/", WatchScope.ZNODE), List.of(Identity.ANYONE), false);
+        }
+        assertThat(scene.watches.size()).isEqualTo(WatchScene.SUBSCRIPTIONS_MAX);
+        assertThat(scene.ended.get(200L).code()).isEqualTo(ErrorCode.LIMIT_REACHED);
+        assertThat(scene.ended.get(200L).message()).contains("100 of at most 100 (replica.subscriptionsMax)");
+        scene.watches.subscribe(201, 201, watchOf("/", WatchScope.ZNODE), List.of(Identity.SUPER), false);
+        assertThat(scene.ended).doesNotContainKey(201L);
     }
 
     @Test
@@ -285,7 +292,7 @@ class WatchesTest {
 
     /** Look-ups of a path, and subscriptions met. */
     private static List<Long> costOfAWrite(int subscriptions) {
-        WatchScene crowded = new WatchScene(new Watches.Bounds(subscriptions, 20, 0), 10_000, 1 << 24);
+        WatchScene crowded = new WatchScene(WatchScene.bounds(subscriptions, 20, 0), 10_000, 1 << 24);
         for (long id = 1; id <= subscriptions; id++) {
             ZnodePath path = ZnodePath.of("/elsewhere/" + id);
             crowded.watches.subscribe(
@@ -294,7 +301,7 @@ class WatchesTest {
                     id % 3 == 0
                             ? subtree("/", 1) // above the write, but not so far down
                             : watchOf(path, id % 3 == 1 ? WatchScope.ZNODE : WatchScope.CHILDREN),
-                    List.of(Identity.ANYONE));
+                    List.of(Identity.ANYONE), false);
             crowded.watches.demand(id, 10);
         }
         crowded.catchUp();
@@ -306,7 +313,7 @@ class WatchesTest {
 
     @Test
     void aWriteMeetsOnlyTheSubscriptionsItConcerns() {
-        WatchScene crowded = new WatchScene(new Watches.Bounds(20_000, 20, 0), 10_000, 1 << 24);
+        WatchScene crowded = new WatchScene(WatchScene.bounds(20_000, 20, 0), 10_000, 1 << 24);
         for (long id = 1; id <= 10_000; id++) {
             crowded.watch(id, "/elsewhere/" + id, WatchScope.SUBTREE, null);
             crowded.demand(id, 10);
@@ -368,7 +375,7 @@ class WatchesTest {
     void theBookmarksOfAConnectionAreBoundedAndEachOfItsWatchesHasItsTurn() {
         int watches = 5_000;
         WatchScene crowded = new WatchScene(
-                new Watches.Bounds(watches, WatchScene.BOOKMARK_TICKS, WatchScene.STALL_TICKS), 10_000, 1 << 24);
+                WatchScene.bounds(watches, WatchScene.BOOKMARK_TICKS, WatchScene.STALL_TICKS), 10_000, 1 << 24);
         for (long id = 0; id < watches; id++) {
             crowded.watch(id, "/a/" + id, WatchScope.ZNODE, null);
             crowded.demand(id, 100);

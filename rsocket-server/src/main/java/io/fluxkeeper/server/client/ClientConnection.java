@@ -1,5 +1,8 @@
 package io.fluxkeeper.server.client;
 
+import java.util.List;
+import io.fluxkeeper.core.watch.ItemSize;
+import io.fluxkeeper.core.protocol.WatchItem;
 import io.fluxkeeper.core.protocol.MalformedRequestException;
 import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
@@ -116,6 +119,11 @@ final class ClientConnection implements RSocket, FrontConnection {
         } finally {
             payload.release();
         }
+    }
+
+    @Override
+    public void dropped(List<WatchItem> items) {
+        connection.sentItems.track(ItemSize.of(items), () -> {});
     }
 
     void congested(boolean congested) {

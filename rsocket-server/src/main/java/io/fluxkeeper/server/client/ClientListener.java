@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.client;
 
+import io.fluxkeeper.core.watch.WatchBudget;
 import io.fluxkeeper.server.front.ClientLimits;
 import io.fluxkeeper.server.front.FrontServices;
 import io.fluxkeeper.server.front.UnfinishedBytes;
@@ -50,10 +51,13 @@ public final class ClientListener {
      * @param loops the event loops to run on; the caller's to dispose of, after {@link Listening#stop}
      */
     public ClientListener(FrontServices front, PeerMeters meters, LoopResources loops) {
-        ClientLimits limits = front.limits();
-        WatchRoom watchRoom = new WatchRoom(limits.watchBytesMax());
+        this(front, new WatchBudget(front.limits().watchBytesMax()), meters, loops);
+    }
+
+    /** @param watchBudget shared with the replica, which charges the watches of ZooKeeper's port */
+    public ClientListener(FrontServices front, WatchBudget watchBudget, PeerMeters meters, LoopResources loops) {
         this.services =
-                new ClientServices(front, watchRoom, new LoopEncoders(), new ClientMetrics(meters, front, watchRoom));
+                new ClientServices(front, watchBudget, new LoopEncoders(), new ClientMetrics(meters, front, watchBudget));
         this.loops = loops;
     }
 

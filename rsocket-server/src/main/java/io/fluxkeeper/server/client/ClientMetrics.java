@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.client;
 
+import io.fluxkeeper.core.watch.WatchBudget;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
@@ -24,7 +25,7 @@ final class ClientMetrics {
     private final Counter closedForUnfinishedBytes;
     private final Counter watchItems;
 
-    ClientMetrics(PeerMeters meters, FrontServices front, WatchRoom watchRoom) {
+    ClientMetrics(PeerMeters meters, FrontServices front, WatchBudget watchBudget) {
         this.meters = meters;
         this.requests = new RequestTimers(meters);
         this.closedBeforeSetup =
@@ -43,7 +44,7 @@ final class ClientMetrics {
         gauge("unread.bytes", front.unread()::counted, "Memory of responses that clients have not read");
 gauge("unfinished.bytes", front.unfinished()::counted, "Bytes held by frames that have not come whole yet");
         gauge("subscriptions", front.port()::subscriptions, "Watches");
-        gauge("watch.bytes", watchRoom::taken, "Bytes that watches take of the heap, about");
+        gauge("watch.bytes", watchBudget::used, "Bytes that watches take of the heap, about");
     }
 
     /** How long the journal took of late. */

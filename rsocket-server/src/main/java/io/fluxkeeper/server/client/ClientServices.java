@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.client;
 
+import io.fluxkeeper.core.watch.WatchBudget;
 import io.fluxkeeper.core.protocol.MalformedRequestException;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.server.front.ClientLimits;
@@ -10,7 +11,7 @@ import io.fluxkeeper.server.front.UnfinishedBytes;
 import org.jspecify.annotations.Nullable;
 
 /** What the connections of a listener share. */
-record ClientServices(FrontServices front, WatchRoom watchRoom, LoopEncoders encoders, ClientMetrics metrics) {
+record ClientServices(FrontServices front, WatchBudget watchBudget, LoopEncoders encoders, ClientMetrics metrics) {
     FrontPort port() {
         return front.port();
     }

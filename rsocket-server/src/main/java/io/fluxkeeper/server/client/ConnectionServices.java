@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.client;
 
+import java.time.Duration;
 import io.fluxkeeper.core.protocol.ApiCodec;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
@@ -45,6 +46,7 @@ final class ConnectionServices {
     final UnsentBytes unsent;
     final Admission.Ticket ticket;
     final Outbox outbox;
+    final SentItemsReporter sentItems;
     final ReplicaLane lane;
     final MessageEncoder encoder;
     final ApiCodec codec;
@@ -74,6 +76,8 @@ final class ConnectionServices {
                 .trail("fluxkeeper", (InetSocketAddress) channel.remoteAddress(), identities::known);
         this.unsent = unsent;
         this.outbox = listener.port().outboxOf(channel.eventLoop());
+        this.sentItems = new SentItemsReporter(channel, unsent, outbox, bytes -> tellAtOnce(new ReplicaInput.ItemsSent(number, bytes)));
+        unsent.reportTo(sentItems);
         this.lane = new ReplicaLane(channel.eventLoop(), listener.front().mailbox(), () -> {});
         this.encoder = listener.encoders().of(channel.eventLoop());
         this.codec = codec;
@@ -150,7 +154,8 @@ final class ConnectionServices {
             closing = true;
             flush();
             gate.sendErrorAndClose(new ConnectionCloseException(reason));
-            FrontPort.cutOffLater(channel, FrontPort.GOODBYE);
+            // A client that is not reading will not read the reason, and others may be waiting for its buffers.
+            FrontPort.cutOffLater(channel, sentItems.isStalled() ? Duration.ZERO : FrontPort.GOODBYE);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.client;
 
+import io.fluxkeeper.core.watch.WatchBudget;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
@@ -14,10 +15,12 @@ import org.jspecify.annotations.Nullable;
 final class StreamDesk {
     final ConnectionServices connection;
     private final ClientServices listener;
+    private final WatchBudget.Account memory;
 
     StreamDesk(ConnectionServices connection) {
         this.connection = connection;
         this.listener = connection.listener;
+        this.memory = listener.watchBudget().newAccount();
     }
 
     /** Starts a watch by itself. @return the refusal, if any */
@@ -37,12 +40,8 @@ final class StreamDesk {
             listener.metrics().answered(watch.route, turnedAway, watch.startNanos);
             return turnedAway;
         }
-        WatchRoom room = listener.watchRoom();
-        if (!room.take(watch.heapBytes())) {
-            ServerReply.Refused refused = Refusal.because(
-                    ErrorCode.LIMIT_REACHED,
-                    "the watches of this peer have used up their share of its memory, " + room.max()
-                            + " bytes (limits.watchBytesMax); end some, or try another peer");
+        if (!memory.tryCharge(watch.heapBytes())) {
+            ServerReply.Refused refused = Refusal.because(ErrorCode.LIMIT_REACHED, listener.watchBudget().exhaustedMessage());
             listener.metrics().answered(watch.route, refused, watch.startNanos);
             return refused;
         }
@@ -66,7 +65,7 @@ final class StreamDesk {
 
     private ReplicaInput.Subscribed subscribed(WatchStream watch) {
         return new ReplicaInput.Subscribed(
-                connection.number, watch.number(), watch.request, connection.identities.known());
+                connection.number, watch.number(), watch.request, connection.identities.known(), true);
     }
 
     /** More demand of a subscriber; while it waits, it is merged into one input. */
@@ -96,7 +95,7 @@ final class StreamDesk {
     private boolean forget(WatchStream watch) {
         boolean there = listener.port().remove(watch);
         if (there) {
-            listener.watchRoom().giveBack(watch.heapBytes());
+            memory.release(watch.heapBytes());
         }
         return there;
     }

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.client;
 
+import org.jspecify.annotations.Nullable;
 import io.fluxkeeper.server.front.ClientLimits;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufHolder;
@@ -48,12 +49,22 @@ final class UnsentBytes extends ChannelDuplexHandler {
     /** Whether {@link #hearOfLeaving} waits for something to leave. On the event loop only. */
     private boolean hears;
 
+    /** All bytes that have been passed on to Netty. On the event loop only. */
+    private long written;
+
+    /** Null before the SETUP. */
+    private @Nullable SentItemsReporter items;
+
     /** @param framingBytes what the transport puts before each frame */
     UnsentBytes(Channel channel, int framingBytes, ClientLimits limits, Watermarks watermarks) {
         this.channel = channel;
         this.framingBytes = framingBytes;
         this.limits = limits;
         this.watermarks = watermarks;
+    }
+
+    void reportTo(SentItemsReporter reporter) {
+        items = reporter;
     }
 
     /** From any thread, before the frame is handed over. */
@@ -82,6 +93,7 @@ final class UnsentBytes extends ChannelDuplexHandler {
         int bytes = message instanceof ByteBuf buffer
                 ? buffer.readableBytes()
                 : message instanceof ByteBufHolder holder ? holder.content().readableBytes() : framingBytes;
+        written += bytes;
         super.write(context, message, promise);
         queued.addAndGet(framingBytes - bytes - FRAME_OVERHEAD_BYTES);
         compare();
@@ -93,7 +105,7 @@ final class UnsentBytes extends ChannelDuplexHandler {
      * left, and their streams would rest until the next frame of whatever kind. An empty one behind them tells.
      */
     private void hearOfLeaving(ChannelHandlerContext context) {
-        if (!hears && (congested || full)) {
+        if (!hears && (congested || full || items != null && items.isWaiting())) {
             hears = true;
             context.write(Unpooled.EMPTY_BUFFER).addListener(left -> {
                 hears = false;
@@ -134,8 +146,17 @@ final class UnsentBytes extends ChannelDuplexHandler {
                 : inQueue + pending.totalPendingWriteBytes() + (long) pending.size() * FRAME_OVERHEAD_BYTES;
     }
 
+    /** Roughly the bytes that the socket has taken so far, including those of a partly written frame. */
+    long sent() {
+        ChannelOutboundBuffer pending = channel.unsafe().outboundBuffer();
+        return pending == null ? written : written - pending.totalPendingWriteBytes() + pending.currentProgress();
+    }
+
     private void compare() {
         long unsent = unsent();
+        if (items != null) {
+            items.update(unsent);
+        }
         if (unsent > limits.unsentBytesMax()) {
             watermarks.overflow(unsent);
         }

@@ -1,5 +1,10 @@
 package io.fluxkeeper.server.client;
 
+import io.netty.buffer.ByteBufUtil;
+import io.fluxkeeper.core.znode.ZnodePath;
+import io.fluxkeeper.core.protocol.WatchScope;
+import io.fluxkeeper.core.watch.WatchBudget;
+import io.fluxkeeper.core.watch.ItemSize;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WatchItem;
@@ -15,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * loop.
  */
 final class WatchStream implements FrontStream, ReplicaLane.Waiting {
-    /** Rough bytes of an item about a znode, without its data. */
+    /** Rough bytes of an item about a znode, without its path and data. */
     private static final long ZNODE_BYTES = 200;
 
     /** Rough bytes of any other. */
@@ -27,8 +32,8 @@ final class WatchStream implements FrontStream, ReplicaLane.Waiting {
      */
     private static final int WATCH_BYTES = 1_000;
 
-    /** The path is there as text and as bytes. */
-    private static final int PATH_BYTES = 2;
+    /** What a watch of a subtree takes in addition: up to two nodes of a trie, and its table of depths. */
+    private static final int SUBTREE_BYTES = 400;
 
     /** Where items go. */
     interface Watcher {
@@ -102,9 +107,16 @@ final class WatchStream implements FrontStream, ReplicaLane.Waiting {
 
     /** About how much of the heap it takes. */
     long heapBytes() {
+        String path = request.path().value();
+        long text = WatchBudget.bytesOf(path);
+        boolean subtree = !(request instanceof ClientRequest.Watch watch) || watch.scope() == WatchScope.SUBTREE;
+        ZnodePath shown = request.shown();
         return WATCH_BYTES
                 + watcher.streamBytes()
-                + (long) PATH_BYTES * request.path().value().length();
+                + text
+                + ByteBufUtil.utf8Bytes(path)
+                + (subtree ? SUBTREE_BYTES + text : 0)
+                + (shown == null ? 0 : WatchBudget.bytesOf(shown.value()));
     }
 
     /** Roughly what the items take in memory until the socket has them. */
@@ -112,9 +124,9 @@ final class WatchStream implements FrontStream, ReplicaLane.Waiting {
         long bytes = (long) items.size() * watcher.itemBytes();
         for (WatchItem item : items) {
             if (item instanceof WatchItem.Changed changed) {
-                bytes += ZNODE_BYTES + lengthOf(changed.data());
+                bytes += ZNODE_BYTES + changed.path().value().length() + lengthOf(changed.data());
             } else if (item instanceof WatchItem.Present present) {
-                bytes += ZNODE_BYTES + lengthOf(present.data());
+                bytes += ZNODE_BYTES + present.path().value().length() + lengthOf(present.data());
             } else {
                 bytes += ITEM_BYTES;
             }
@@ -148,7 +160,7 @@ final class WatchStream implements FrontStream, ReplicaLane.Waiting {
         connection.unsent.emitted(bytes);
         connection.outbox.gather(() -> {
             try {
-                send(items, bytes);
+                connection.sentItems.track(ItemSize.of(items), () -> send(items, bytes));
             } catch (RuntimeException | LinkageError defect) {
                 connection.cannotSend(defect);
             }

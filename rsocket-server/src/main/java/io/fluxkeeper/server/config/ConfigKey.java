@@ -153,7 +153,7 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
     public static final ConfigKey<Integer> PENDING_WRITES_MAX = count("replica.pendingWritesMax", "20000");
     public static final ConfigKey<Integer> WAITING_READS_MAX = count("replica.waitingReadsMax", "10000");
     public static final ConfigKey<Duration> READ_WAIT = key("replica.readWait", "5s", TIME, ConfigValues::duration);
-    public static final ConfigKey<Integer> SUBSCRIPTIONS_MAX = count("replica.subscriptionsMax", "200000");
+    public static final ConfigKey<Integer> SUBSCRIPTIONS_MAX = count("replica.subscriptionsMax", "250000");
     public static final ConfigKey<Long> CHANGE_LOG_MEMORY =
             key("replica.changeLogMemory", "8MiB", SIZE, ConfigValues::bytes);
     public static final ConfigKey<Long> VALUE_CACHE =

@@ -1,5 +1,7 @@
 package io.fluxkeeper.server.front;
 
+import io.fluxkeeper.core.protocol.WatchItem;
+import io.fluxkeeper.core.watch.EventBatch;
 import io.fluxkeeper.core.watch.WatchedEvent;
 import io.fluxkeeper.core.znode.Identity;
 import io.netty.channel.Channel;
@@ -34,8 +36,13 @@ public interface FrontConnection {
     /** Collects the replica's messages for it. */
     Outbox outbox();
 
-    /** On the event loop: tells the client what happened to a znode. Only those whose requests stand in a line are told so. */
-    default void tell(WatchedEvent event) {
+    /** On the event loop: these items of a cancelled stream will not be sent. Only for the native protocol. */
+    default void dropped(List<WatchItem> items) {
+        throw new IllegalStateException("connection " + number() + " has no streams");
+    }
+
+    /** On the event loop: sends the events of its watches. Only for ZooKeeper's protocol. */
+    default void send(EventBatch.Selection events) {
         throw new IllegalStateException("connection " + number() + " has watches of its own, not registrations");
     }
 

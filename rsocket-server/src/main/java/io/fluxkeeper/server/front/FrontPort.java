@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.front;
 
+import io.fluxkeeper.core.watch.EventBatch;
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WatchItem;
@@ -37,10 +38,15 @@ public final class FrontPort implements ClientPort {
     private final List<Outbox> filled = new ArrayList<>();
 
     @Override
-    public void emit(long subscription, List<WatchItem> items) {
+    public void emit(long connection, long subscription, List<WatchItem> items) {
         FrontStream stream = streams.get(subscription);
-        if (stream != null) { // else it was cancelled, and the replica will read so
+        if (stream != null) {
             stream.emit(items);
+            return;
+        }
+        FrontConnection owner = connections.get(connection); // the stream was cancelled while these were made
+        if (owner != null) {
+            owner.outbox().gather(() -> owner.dropped(items));
         }
     }
 
@@ -53,10 +59,10 @@ public final class FrontPort implements ClientPort {
     }
 
     @Override
-    public void event(long connection, WatchedEvent event) {
+    public void events(long connection, EventBatch.Selection events) {
         FrontConnection told = connections.get(connection);
         if (told != null) {
-            told.outbox().gather(() -> told.tell(event));
+            told.outbox().gather(() -> told.send(events));
         }
     }
 

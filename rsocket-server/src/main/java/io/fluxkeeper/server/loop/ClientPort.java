@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.loop;
 
+import io.fluxkeeper.core.watch.EventBatch;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WatchItem;
 import io.fluxkeeper.core.watch.WatchedEvent;
@@ -10,12 +11,12 @@ import java.util.List;
  * blocks, never throws.
  */
 public interface ClientPort {
-    void emit(long subscription, List<WatchItem> items);
+    void emit(long connection, long subscription, List<WatchItem> items);
 
     void end(long subscription, ServerReply.Refused why);
 
-    /** To a connection whose requests stand in a line: what happened to a znode that it watches. */
-    void event(long connection, WatchedEvent event);
+    /** Sends a ZooKeeper client the events of its watches. */
+    void events(long connection, EventBatch.Selection events);
 
     void close(long connection, String reason);
 

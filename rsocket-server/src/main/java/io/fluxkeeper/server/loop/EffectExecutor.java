@@ -70,12 +70,12 @@ public final class EffectExecutor implements Consumer<List<ReplicaEffect>> {
 
         @Override
         public void onTellEvent(ReplicaEffect.TellEvent effect) {
-            clients.event(effect.connection(), effect.event());
+            clients.events(effect.connection(), effect.events());
         }
 
         @Override
         public void onEmit(ReplicaEffect.Emit effect) {
-            clients.emit(effect.subscription(), effect.items());
+            clients.emit(effect.connection(), effect.subscription(), effect.items());
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.zookeeper;
 
+import io.fluxkeeper.core.watch.EventBatch;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.replica.contract.AnswerSize;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
@@ -16,14 +17,11 @@ import java.time.Duration;
 
 /**
  * What a connection sends, on its event loop. The replica hears when the client has taken a larger answer, and makes the
- * next ones then; events come whether they are taken or not, and have a share of the memory.
+ * next ones then; events come whether they are taken or not, and wait in an {@link EventQueue}.
  */
 final class Outflow {
     /** Small answers that the client has not taken; with more, it is not read from. */
     private static final int SMALL_BYTES_MAX = 64 << 10;
-
-    /** Rough bytes of the objects that go with a frame that waits. */
-    private static final int FRAME_OVERHEAD_BYTES = 512;
 
     /** How long a client may take for its last answers. */
     private static final Duration LAST_ANSWERS = Duration.ofSeconds(30);
@@ -37,13 +35,17 @@ final class Outflow {
     /** Whether something was written since the last flush. */
     private boolean unflushed;
 
-    /** What Netty counts for larger answers and events that wait. */
+    /** What Netty counts for larger answers that wait. */
     private long countedElsewhere;
 
-    private long eventBytes;
+    private final EventQueue events;
 
-    /** @param taken called when the client has taken something that made it wait */
-    Outflow(long connection, Channel channel, ZooKeeperServices services, Outbox outbox, Runnable taken) {
+    /**
+     * @param taken called when the client has taken something that made it wait
+     * @param tooSlow closes the connection because of its unread events
+     */
+    Outflow(long connection, Channel channel, ZooKeeperServices services, Outbox outbox, Runnable taken, Runnable tooSlow) {
+        this.events = new EventQueue(channel, services.unsentEvents(), taken, tooSlow);
         this.connection = connection;
         this.channel = channel;
         this.services = services;
@@ -53,7 +55,7 @@ final class Outflow {
 
     /** Whether the client has so many answers to take that it is to ask for no more. */
     boolean isCrowded() {
-        return !channel.isWritable() && pending() - countedElsewhere > SMALL_BYTES_MAX;
+        return (!channel.isWritable() || !events.isEmpty()) && pending() + events.responseBytes() - countedElsewhere > SMALL_BYTES_MAX;
     }
 
     private long pending() {
@@ -76,40 +78,35 @@ final class Outflow {
         });
     }
 
-    /** @return false if the client has not taken its share of events; then it is to be closed */
-    boolean event(ByteBuf frame) {
-        if (channel.isWritable()) {
-            ChannelFuture unused = write(frame);
-            return true;
-        }
-        int bytes = frame.readableBytes();
-        long size = (long) bytes + FRAME_OVERHEAD_BYTES;
-        if (!services.unsentEvents().take(eventBytes, size)) {
-            frame.release();
-            return false;
-        }
-        eventBytes += size;
-        countedElsewhere += bytes;
-        ChannelFuture unused = write(frame).addListener(sent -> {
-            countedElsewhere -= bytes;
-            eventBytes -= size;
-            services.unsentEvents().giveBack(size);
-        });
-        return true;
+    void events(EventBatch.Selection selection) {
+        flushLater();
+        events.add(selection);
     }
 
-    /** Within a drain of the replica's words; all that one has for this connection is flushed once. */
     private ChannelFuture write(ByteBuf frame) {
+        flushLater();
+        return events.isEmpty() ? channel.write(frame) : events.addResponse(frame);
+    }
+
+    /** Within a drain of the replica; all that it has for this connection is flushed once. */
+    private void flushLater() {
         if (!unflushed) {
             unflushed = true;
             outbox.flushLater(this::flush);
         }
-        return channel.write(frame);
     }
 
     private void flush() {
         unflushed = false;
-        channel.flush();
+        flushAll();
+    }
+
+    private void flushAll() {
+        if (events.isEmpty()) {
+            channel.flush();
+        } else {
+            events.drain();
+        }
     }
 
     void sayAndClose(String text) {
@@ -128,7 +125,9 @@ final class Outflow {
 
     private void closeBehind(ByteBuf last, Duration grace) {
         FrontPort.cutOffLater(channel, grace);
-        ChannelFuture unused = channel.writeAndFlush(last).addListener(ChannelFutureListener.CLOSE);
+        ChannelFuture written = events.isEmpty() ? channel.write(last) : events.addResponse(last);
+        ChannelFuture unused = written.addListener(ChannelFutureListener.CLOSE);
+        flushAll();
     }
 
     /** At once: it does not read. */

@@ -80,8 +80,10 @@ final class ReplyWriter {
         return end(out);
     }
 
-    ByteBuf event(WatchedEvent event) {
-        ByteBuf out = begin(event.path().length());
+    /** Appends the frame of an event. */
+    static void writeEvent(ByteBuf out, WatchedEvent event) {
+        int start = out.writerIndex();
+        out.writeInt(0);
         out.writeInt(NOTIFICATION_XID).writeLong(event.zxid()).writeInt(0);
         out.writeInt(
                 switch (event.kind()) {
@@ -92,7 +94,7 @@ final class ReplyWriter {
                 });
         out.writeInt(CONNECTED);
         writeString(out, event.path());
-        return end(out);
+        out.setInt(start, out.writerIndex() - start - Integer.BYTES);
     }
 
     /** @param applied everything up to there has been told to the client */
@@ -263,7 +265,7 @@ final class ReplyWriter {
             case NOT_EMPTY -> -111;
             case SESSION_EXPIRED -> -112;
             case INVALID_ACL -> -114;
-            case QUOTA_EXCEEDED, TOO_MANY_EPHEMERALS, TREE_FULL, REPLY_TOO_LARGE -> -125;
+            case QUOTA_EXCEEDED, TOO_MANY_EPHEMERALS, TREE_FULL, LIMIT_REACHED, REPLY_TOO_LARGE -> -125;
             case UNIMPLEMENTED -> -6;
             case BAD_ARGUMENTS, MALFORMED, TOO_LARGE -> -8;
             default -> -1;

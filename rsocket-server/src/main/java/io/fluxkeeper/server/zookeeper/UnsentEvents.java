@@ -1,33 +1,79 @@
 package io.fluxkeeper.server.zookeeper;
 
-import java.util.concurrent.atomic.AtomicLong;
+import io.fluxkeeper.core.watch.EventBatch;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds the events that clients have not taken, which nobody can hold back. A connection may have as many as are left for
- * all others: so those that take nothing are closed first, and the bound is never reached. Used by all event loops.
+ * Bounds the heap that unread events take, of all connections together. ZooKeeper's protocol has no flow control, so
+ * beyond the bound the connection that is furthest behind is closed. An event counts once, however many connections wait
+ * for it. Used by all event loops, but only for connections whose sockets are full.
  */
 final class UnsentEvents {
+    /** A connection with unread events. */
+    interface Backlog {
+        /** The number that {@link #add} returned for its oldest unread events. Any thread. */
+        long oldest();
+
+        /** Closes the connection, which then removes all its events. Any thread. */
+        void evict();
+    }
+
     private final long max;
-    private final AtomicLong bytes = new AtomicLong();
+
+    /** How many selections of each batch wait. */
+    private final Map<EventBatch, Integer> batches = new IdentityHashMap<>();
+
+    /** How many selections of each connection wait. */
+    private final Map<Backlog, Integer> backlogs = new HashMap<>();
+
+    /** Is being closed; its events will make room, so no other connection is chosen meanwhile. */
+    private @Nullable Backlog evicted;
+
+    private long bytes;
+    private long lastNumber;
 
     UnsentEvents(long max) {
         this.max = max;
     }
 
-    /**
-     * @param own what the connection has of them
-     * @return false if it cannot have so many more; then they are not counted
-     */
-    boolean take(long own, long more) {
-        long all = bytes.addAndGet(more);
-        if (own + more > max - all) {
-            bytes.addAndGet(-more);
-            return false;
-        }
-        return true;
+    /** Counts events that have to wait; {@link #enforce} must follow. @return a number that grows with each call */
+    synchronized long add(Backlog backlog, EventBatch.Selection events) {
+        backlogs.merge(backlog, 1, Integer::sum);
+        boolean first = batches.merge(events.batch(), 1, Integer::sum) == 1;
+        bytes += events.heapBytes() + (first ? weightOf(events.batch()) : 0);
+        return ++lastNumber;
     }
 
-    void giveBack(long size) {
-        bytes.addAndGet(-size);
+    /** The events have been sent or dropped. */
+    synchronized void remove(Backlog backlog, EventBatch.Selection events) {
+        boolean last = batches.merge(events.batch(), -1, UnsentEvents::sumOrNone) == null;
+        bytes -= events.heapBytes() + (last ? weightOf(events.batch()) : 0);
+        if (backlogs.merge(backlog, -1, UnsentEvents::sumOrNone) == null && backlog.equals(evicted)) {
+            evicted = null;
+            enforce();
+        }
+    }
+
+    synchronized void enforce() {
+        if (bytes > max && evicted == null) {
+            Backlog furthestBehind = backlogs.keySet().stream()
+                    .min(Comparator.comparingLong(Backlog::oldest))
+                    .orElseThrow();
+            evicted = furthestBehind;
+            furthestBehind.evict();
+        }
+    }
+
+    /** One burst must not close anybody, however large: its paths were in the heap already, as the tree or a request. */
+    private long weightOf(EventBatch batch) {
+        return Math.min(batch.heapBytes(), max / 2);
+    }
+
+    private static @Nullable Integer sumOrNone(int a, int b) {
+        return a + b == 0 ? null : a + b;
     }
 }

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.zookeeper;
 
+import io.fluxkeeper.core.watch.EventBatch;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ErrorCode;
@@ -117,7 +118,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         this.reader = new RequestReader(this, identities);
         this.writer = new ReplyWriter(channel.alloc());
         this.outbox = services.front().port().outboxOf(channel.eventLoop());
-        this.out = new Outflow(number, channel, services, outbox, this::readOn);
+        this.out = new Outflow(number, channel, services, outbox, this::readOn, () -> abort("it is furthest behind in reading watch events, and their memory is used up"));
         this.lane = new ReplicaLane(channel.eventLoop(), services.front().mailbox(), this::readOn);
         this.unansweredBytes = services.front().unanswered().open(channel, this::abort);
         this.frames = new FrameReader(
@@ -552,9 +553,9 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     }
 
     @Override
-    public void tell(WatchedEvent event) {
-        if (!closing && !out.event(writer.event(event))) {
-            abort("it does not take the events that it asked for");
+    public void send(EventBatch.Selection events) {
+        if (!closing) {
+            out.events(events);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.zookeeper;
 
+import io.fluxkeeper.core.memory.MemoryBudgets;
 import io.fluxkeeper.server.front.FrontServices;
 import io.fluxkeeper.server.front.RequestTimers;
 import io.fluxkeeper.server.front.ThrottledLog;
@@ -37,9 +38,6 @@ record ZooKeeperServices(
         AtomicLong warnedNanos) {
     private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperServices.class);
 
-    /** Of the direct memory, for events that clients have not taken. */
-    private static final int EVENTS_SHARE = 8;
-
     private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /** ZooKeeper's default {@code tickTime}. */
@@ -52,7 +50,7 @@ record ZooKeeperServices(
                 timers,
                 new Traffic(),
                 ConcurrentHashMap.newKeySet(),
-                new UnsentEvents(PlatformDependent.maxDirectMemory() / EVENTS_SHARE),
+                new UnsentEvents(MemoryBudgets.ofThisJvm().responses()),
                 BuildDate.read(),
                 System.nanoTime(),
                 new ThrottledLog(LoggerFactory.getLogger(ZooKeeperConnection.class), Level.INFO),

@@ -168,7 +168,7 @@ final class ReplicaHost implements ReplicaEffect.Handler {
 
     @Override
     public void onEmit(ReplicaEffect.Emit effect) {
-        clients.emit(effect.subscription(), effect.items());
+        clients.emit(effect.connection(), effect.subscription(), effect.items());
     }
 
     @Override

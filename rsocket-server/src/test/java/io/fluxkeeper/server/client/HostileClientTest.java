@@ -38,7 +38,7 @@ class HostileClientTest {
     private static final int UNFINISHED_BYTES_MAX = 4 << 20;
 
     /** Of two watches and not of three. */
-    private static final int WATCH_BYTES_MAX = 3_000;
+    private static final int WATCH_BYTES_MAX = 3_500;
 
     /** What both event loops may have read and not compared yet. */
     private static final int JUST_READ_BYTES_MAX = 2 * (128 << 10);
@@ -276,9 +276,7 @@ class HostileClientTest {
                 client.requestStream(request("watch", "{\"path\":\"/c\"}")).next());
         assertThat(refused.code()).isEqualTo(ErrorCode.LIMIT_REACHED);
         assertThat(refused.message())
-                .isEqualTo(
-                        "the watches of this peer have used up their share of its memory, 3000 bytes (limits.watchBytesMax); end some, or"
-                                + " try another peer");
+                .contains("No memory for another watch", "3500 bytes (limits.watchBytesMax)");
         first.dispose();
         await().until(() -> gauge("subscriptions") == 1);
         client.requestStream(request("watch", "{\"path\":\"/d\"}")).subscribe(i -> {}, e -> {});

@@ -30,7 +30,7 @@ final class ScriptedMailbox implements Mailbox, AutoCloseable {
         }
 
         void emit(long subscription, List<WatchItem> items) {
-            port.emit(subscription, items);
+            port.emit(0, subscription, items); // the connection matters only for a stream that has ended
         }
 
         void end(long subscription, ServerReply.Refused why) {

@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.replica.contract;
 
+import io.fluxkeeper.core.watch.EventBatch;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
@@ -138,8 +139,8 @@ public sealed interface ReplicaEffect {
         }
     }
 
-    /** Tell a connection what happened to a znode that it watches. */
-    record TellEvent(long connection, WatchedEvent event) implements ReplicaEffect {
+    /** Send a ZooKeeper client the events of its watches. */
+    record TellEvent(long connection, EventBatch.Selection events) implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
             handler.onTellEvent(this);
@@ -147,7 +148,7 @@ public sealed interface ReplicaEffect {
     }
 
     /** Items for a subscription, within its demand. */
-    record Emit(long subscription, List<WatchItem> items) implements ReplicaEffect {
+    record Emit(long connection, long subscription, List<WatchItem> items) implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
             handler.onEmit(this);

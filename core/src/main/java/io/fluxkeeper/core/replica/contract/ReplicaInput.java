@@ -40,6 +40,8 @@ public sealed interface ReplicaInput {
 
         void onConnectionCongested(ConnectionCongested input);
 
+        void onItemsSent(ItemsSent input);
+
         void onAnswersTaken(AnswersTaken input);
 
         void onChangesRead(ChangesRead input);
@@ -109,10 +111,25 @@ public sealed interface ReplicaInput {
         }
     }
 
-    /** A client wants a stream; nothing is sent before {@link Demanded}. */
+    /**
+     * A client wants a stream; nothing is sent before {@link Demanded}.
+     *
+     * @param flowControlled whether the host reports its items with {@link ItemsSent}; false for a subscriber inside the
+     *     process, which consumes them at once
+     */
     record Subscribed(
-            long connection, long subscription, ClientRequest.StreamRequest request, List<Identity> identities)
+            long connection,
+            long subscription,
+            ClientRequest.StreamRequest request,
+            List<Identity> identities,
+            boolean flowControlled)
             implements ReplicaInput {
+        /** Without flow control. */
+        public Subscribed(
+                long connection, long subscription, ClientRequest.StreamRequest request, List<Identity> identities) {
+            this(connection, subscription, request, identities, false);
+        }
+
         @Override
         public void handledBy(Handler handler) {
             handler.onSubscribed(this);
@@ -156,6 +173,14 @@ public sealed interface ReplicaInput {
         @Override
         public void handledBy(Handler handler) {
             handler.onConnectionCongested(this);
+        }
+    }
+
+    /** The socket has taken watch items of that {@link io.fluxkeeper.core.watch.ItemSize}; 0 for a part of a large one. */
+    record ItemsSent(long connection, long bytes) implements ReplicaInput {
+        @Override
+        public void handledBy(Handler handler) {
+            handler.onItemsSent(this);
         }
     }
 

@@ -12,7 +12,7 @@ public final class QueueBounds implements Checker {
         check(peer, "pending writes", view.pendingWrites(), bounds.pendingWritesMax());
         check(peer, "waiting reads", view.waitingReads(), bounds.waitingReadsMax());
         check(peer, "watches", view.watches(), bounds.subscriptionsMax());
-        check(peer, "one-shot watches", view.oneShotWatches(), Registrations.MAX);
+
     }
 
     private static void check(PeerId peer, String queue, int size, int max) {

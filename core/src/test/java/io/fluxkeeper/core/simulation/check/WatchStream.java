@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.simulation.check;
 
+import io.fluxkeeper.core.tree.ChangeType;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.EventType;
 import io.fluxkeeper.core.protocol.WatchItem;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * I9, for one watch over all its subscriptions: every matching change after its start, in order, once; none before;
  * and, while it is live, before anything on its connection that shows the change. Where it shows the state, each znode
  * as it was; and what was shown, with the changes since, is all there was at {@code Exact} and at every bookmark.
+ * A change is hidden if its znode or an ancestor was closed then, or has been closed since at the peer that sends it.
  */
 public final class WatchStream {
     private final Model model;
@@ -28,6 +30,9 @@ public final class WatchStream {
 
     private boolean showing;
     private @Nullable ZnodePath shown;
+
+    /** The peer that sends the items has applied at least this. */
+    private Zxid peerHas = Zxid.ZERO;
 
     public WatchStream(Model model, String path, WatchScope scope) {
         this.model = model;
@@ -43,13 +48,22 @@ public final class WatchStream {
         }
     }
 
+    /** The items that follow come from a peer that has applied at least that transaction. */
+    public void comesFromPeerAt(Zxid zxid) {
+        peerHas = zxid;
+    }
+
     public void item(WatchItem item) {
         if (item instanceof WatchItem.Changed changed) {
-            Model.Event due = due();
-            if (due == null || !isShown(due, changed)) {
+            int at = dueAt(changed);
+            Model.Event due = eventAt(at);
+            if (due == null || needsReset(due) || !isShown(due, changed)) {
                 throw new Violation("watch events", "%s %s shows %s, due was %s", scope, path, changed, due);
             }
-            next = dueAt() + 1;
+            if (isClosedLater(at, Zxid.max(peerHas, changed.zxid()))) {
+                throw new Violation("watch events", "%s %s shows %s, which has been closed since", scope, path, changed);
+            }
+            next = at + 1;
             copyChange(changed);
         } else if (item instanceof WatchItem.Reset) {
             showing = true;
@@ -58,7 +72,7 @@ public final class WatchStream {
         } else if (item instanceof WatchItem.Present present) {
             present(present);
         } else {
-            nothingDueUpTo(item.zxid(), item.getClass().getSimpleName());
+            nothingSkippedUpTo(item.zxid(), item.getClass().getSimpleName());
             if (item instanceof WatchItem.Exact) {
                 showing = false;
                 shown = null;
@@ -77,11 +91,12 @@ public final class WatchStream {
     }
 
     private void present(WatchItem.Present present) {
-        nothingDueUpTo(present.zxid(), "a znode");
+        nothingSkippedUpTo(present.zxid(), "a znode");
         startAfter(present.zxid());
         Model.Node node = model.node(present.path().value(), present.zxid());
         boolean asItWas = node != null
                 && shows(node.acl())
+                && isListed(present.path().value(), present.zxid())
                 && present.stat() != null
                 && present.stat().equals(node.stat())
                 && Arrays.equals(present.data(), node.data());
@@ -98,7 +113,7 @@ public final class WatchStream {
         TreeMap<ZnodePath, Zxid> expected = new TreeMap<>();
         for (String each : model.paths()) {
             Model.Node node = wants(each) ? model.node(each, zxid) : null;
-            if (node != null && shows(node.acl())) {
+            if (node != null && shows(node.acl()) && isListed(each, zxid)) {
                 expected.put(ZnodePath.of(each), node.stat().mzxid());
             }
         }
@@ -109,6 +124,13 @@ public final class WatchStream {
 
     /** Whoever watches was shown a state, and had asked for more events. */
     public void nothingDueUpTo(Zxid zxid, String shownBy) {
+        Model.Event due = due();
+        if (due != null && !needsReset(due)) { // a stream that starts over is behind
+            nothingSkippedUpTo(zxid, shownBy);
+        }
+    }
+
+    private void nothingSkippedUpTo(Zxid zxid, String shownBy) {
         Model.Event due = due();
         if (due != null && !due.zxid().isAfter(zxid)) {
             throw new Violation(
@@ -122,23 +144,85 @@ public final class WatchStream {
     }
 
     private Model.@Nullable Event due() {
-        int at = dueAt();
+        return eventAt(dueAt(null));
+    }
+
+    private Model.@Nullable Event eventAt(int at) {
         return at < model.events().size() ? model.events().get(at) : null;
     }
 
-    /** While the state is shown, what is not shown yet is not missed. */
-    private int dueAt() {
+    /**
+     * While the state is shown, what is not shown yet is not missed. A change that is closed later is due only if it is the
+     * one that has arrived: its peer may or may not have known of the closing.
+     */
+    private int dueAt(WatchItem.@Nullable Changed arrived) {
         int at = next;
-        while (at < model.events().size()) {
-            String changed = model.events().get(at).path();
+        boolean passedOptional = false;
+        for (; at < model.events().size(); at++) {
+            Model.Event event = model.events().get(at);
+            String changed = event.path();
             boolean known = !showing || shown != null && ZnodePath.of(changed).compareTo(shown) <= 0;
-            if (known && wants(changed) && seenAs(model.events().get(at)) != null) {
+            if (known && (wants(changed) || needsReset(event)) && seenAs(event) != null && wasListed(event)) {
+                boolean hasArrived =
+                        arrived != null && event.zxid().equals(arrived.zxid()) && event.ordinal() == arrived.ordinal();
+                if (hasArrived || !isClosedLater(at, null)) {
+                    break;
+                }
+                passedOptional = true;
+            }
+            next = showing || passedOptional ? next : at + 1;
+        }
+        return at;
+    }
+
+    /** Whether it opens or closes a znode with children in scope. */
+    private boolean needsReset(Model.Event event) {
+        return event.type() == null
+                && seenAs(event) != null
+                && event.change().stat().numChildren() > 0
+                && wants(ZnodePath.of(event.path()).child("any").value());
+    }
+
+    private boolean wasListed(Model.Event event) {
+        return isListed(event.path(), event.zxid());
+    }
+
+    /** Whether the client could read all ancestors of a path, up to the watched one, after that transaction. */
+    private boolean isListed(String znode, Zxid zxid) {
+        for (String at = znode; at.length() > path.length(); ) {
+            at = at.substring(0, Math.max(1, at.lastIndexOf('/')));
+            Model.Node node = model.node(at, zxid);
+            if (node != null && !shows(node.acl())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /**
+     * Whether a later change closes an ancestor, or the znode itself unless the event says only that it is gone.
+     *
+     * @param upTo what the peer has certainly applied, to find what must be hidden; null to find what may be
+     */
+    private boolean isClosedLater(int at, @Nullable Zxid upTo) {
+        Model.Event event = model.events().get(at);
+        ZnodePath changed = ZnodePath.of(event.path());
+        boolean itselfCounts = seenAs(event) != EventType.DELETED && !needsReset(event);
+        for (Model.Event later : model.events().subList(at + 1, model.events().size())) {
+            if (upTo != null && later.zxid().isAfter(upTo)) {
                 break;
             }
-            at++;
+            // A closed znode that is created at the same path hides the earlier one only while it exists.
+            boolean closes = !shows(later.change().acl())
+                    && (later.type() == null || upTo == null && later.type() == EventType.CREATED);
+            if (closes
+                    && later.path().length() >= path.length()
+                    && ZnodePath.of(later.path()).contains(changed)
+                    && (itselfCounts || !later.path().equals(event.path()))) {
+                return true;
+            }
         }
-        next = showing ? next : at;
-        return at;
+        return false;
     }
 
     /** Whether its client, of whom nothing is known, may read a znode with that ACL. */

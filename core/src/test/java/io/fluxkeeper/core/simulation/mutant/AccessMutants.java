@@ -34,9 +34,16 @@ final class AccessMutants {
             Mutant.of(
                             "earlier changes are shown to all",
                             "watch events, exact state, watch before data",
-                            "watch/BlockReader",
-                            "if (!sight.isLimited()) {",
-                            "if (type.event() != null) {")
+                            "watch/CatchUp",
+                            "if (!subscription.sight.isLimited()) {",
+                            "if (block.type().event() != null) {")
+                    .whereAclsChange(),
+            Mutant.of(
+                            "streams check no ACL but the one in the change",
+                            "watch events, exact state, state shown, watch before data",
+                            "watch/Visibility",
+                            "int denied = acls.firstDenied(top, sight::shows);",
+                            "int denied = PathAcls.NONE;")
                     .whereAclsChange(),
             Mutant.of(
                             "a read needs no permission",

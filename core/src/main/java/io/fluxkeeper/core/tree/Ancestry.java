@@ -1,0 +1,55 @@
+package io.fluxkeeper.core.tree;
+
+import io.fluxkeeper.core.znode.Acl;
+import java.util.List;
+import java.util.function.ObjIntConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the znodes along a path that need not exist, without a lookup for each of its levels. */
+public final class Ancestry {
+    private Ancestry() {}
+
+    /** Visits the ACL and the path length of each znode at or above the path that has an ACL, the deepest first. */
+    public static void forEachAcl(ZnodeTree tree, String path, ObjIntConsumer<List<Acl>> visitor) {
+        for (ZnodeTree.Entry at = deepest(tree, path); at != null; at = at.parent()) {
+            List<Acl> acl = at.znode().acl();
+            if (acl != null) {
+                visitor.accept(acl, at.path().length());
+            }
+        }
+    }
+
+    /** The shortest prefix of the path at which there is no znode, or the path itself if it exists. */
+    public static String firstMissing(ZnodeTree tree, String path) {
+        ZnodeTree.Entry deepest = deepest(tree, path);
+        int end = deepest == null ? -1 : path.indexOf('/', deepest.path().length() + 1);
+        return end < 0 ? path : path.substring(0, end);
+    }
+
+    /** Every prefix of an existing path exists too, so a binary search finds the longest. */
+    private static ZnodeTree.@Nullable Entry deepest(ZnodeTree tree, String path) {
+        ZnodeTree.Entry exact = tree.entry(path);
+        if (exact != null) {
+            return exact;
+        }
+        ZnodeTree.Entry found = tree.entry("/");
+        int low = 1;
+        int high = path.length() - 1;
+        while (low <= high) {
+            int middle = (low + high) >>> 1;
+            int slash = path.lastIndexOf('/', middle);
+            if (slash < low) {
+                low = middle + 1;
+                continue;
+            }
+            ZnodeTree.Entry entry = tree.entry(path.substring(0, slash));
+            if (entry == null) {
+                high = slash - 1;
+            } else {
+                found = entry;
+                low = middle + 1;
+            }
+        }
+        return found;
+    }
+}

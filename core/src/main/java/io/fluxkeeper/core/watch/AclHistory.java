@@ -1,0 +1,144 @@
+package io.fluxkeeper.core.watch;
+
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.protocol.ChangePosition;
+import io.fluxkeeper.core.tree.Change;
+import io.fluxkeeper.core.tree.ChangeType;
+import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The ACLs that paths had in the past. The change log cannot answer that without being read to its end, so this index is
+ * derived from it; it is not replicated state.
+ *
+ * <p>Together with the tree, two kinds of change are enough to know every ACL that has protected a znode since an earlier
+ * change to it or below it. Setting an ACL shows the old and the new one. Deleting a znode shows the ACL of its parent, and
+ * no parent is deleted before its children.
+ *
+ * <p>The index is bounded. Where it has dropped entries, it says so, and streams send the current state instead.
+ */
+final class AclHistory {
+    static final long BYTES_MAX = 4 << 20;
+    static final int ACLS_PER_PATH_MAX = 16;
+
+    private static final int PATH_BYTES = 400;
+    private static final int ACL_BYTES = 128;
+    private static final int ACL_ENTRY_BYTES = 160;
+
+    /** An ACL, and the last change at which the path is known to have had it. */
+    private record Use(List<Acl> acl, ChangePosition last) {}
+
+    private static final class PathEntry {
+        final String path;
+
+        /** Distinct ACLs, the oldest first. */
+        final List<Use> uses = new ArrayList<>(2);
+
+        ChangePosition completeFrom = ChangePosition.after(Zxid.ZERO);
+
+        PathEntry(String path) {
+            this.path = path;
+        }
+    }
+
+    private final PathTrie<PathEntry> byPath = new PathTrie<>();
+    private final Set<PathEntry> oldestFirst = new LinkedHashSet<>();
+    private ChangePosition completeFrom = ChangePosition.after(Zxid.ZERO);
+    private long bytes;
+
+    /** Whether no ACL has ever been recorded. */
+    boolean isEmpty() {
+        return oldestFirst.isEmpty() && completeFrom.zxid().equals(Zxid.ZERO);
+    }
+
+    /** Whether {@link #record} has any use for a change of that type. */
+    static boolean records(ChangeType type) {
+        return type == ChangeType.ACL_CHANGED || type == ChangeType.DELETED;
+    }
+
+    /** Changes must come in the order of the log. */
+    void record(Change change) {
+        if (change.type() == ChangeType.ACL_CHANGED) {
+            record(change.path(), change.otherAcl(), change);
+            record(change.path(), change.acl(), change);
+        } else if (change.type() == ChangeType.DELETED && change.otherAcl() != null) {
+            record(change.path().parent(), change.otherAcl(), change);
+        }
+    }
+
+    private void record(@Nullable ZnodePath path, @Nullable List<Acl> acl, Change change) {
+        if (path == null || acl == null) {
+            return;
+        }
+        PathEntry entry = byPath.get(path.value());
+        if (entry == null) {
+            entry = new PathEntry(path.value());
+            byPath.put(entry.path, entry);
+            bytes += bytesOf(entry.path);
+        }
+        oldestFirst.remove(entry);
+        oldestFirst.add(entry);
+        if (!entry.uses.removeIf(use -> use.acl.equals(acl))) {
+            bytes += bytesOf(acl);
+        }
+        entry.uses.add(new Use(acl, positionOf(change)));
+        if (entry.uses.size() > ACLS_PER_PATH_MAX) {
+            Use dropped = entry.uses.remove(0);
+            entry.completeFrom = dropped.last;
+            bytes -= bytesOf(dropped.acl);
+        }
+        while (bytes > BYTES_MAX) {
+            drop(oldestFirst.iterator().next());
+        }
+    }
+
+    private void drop(PathEntry entry) {
+        oldestFirst.remove(entry);
+        byPath.remove(entry.path);
+        bytes -= bytesOf(entry.path);
+        for (Use use : entry.uses) {
+            bytes -= bytesOf(use.acl);
+            completeFrom = use.last;
+        }
+    }
+
+    /** Adds the ACLs that the changed znode and its ancestors have had after the change. */
+    void addLaterAcls(Change change, PathAcls into) {
+        ChangePosition since = positionOf(change);
+        if (completeFrom.compareTo(since) > 0) {
+            into.unknownAt(change.path().value().length());
+        }
+        byPath.forEachAlong(change.path().value(), (entry, pathLength) -> {
+            if (entry.completeFrom.compareTo(since) > 0) {
+                into.unknownAt(pathLength);
+            }
+            for (Use use : entry.uses) {
+                if (use.last.compareTo(since) > 0) {
+                    into.add(use.acl, pathLength);
+                }
+            }
+        });
+    }
+
+    private static ChangePosition positionOf(Change change) {
+        return new ChangePosition(change.zxid(), change.ordinal());
+    }
+
+    /** The path is held by the entry and by the trie. */
+    private static long bytesOf(String path) {
+        return PATH_BYTES + 2 * WatchBudget.bytesOf(path);
+    }
+
+    private static long bytesOf(List<Acl> acl) {
+        long size = ACL_BYTES;
+        for (Acl entry : acl) {
+            size += ACL_ENTRY_BYTES + WatchBudget.bytesOf(entry.identity().id());
+        }
+        return size;
+    }
+}

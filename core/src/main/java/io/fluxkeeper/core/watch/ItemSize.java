@@ -1,0 +1,41 @@
+package io.fluxkeeper.core.watch;
+
+import io.fluxkeeper.core.protocol.WatchItem;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** What an unsent watch item is charged. The replica charges these amounts, and its host reports the same ones as sent. */
+public final class ItemSize {
+    /** An item without path and data: its other fields, and the objects and buffers that carry it. */
+    static final int BASE_BYTES = 512;
+
+    /** The unsent items that any connection may have, even when the budget is used up. */
+    public static final int ALLOWANCE_BYTES = 4 << 10;
+
+    private static final int UTF8_BYTES_MAX = 3;
+
+    private ItemSize() {}
+
+    /** JSON has data in base64. */
+    static long of(int pathLength, int dataLength) {
+        return BASE_BYTES + (long) UTF8_BYTES_MAX * pathLength + dataLength + dataLength / 3;
+    }
+
+    public static long of(List<WatchItem> items) {
+        long bytes = 0;
+        for (WatchItem item : items) {
+            if (item instanceof WatchItem.Changed changed) {
+                bytes += of(changed.path().value().length(), lengthOf(changed.data()));
+            } else if (item instanceof WatchItem.Present present) {
+                bytes += of(present.path().value().length(), lengthOf(present.data()));
+            } else {
+                bytes += BASE_BYTES;
+            }
+        }
+        return bytes;
+    }
+
+    private static int lengthOf(byte @Nullable [] data) {
+        return data == null ? 0 : data.length;
+    }
+}

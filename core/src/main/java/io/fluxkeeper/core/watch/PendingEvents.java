@@ -1,0 +1,57 @@
+package io.fluxkeeper.core.watch;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects the events for ZooKeeper's clients during a drain, so that a burst costs one effect per connection, not one per
+ * connection and event. A connection's events must be flushed before anything else is sent to it.
+ */
+public final class PendingEvents implements Registrations.Output {
+    private final BiConsumer<Long, EventBatch.Selection> output;
+    private final Map<Long, EventBatch.Selection> byConnection = new LinkedHashMap<>();
+    private EventBatch batch = new EventBatch();
+
+    /** The last event in the batch; it comes once for each of its receivers. */
+    private @Nullable WatchedEvent last;
+
+    private int lastIndex;
+
+    public PendingEvents(BiConsumer<Long, EventBatch.Selection> output) {
+        this.output = output;
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality") // equal events of one transaction are distinct events
+    public void event(long connection, WatchedEvent event) {
+        if (event != last) {
+            last = event;
+            lastIndex = batch.add(event);
+        }
+        EventBatch.Selection selection = byConnection.get(connection);
+        if (selection == null) {
+            selection = batch.new Selection(lastIndex);
+            byConnection.put(connection, selection);
+        }
+        selection.add(lastIndex);
+    }
+
+    public void flush(long connection) {
+        EventBatch.Selection selection = byConnection.isEmpty() ? null : byConnection.remove(connection);
+        if (selection != null) {
+            output.accept(connection, selection);
+        }
+    }
+
+    /** At the end of a drain. */
+    public void flushAll() {
+        if (last != null) {
+            byConnection.forEach(output);
+            byConnection.clear();
+            batch = new EventBatch();
+            last = null;
+        }
+    }
+}

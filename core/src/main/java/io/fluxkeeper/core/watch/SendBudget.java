@@ -1,0 +1,219 @@
+package io.fluxkeeper.core.watch;
+
+import io.fluxkeeper.core.memory.FairShare;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Bounds the watch items that were emitted and not yet written to a socket, per connection and in total. An item is made
+ * only when there is room for it. Until then its subscription waits here as a position in the change log, so a burst of
+ * any size loses nothing.
+ */
+final class SendBudget {
+    /** Well below the unsent bytes at which the host refuses a connection's requests. */
+    static final long CONNECTION_BYTES_MAX = 2 << 20;
+
+    /** More than socket buffers absorb: a connection that has drained such a backlog does read. */
+    private static final long PROOF_OF_READING_BYTES = 512 << 10;
+
+    /** The state of one connection. */
+    static final class Account {
+        final long connection;
+        private final Set<Subscription> blocked = new LinkedHashSet<>();
+        private long unsent;
+        private long peak;
+        private long progressTick;
+        private boolean knownToRead;
+
+        Account(long connection) {
+            this.connection = connection;
+        }
+
+        boolean isSettled() {
+            return unsent == 0;
+        }
+
+        private long aboveAllowance() {
+            return Math.max(0, unsent - ItemSize.ALLOWANCE_BYTES);
+        }
+    }
+
+    private final long max;
+    private final int stallTicks;
+
+    /** Accounts that exceed their allowance. */
+    private final Set<Account> holders = new LinkedHashSet<>();
+
+    /** Accounts that wait for others to release bytes. Known readers go first, so that a crowd cannot delay them. */
+    private final Set<Account> waitingReaders = new LinkedHashSet<>();
+
+    private final Set<Account> waitingOthers = new LinkedHashSet<>();
+
+    /** The account that {@link #resumeNext} has chosen; it passes the queues for one turn. */
+    private @Nullable Account resumed;
+
+    private long used;
+    private long tick;
+
+    /** @param stallTicks how long a connection may hold bytes without progress while others wait */
+    SendBudget(long max, int stallTicks) {
+        this.max = max;
+        this.stallTicks = stallTicks;
+    }
+
+    /**
+     * Reserves room for one more item; {@link #settle} must follow. If there is none, {@link #block} makes the
+     * subscription wait for it.
+     */
+    boolean tryReserve(Subscription subscription, long bytes) {
+        if (!subscription.flowControlled) {
+            return true;
+        }
+        Account account = subscription.connection.unsent;
+        if (!fits(account, bytes) || mustQueue(account, bytes)) {
+            subscription.bytesWanted = bytes;
+            return false;
+        }
+        subscription.bytesReserved += bytes;
+        add(account, bytes);
+        return true;
+    }
+
+    private boolean fits(Account account, long bytes) {
+        // An item that is larger than the whole budget must get through too.
+        return account.unsent + bytes <= ItemSize.ALLOWANCE_BYTES
+                || account.unsent < CONNECTION_BYTES_MAX
+                        && FairShare.admits(max, used, account.unsent, Math.min(bytes, max / 2));
+    }
+
+    private boolean mustQueue(Account account, long bytes) {
+        boolean othersFirst = !waitingReaders.isEmpty() || !account.knownToRead && !waitingOthers.isEmpty();
+        return othersFirst
+                && account != resumed
+                && account.unsent + bytes > Math.max(ItemSize.ALLOWANCE_BYTES, FairShare.smallHolding(max));
+    }
+
+    /** Undoes one reservation. */
+    void cancel(Subscription subscription, long bytes) {
+        if (subscription.flowControlled) {
+            subscription.bytesReserved -= bytes;
+            add(subscription.connection.unsent, -bytes);
+        }
+    }
+
+    /** Replaces the reservations of a subscription by the size of the items that it emits. */
+    void settle(Subscription subscription, long bytes) {
+        if (subscription.flowControlled) {
+            add(subscription.connection.unsent, bytes - subscription.bytesReserved);
+            subscription.bytesReserved = 0;
+        }
+    }
+
+    private void add(Account account, long bytes) {
+        long before = account.aboveAllowance();
+        account.unsent += bytes;
+        account.peak = Math.max(account.peak, account.unsent);
+        long after = account.aboveAllowance();
+        used += after - before;
+        if (before == 0 && after > 0) {
+            account.progressTick = tick;
+            holders.add(account);
+        } else if (before > 0 && after == 0) {
+            holders.remove(account);
+        }
+    }
+
+    /** The socket has taken that much; 0 for a part of a large item. */
+    void sent(Account account, long bytes) {
+        add(account, -Math.min(bytes, account.unsent));
+        account.progressTick = tick;
+        if (!account.knownToRead && account.peak >= PROOF_OF_READING_BYTES && account.aboveAllowance() == 0) {
+            account.knownToRead = true;
+            waitingOthers.remove(account);
+        }
+        updateQueue(account);
+    }
+
+    void block(Subscription subscription) {
+        subscription.awaitsRoom = true;
+        subscription.connection.unsent.blocked.add(subscription);
+        updateQueue(subscription.connection.unsent);
+    }
+
+    void unblock(Subscription subscription) {
+        subscription.awaitsRoom = false;
+        if (subscription.connection.unsent.blocked.remove(subscription)) {
+            updateQueue(subscription.connection.unsent);
+        }
+    }
+
+    /** A connection at its own limit waits only for itself, and must not hold up the queue. */
+    private void updateQueue(Account account) {
+        if (account.blocked.isEmpty() || account.unsent >= CONNECTION_BYTES_MAX) {
+            queueOf(account).remove(account);
+        } else {
+            queueOf(account).add(account);
+        }
+    }
+
+    private Set<Account> queueOf(Account account) {
+        return account.knownToRead ? waitingReaders : waitingOthers;
+    }
+
+    private @Nullable Account firstWaiting() {
+        Set<Account> queue = waitingReaders.isEmpty() ? waitingOthers : waitingReaders;
+        return queue.isEmpty() ? null : queue.iterator().next();
+    }
+
+    /** Whether {@link #resumeNext} has something to do. */
+    boolean canResume() {
+        Account first = firstWaiting();
+        return first != null
+                && (first.unsent >= CONNECTION_BYTES_MAX
+                        || fits(first, first.blocked.iterator().next().bytesWanted));
+    }
+
+    /** Unblocks the subscription that has waited longest, if there is room for it. {@link #endTurn} must follow. */
+    @Nullable Subscription resumeNext() {
+        Account first = canResume() ? firstWaiting() : null;
+        if (first == null) {
+            return null;
+        }
+        Subscription subscription = first.blocked.iterator().next();
+        queueOf(first).remove(first); // its other subscriptions go to the end of the queue
+        unblock(subscription);
+        resumed = first;
+        return subscription;
+    }
+
+    void endTurn() {
+        resumed = null;
+    }
+
+    /** The connection is closed, and its subscriptions have been unblocked. */
+    void close(Account account) {
+        add(account, -account.unsent);
+    }
+
+    /** @return the connections to close, because they read nothing while others wait for their bytes */
+    List<Account> tick(long now) {
+        tick = now;
+        List<Account> stalled = new ArrayList<>(0);
+        if (firstWaiting() != null && !canResume()) {
+            for (Account account : holders) {
+                if (now - account.progressTick >= stallTicks && othersWaitFor(account)) {
+                    account.progressTick = now;
+                    stalled.add(account);
+                }
+            }
+        }
+        return stalled;
+    }
+
+    private boolean othersWaitFor(Account account) {
+        return waitingReaders.size() + waitingOthers.size() > (queueOf(account).contains(account) ? 1 : 0);
+    }
+}

@@ -1,0 +1,72 @@
+package io.fluxkeeper.core.watch;
+
+import io.fluxkeeper.core.memory.FairShare;
+import io.fluxkeeper.core.memory.MemoryBudgets;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The heap that watches and observations take, at all ports of a peer together. Thread-safe: the native port charges a
+ * watch on its event loop, before the request can wait for the replica, and the replica charges ZooKeeper's watches.
+ */
+public final class WatchBudget {
+    private final long max;
+    private final AtomicLong used = new AtomicLong();
+
+    public WatchBudget(long max) {
+        this.max = max;
+    }
+
+    public static WatchBudget ofDefaultSize() {
+        return new WatchBudget(MemoryBudgets.ofThisJvm().watches());
+    }
+
+    public long used() {
+        return used.get();
+    }
+
+    /** Why a watch was refused. */
+    public String exhaustedMessage() {
+        return "No memory for another watch: this peer's watches may take " + max
+                + " bytes (limits.watchBytesMax), and the last eighth is reserved for connections with few watches."
+                + " Cancel some watches, or try another peer";
+    }
+
+    /** The heap that the characters of a string take. */
+    public static long bytesOf(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) > 0xff) {
+                return 2L * text.length();
+            }
+        }
+        return text.length();
+    }
+
+    public Account newAccount() {
+        return new Account();
+    }
+
+    /** What one connection holds of the budget. For one thread. */
+    public final class Account {
+        private long held;
+
+        private Account() {}
+
+        /** @return false if the budget has no room for this connection; nothing is charged then */
+        public boolean tryCharge(long bytes) {
+            long before;
+            do {
+                before = used.get();
+                if (!FairShare.admits(max, before, held, bytes)) {
+                    return false;
+                }
+            } while (!used.compareAndSet(before, before + bytes));
+            held += bytes;
+            return true;
+        }
+
+        public void release(long bytes) {
+            held -= bytes;
+            used.addAndGet(-bytes);
+        }
+    }
+}

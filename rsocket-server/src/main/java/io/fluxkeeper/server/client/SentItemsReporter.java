@@ -1,0 +1,113 @@
+package io.fluxkeeper.server.client;
+
+import io.fluxkeeper.core.watch.ItemSize;
+import io.fluxkeeper.server.front.Outbox;
+import io.netty.channel.Channel;
+import io.netty.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+
+/**
+ * Tells the replica when the watch items of a connection have left, so that it can make more. Items are not tracked one by
+ * one: whatever exceeds the connection's unsent bytes must have been sent. Used on the connection's event loop.
+ */
+final class SentItemsReporter {
+    /** Less is not worth a message; the replica allows every connection twice as much. */
+    private static final int REPORT_BYTES_MIN = ItemSize.ALLOWANCE_BYTES / 2;
+
+    /** Netty does not signal the progress of a partly written frame, so a backlog is polled. */
+    private static final long POLL_MILLIS = 250;
+
+    /** A client that reads less between two reports of progress is not reading. */
+    private static final int PROGRESS_BYTES_MIN = 32 << 10;
+
+    private static final int STALLED_POLLS = 4;
+
+    private final Channel channel;
+    private final UnsentBytes unsent;
+    private final Outbox outbox;
+    private final LongConsumer report;
+
+    /** The {@link ItemSize} of the items that have not been reported. */
+    private long outstanding;
+
+    /** Whether items may still be in the pipeline's buffer, where {@link UnsentBytes} does not see them. */
+    private boolean flushDue;
+
+    private boolean polling;
+    private long sentAtLastProgress;
+    private int pollsWithoutProgress;
+
+    /** @param report takes the bytes sent; 0 for progress within an item */
+    SentItemsReporter(Channel channel, UnsentBytes unsent, Outbox outbox, LongConsumer report) {
+        this.channel = channel;
+        this.unsent = unsent;
+        this.outbox = outbox;
+        this.report = report;
+    }
+
+    /** In an output of the outbox: runs a task that encodes or drops items of that size. */
+    void track(long bytes, Runnable send) {
+        outstanding += bytes;
+        flushDue = isWaiting();
+        try {
+            send.run();
+        } finally {
+            if (flushDue) {
+                outbox.flushLater(this::flushed); // after the flush that the pipeline has just asked for
+            }
+        }
+    }
+
+    private void flushed() {
+        if (flushDue) {
+            flushDue = false;
+            update(unsent.unsent());
+            if (isWaiting() && !polling) {
+                sentAtLastProgress = unsent.sent();
+                pollLater();
+            }
+        }
+    }
+
+    /** Whether there will be something to report when the socket has taken everything. */
+    boolean isWaiting() {
+        return outstanding >= REPORT_BYTES_MIN;
+    }
+
+    /** Whether the client has not been reading for a second or more. */
+    boolean isStalled() {
+        return isWaiting() && pollsWithoutProgress >= STALLED_POLLS;
+    }
+
+    void update(long unsentBytes) {
+        long sent = outstanding - unsentBytes;
+        if (sent >= REPORT_BYTES_MIN && !flushDue) {
+            outstanding = unsentBytes;
+            pollsWithoutProgress = 0;
+            report.accept(sent);
+        }
+    }
+
+    private void pollLater() {
+        polling = true;
+        Future<?> unused = channel.eventLoop().schedule(this::poll, POLL_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void poll() {
+        polling = false;
+        update(unsent.unsent());
+        if (!isWaiting() || !channel.isActive()) {
+            return;
+        }
+        long sent = unsent.sent();
+        if (sent - sentAtLastProgress >= PROGRESS_BYTES_MIN) {
+            sentAtLastProgress = sent;
+            pollsWithoutProgress = 0;
+            report.accept(0);
+        } else {
+            pollsWithoutProgress++;
+        }
+        pollLater();
+    }
+}

@@ -1,0 +1,235 @@
+package io.fluxkeeper.server.zookeeper;
+
+import io.fluxkeeper.core.watch.EventBatch;
+import io.fluxkeeper.core.watch.WatchedEvent;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelPromise;
+import java.nio.channels.ClosedChannelException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+
+/**
+ * The events of one connection that are not encoded yet, and the responses that must follow them. Events are encoded only
+ * as fast as the socket takes them, so a burst needs no buffers per connection. Used on the connection's event loop.
+ */
+final class EventQueue implements UnsentEvents.Backlog {
+    /** Encoded events in flight; more are encoded when the socket has taken these. */
+    private static final int CHUNK_BYTES = 8 << 10;
+
+    /** After so many bytes, other connections of the event loop get their turn. */
+    private static final int TURN_BYTES = 256 << 10;
+
+    /** The objects that go with a buffer that waits. */
+    private static final int BUFFER_OVERHEAD_BYTES = 256;
+
+    private sealed interface Entry {}
+
+    private record Response(ByteBuf frame, ChannelPromise promise) implements Entry {}
+
+    private static final class Events implements Entry {
+        final EventBatch.Selection selection;
+        final Iterator<WatchedEvent> rest;
+
+        /** As {@link UnsentEvents#add} returned it; 0 while they are not counted. */
+        long number;
+
+        Events(EventBatch.Selection selection) {
+            this.selection = selection;
+            this.rest = selection.iterator();
+        }
+    }
+
+    private final Channel channel;
+    private final UnsentEvents unsent;
+    private final Runnable responsesWritten;
+    private final Runnable tooSlow;
+    private final ArrayDeque<Entry> entries = new ArrayDeque<>(1);
+
+    /** Those of the entries that {@link UnsentEvents} counts, in order. */
+    private final ArrayDeque<Events> counted = new ArrayDeque<>(1);
+
+    /** Events added since the last {@link #drain}. */
+    private final List<Events> added = new ArrayList<>(0);
+
+    private volatile long oldest = Long.MAX_VALUE;
+    private long responseBytes;
+    private long bytesInFlight;
+    private boolean awaitsSocket;
+    private boolean drainScheduled;
+    private boolean draining;
+
+    /**
+     * @param responsesWritten called when responses that waited here have been passed to the channel
+     * @param tooSlow closes the connection
+     */
+    EventQueue(Channel channel, UnsentEvents unsent, Runnable responsesWritten, Runnable tooSlow) {
+        this.channel = channel;
+        this.unsent = unsent;
+        this.responsesWritten = responsesWritten;
+        this.tooSlow = tooSlow;
+        ChannelFuture unused = channel.closeFuture().addListener(closed -> drainLater());
+    }
+
+    boolean isEmpty() {
+        return entries.isEmpty();
+    }
+
+    /** The memory of the responses that wait here. */
+    long responseBytes() {
+        return responseBytes;
+    }
+
+    /** {@link #drain} must follow. */
+    void add(EventBatch.Selection selection) {
+        Events events = new Events(selection);
+        entries.add(events);
+        added.add(events);
+    }
+
+    /** Writes a frame after the events that wait. {@link #drain} must follow. */
+    ChannelFuture addResponse(ByteBuf frame) {
+        ChannelPromise promise = channel.newPromise();
+        entries.add(new Response(frame, promise));
+        responseBytes += frame.capacity() + BUFFER_OVERHEAD_BYTES;
+        return promise;
+    }
+
+    /** Writes and flushes as much as the socket takes. */
+    void drain() {
+        if (draining) { // a write has called back
+            drainLater();
+            return;
+        }
+        long responsesBefore = responseBytes;
+        draining = true;
+        try {
+            write();
+        } finally {
+            draining = false;
+        }
+        if (responseBytes < responsesBefore) {
+            responsesWritten.run();
+        }
+    }
+
+    private void write() {
+        awaitsSocket = false;
+        long written = 0;
+        while (!entries.isEmpty() && channel.isActive() && written < TURN_BYTES && mayWriteHead()) {
+            written += writeHead();
+        }
+        channel.flush();
+        if (!channel.isActive()) {
+            discard();
+            return;
+        }
+        countAdded();
+        if (!entries.isEmpty()) {
+            awaitsSocket = bytesInFlight >= CHUNK_BYTES;
+            if (!awaitsSocket) {
+                drainLater();
+            }
+        }
+    }
+
+    private boolean mayWriteHead() {
+        if (entries.peek() instanceof Response || bytesInFlight < CHUNK_BYTES) {
+            return true;
+        }
+        channel.flush();
+        return bytesInFlight < CHUNK_BYTES;
+    }
+
+    /** @return the bytes written */
+    private int writeHead() {
+        if (entries.element() instanceof Events events) {
+            return writeChunk(events);
+        }
+        Response response = (Response) entries.remove();
+        int bytes = response.frame.readableBytes();
+        responseBytes -= response.frame.capacity() + BUFFER_OVERHEAD_BYTES;
+        ChannelFuture unused = channel.write(response.frame, response.promise);
+        return bytes;
+    }
+
+    private int writeChunk(Events events) {
+        ByteBuf chunk = channel.alloc().ioBuffer();
+        while (events.rest.hasNext() && chunk.readableBytes() < CHUNK_BYTES / 2) {
+            ReplyWriter.writeEvent(chunk, events.rest.next());
+        }
+        if (!events.rest.hasNext()) {
+            entries.remove();
+            uncount(events);
+        }
+        int bytes = chunk.readableBytes();
+        long size = (long) chunk.capacity() + BUFFER_OVERHEAD_BYTES;
+        bytesInFlight += size;
+        ChannelFuture unused = channel.write(chunk).addListener(sent -> {
+            bytesInFlight -= size;
+            if (awaitsSocket) {
+                awaitsSocket = false;
+                drainLater();
+            }
+        });
+        return bytes;
+    }
+
+    private void drainLater() {
+        if (!drainScheduled && !entries.isEmpty()) {
+            drainScheduled = true;
+            channel.eventLoop().execute(() -> {
+                drainScheduled = false;
+                drain();
+            });
+        }
+    }
+
+    private void countAdded() {
+        for (Events events : added) {
+            if (events.rest.hasNext()) {
+                events.number = unsent.add(this, events.selection);
+                counted.add(events);
+            }
+        }
+        if (!added.isEmpty() && !counted.isEmpty()) {
+            oldest = counted.element().number;
+            unsent.enforce();
+        }
+        added.clear();
+    }
+
+    private void uncount(Events events) {
+        if (events.number != 0) {
+            counted.remove();
+            oldest = counted.isEmpty() ? Long.MAX_VALUE : counted.element().number;
+            unsent.remove(this, events.selection);
+        }
+    }
+
+    private void discard() {
+        added.clear();
+        responseBytes = 0;
+        for (Entry entry = entries.poll(); entry != null; entry = entries.poll()) {
+            if (entry instanceof Events events) {
+                uncount(events);
+            } else if (entry instanceof Response response) {
+                response.frame.release();
+                response.promise.tryFailure(new ClosedChannelException());
+            }
+        }
+    }
+
+    @Override
+    public long oldest() {
+        return oldest;
+    }
+
+    @Override
+    public void evict() {
+        channel.eventLoop().execute(tooSlow);
+    }
+}
