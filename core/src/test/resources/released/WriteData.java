@@ -406,7 +406,10 @@ final class WriteData {
             }
             znodes(
                     "/",
-                    path -> (ServerReply.Data) state.read(new ClientRequest.GetData(ZnodePath.of(path), ReadStamp.NONE)),
+                    path -> (ServerReply.Data) state.read(
+                            new ClientRequest.GetData(ZnodePath.of(path), ReadStamp.NONE),
+                            Integer.MAX_VALUE,
+                            List.of(Identity.SUPER)),
                     path -> (ServerReply.ChildNames) state.read(
                             new ClientRequest.Children(ZnodePath.of(path), null, null, ReadStamp.NONE)),
                     lines);

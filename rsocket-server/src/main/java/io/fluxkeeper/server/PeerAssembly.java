@@ -1,6 +1,6 @@
 package io.fluxkeeper.server;
 
-import io.fluxkeeper.core.watch.WatchBudget;
+import java.util.concurrent.atomic.AtomicLong;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.consensus.Algorithm;
@@ -31,6 +31,7 @@ import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.state.PeerRecovery;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.store.MvStateStores;
+import io.fluxkeeper.core.watch.WatchBudget;
 import io.fluxkeeper.link.HostsFile;
 import io.fluxkeeper.link.Loops;
 import io.fluxkeeper.server.admin.Exposition;
@@ -131,13 +132,14 @@ final class PeerAssembly implements PeerParts {
                 true,
                 FoldBounds.DEFAULT,
                 new PeerAccess(config.access().isRestricted(), isPeerPortExposed(config)));
-        watchBudget = new WatchBudget(clientLimits(config).watchBytesMax());
+        watchBudget = new WatchBudget(clientLimits(config).watchBytesMax(), new AtomicLong()::addAndGet);
         Replica replica = new Replica(
                 replicaConfig,
                 broadcast(config, ensemble, config.found(), recovered.log()),
                 recovered.state(),
                 recovered.lastBatch(),
-                recovered.versionNeeded(), watchBudget);
+                recovered.versionNeeded(),
+                watchBudget);
         StateSize stateSize = new StateSize();
         Closeable lock = recovered.lock(); // and not all that was recovered: the entries alone are many
         return new Opened(
@@ -371,7 +373,8 @@ final class PeerAssembly implements PeerParts {
                 config.access(),
                 tls,
                 host.oversight());
-        ClientListener listener = new ClientListener(front, Objects.requireNonNull(watchBudget, "the replica is opened first"), host.meters(), loops);
+        ClientListener listener = new ClientListener(
+                front, Objects.requireNonNull(watchBudget, "the replica is opened first"), host.meters(), loops);
         HostPort webSocket = config.webSocket();
         List<Listening.Port> ports = new ArrayList<>(List.of(new Listening.Port("clients", config.clients())));
         if (webSocket != null) {

@@ -1,6 +1,5 @@
 package io.fluxkeeper.server;
 
-import io.fluxkeeper.core.watch.EventBatch;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
@@ -14,7 +13,7 @@ import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WatchItem;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
-import io.fluxkeeper.core.watch.WatchedEvent;
+import io.fluxkeeper.core.watch.EventBatch;
 import io.fluxkeeper.server.admin.Exposition;
 import io.fluxkeeper.server.admin.Vitals;
 import io.fluxkeeper.server.config.HostPort;

@@ -37,7 +37,8 @@ public class Application {
 
     public static void main(String[] args) {
         try (ConfigurableApplicationContext context = SpringApplication.run(Application.class, args)) {
-            System.out.println("WebClient: " + byWebClient(context.getEnvironment().getProperty("local.server.port")));
+            System.out.println(
+                    "WebClient: " + byWebClient(context.getEnvironment().getProperty("local.server.port")));
             System.out.println("RSocket: " + byWebSocket());
             PeerStatus other = context.getBean(FluxkeeperProperties.class)
                     .clientBuilder()

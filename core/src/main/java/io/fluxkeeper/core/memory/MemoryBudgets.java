@@ -22,7 +22,13 @@ public record MemoryBudgets(long heap) {
     /** The default of {@code replica.changeLogMemory}. */
     private static final long CHANGE_LOG = 8 * MIB;
 
-    /** MVStore's page cache. */
+    /** The earlier ACLs that watches must check. */
+public static final long ACL_HISTORY = 4 * MIB;
+
+/** The names of the children that were created or deleted while a listing was pinned. */
+public static final long PINNED_NAMES = 6 * MIB;
+
+/** MVStore's page cache. */
     private static final long STORE_CACHE = 4 * MIB;
 
     /** Classes, threads and fixed buffers of an idle peer. */
@@ -64,29 +70,44 @@ public record MemoryBudgets(long heap) {
         return Math.max(32 * MIB, heap / 8);
     }
 
-    /** Responses and watch events that clients have not read yet. */
-    public long responses() {
-        return Math.max(4 * MIB, heap / 16);
-    }
+    /** Responses that clients have not read yet. They wait in direct memory, so they are not part of {@link #all}. */
+public long responses() {
+return Math.max(4 * MIB, heap / 16);
+}
 
-    /** Requests that have not been answered yet. */
+/** Events that ZooKeeper's clients have not read yet. */
+public long events() {
+return Math.max(4 * MIB, heap / 32);
+}
+
+/** Passwords that wait to be checked; SASL tokens have as much again. */
+public long authentication() {
+return Math.min(8 * MIB, Math.max(2 * MIB, heap / 128));
+}
+
+/** The backlog of the audit log at which clients are held back. It can grow to four times as much. */
+public long auditBacklog() {
+return Math.min(4 * MIB, Math.max(MIB, heap / 256));
+}
+
+/** Requests that have not been answered yet. */
     public long requests() {
         return Math.max(4 * MIB, heap / 32);
     }
 
     /** The state that a peer keeps for each open connection. */
     public long connections() {
-        return Math.max(8 * MIB, heap / 16);
-    }
+        return Math.max(32 * MIB, heap / 16);
+}
 
-    /** The large values that were used last. */
+/** The large values that were used last. */
     public long valueCache() {
         return Math.min(64 * MIB, heap / 16);
     }
 
     /** Log entries that are kept for returning peers. */
     public long history() {
-        return Math.min(32 * MIB, heap / 8);
+        return Math.min(32 * MIB, heap / 16);
     }
 
     /** The same, while a peer receives a snapshot. Clients cannot cause that, so it is not part of {@link #all}. */
@@ -109,9 +130,9 @@ public record MemoryBudgets(long heap) {
         return Math.min(16 * MIB, storeQueue());
     }
 
-    /** The buffer through which the store commits: at least half as large again as a commit. */
+    /** The buffer through which the store commits: half as large again as a commit. */
     public long storeBuffer() {
-        return Math.min(24 * MIB, Math.max(16 * MIB, heap / 16));
+        return storeCommit() / 2 * 3;
     }
 
     /** Everything that a serving peer holds when all budgets are full, by name. */
@@ -123,9 +144,13 @@ public record MemoryBudgets(long heap) {
         all.put("watches", watches());
         all.put("connections", connections());
         all.put("requests", 2 * requests()); // once decoded, and once as a transaction
-        all.put("responses", responses());
+        all.put("ZooKeeper events", events());
+all.put("authentication", 2 * authentication());
+all.put("audit log", 4 * auditBacklog());
+all.put("pinned listings", PINNED_NAMES);
         all.put("value cache", valueCache());
         all.put("change log", CHANGE_LOG);
+all.put("ACL history", ACL_HISTORY);
         all.put("history", history());
         all.put("store", dirtyRows() + storeQueue() + storeCommit() + storeBuffer() + STORE_CACHE);
         all.put("baseline", BASELINE);

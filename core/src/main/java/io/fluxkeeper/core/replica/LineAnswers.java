@@ -1,8 +1,7 @@
 package io.fluxkeeper.core.replica;
 
-import io.fluxkeeper.core.protocol.ErrorCode;
-import io.fluxkeeper.core.watch.WatchBudget;
 import io.fluxkeeper.core.protocol.ClientRequest;
+import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
@@ -10,6 +9,7 @@ import io.fluxkeeper.core.replica.contract.LineRequest;
 import io.fluxkeeper.core.state.ReadAllowance;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.watch.Registrations;
+import io.fluxkeeper.core.watch.WatchBudget;
 import io.fluxkeeper.core.znode.AccessRules;
 import io.fluxkeeper.core.znode.Users;
 import io.fluxkeeper.core.znode.ZnodePath;

@@ -1,10 +1,5 @@
 package io.fluxkeeper.core.replica;
 
-import java.util.function.Predicate;
-import java.util.function.BiConsumer;
-import io.fluxkeeper.core.watch.EventBatch;
-import io.fluxkeeper.core.watch.WatchBudget;
-import io.fluxkeeper.core.watch.PendingEvents;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
@@ -17,7 +12,10 @@ import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.state.Applied;
 import io.fluxkeeper.core.tree.Change;
 import io.fluxkeeper.core.tree.Standing;
+import io.fluxkeeper.core.watch.EventBatch;
+import io.fluxkeeper.core.watch.PendingEvents;
 import io.fluxkeeper.core.watch.Registrations;
+import io.fluxkeeper.core.watch.WatchBudget;
 import io.fluxkeeper.core.znode.AccessRules;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.Identity;
@@ -27,7 +25,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Serves clients that count on the order of their requests: each connection has a {@link Line}. A write is numbered and
@@ -58,7 +58,7 @@ final class LineDesk implements Desk, LineRequest.Handler<Place>, LineRequest.Su
             AnswerRoom room,
             Function<List<Identity>, ServerReply> status,
             WatchBudget watchBudget,
- BiConsumer<Long, EventBatch.Selection> eventOutput) {
+            BiConsumer<Long, EventBatch.Selection> eventOutput) {
         this.context = context;
         this.front = front;
         this.room = room;

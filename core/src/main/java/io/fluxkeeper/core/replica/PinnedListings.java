@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.replica;
 
+import io.fluxkeeper.core.memory.MemoryBudgets;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.memory.FairShare;
 import io.fluxkeeper.core.protocol.ClientRequest;
@@ -38,7 +39,7 @@ final class PinnedListings {
     static final int PEER_PINS_MAX = 128;
 
     /** Heap for the names that all pins remember. Beyond it, the pin that remembers most is ended. */
-    static final int NAME_BYTES_MAX = 6 << 20;
+    static final int NAME_BYTES_MAX = (int) MemoryBudgets.PINNED_NAMES;
 
     /** A string and its entry in a set, without the characters. */
     private static final int NAME_OVERHEAD_BYTES = 88;

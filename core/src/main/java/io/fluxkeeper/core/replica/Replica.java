@@ -1,6 +1,5 @@
 package io.fluxkeeper.core.replica;
 
-import io.fluxkeeper.core.watch.WatchBudget;
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SessionId;
@@ -16,7 +15,6 @@ import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
 import io.fluxkeeper.core.protocol.WatchItem;
-import io.fluxkeeper.core.protocol.WatchScope;
 import io.fluxkeeper.core.replica.contract.Caller;
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
@@ -25,6 +23,7 @@ import io.fluxkeeper.core.replica.contract.ReplicaMessage;
 import io.fluxkeeper.core.replica.contract.ReplicaView;
 import io.fluxkeeper.core.replica.contract.ReplyHandle;
 import io.fluxkeeper.core.state.StateMachine;
+import io.fluxkeeper.core.watch.WatchBudget;
 import io.fluxkeeper.core.watch.WatchOutput;
 import io.fluxkeeper.core.watch.Watches;
 import io.fluxkeeper.core.znode.Identity;
@@ -118,10 +117,17 @@ public final class Replica {
                 room,
                 this::overview,
                 watchBudget,
-(connection, events) -> values.toConnection(connection, new ReplicaEffect.TellEvent(connection, events)));
+                (connection, events) ->
+                        values.toConnection(connection, new ReplicaEffect.TellEvent(connection, events)));
         ReplicaConfig.Bounds bounds = config.bounds();
         watches = new Watches(
-                new Watches.Bounds(bounds.subscriptionsMax(), bounds.bookmarkTicks(), bounds.subscriberStallTicks(), watchBudget, 2 * bounds.answerBytesMax(), Math.max(1, UNSENT_STALL_MILLIS / config.tickMillis())),
+                new Watches.Bounds(
+                        bounds.subscriptionsMax(),
+                        bounds.bookmarkTicks(),
+                        bounds.subscriberStallTicks(),
+                        watchBudget,
+                        2 * bounds.answerBytesMax(),
+                        Math.max(1, UNSENT_STALL_MILLIS / config.tickMillis())),
                 state.changes(),
                 state.tree(),
                 state.applied(),
@@ -344,7 +350,11 @@ public final class Replica {
                 context.accessTrial.watches(watch.path().value(), subscribed.identities());
             }
             watches.subscribe(
-                    subscribed.connection(), subscribed.subscription(), subscribed.request(), subscribed.identities(), subscribed.flowControlled());
+                    subscribed.connection(),
+                    subscribed.subscription(),
+                    subscribed.request(),
+                    subscribed.identities(),
+                    subscribed.flowControlled());
         }
     }
 

@@ -1,8 +1,5 @@
 package io.fluxkeeper.core.session;
 
-import java.util.zip.DataFormatException;
-import java.util.zip.Inflater;
-import java.util.zip.Deflater;
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.BinaryReader;
@@ -11,6 +8,9 @@ import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
 import io.fluxkeeper.core.protocol.WriteReplyCodec;
 import java.util.Arrays;
+import java.util.zip.DataFormatException;
+import java.util.zip.Deflater;
+import java.util.zip.Inflater;
 
 /**
  * The form in which encoded replies stay in the heap, and what they are charged.
@@ -33,17 +33,17 @@ public final class RecordedReplies {
     private static final int HEAD_BYTES = 1 + Long.BYTES;
 
     /** A packed reply has the same head, then the unpacked length, then the deflated reply. */
-private static final int DEFLATED_AT = HEAD_BYTES + Integer.BYTES;
+    private static final int DEFLATED_AT = HEAD_BYTES + Integer.BYTES;
 
-/** No reply is of this kind. */
+    /** No reply is of this kind. */
     private static final byte PACKED = -1;
 
     /** More than the refusal of any path within today's limits. */
-private static final int PACKED_BYTES_MIN = 256 << 10;
+    private static final int PACKED_BYTES_MIN = 256 << 10;
 
-private static final int BUFFER_BYTES = 16 << 10;
+    private static final int BUFFER_BYTES = 16 << 10;
 
-private RecordedReplies() {}
+    private RecordedReplies() {}
 
     /** What a session's replies count against the total limit. Small tables are free, and so are never evicted. */
     static long charge(long replies, long bytes) {
@@ -72,44 +72,44 @@ private RecordedReplies() {}
     }
 
     /** Returns the argument, unless it is a very long refusal that is not packed yet. */
-public static byte[] pack(byte[] reply) {
-if (reply.length < PACKED_BYTES_MIN || reply[0] != MARKER[0]) {
-return reply;
-}
-BinaryWriter out = new BinaryWriter(reply.length);
-out.writeByte(PACKED).writeLong(zxidOf(reply)).writeInt(reply.length);
-Deflater deflater = new Deflater(Deflater.BEST_SPEED);
-try {
-deflater.setInput(reply);
-deflater.finish();
-byte[] buffer = new byte[BUFFER_BYTES];
-while (!deflater.finished()) {
-out.writeRaw(buffer, 0, deflater.deflate(buffer));
-}
-} finally {
-deflater.end();
-}
-return out.toByteArray();
-}
+    public static byte[] pack(byte[] reply) {
+        if (reply.length < PACKED_BYTES_MIN || reply[0] != MARKER[0]) {
+            return reply;
+        }
+        BinaryWriter out = new BinaryWriter(reply.length);
+        out.writeByte(PACKED).writeLong(zxidOf(reply)).writeInt(reply.length);
+        Deflater deflater = new Deflater(Deflater.BEST_SPEED);
+        try {
+            deflater.setInput(reply);
+            deflater.finish();
+            byte[] buffer = new byte[BUFFER_BYTES];
+            while (!deflater.finished()) {
+                out.writeRaw(buffer, 0, deflater.deflate(buffer));
+            }
+        } finally {
+            deflater.end();
+        }
+        return out.toByteArray();
+    }
 
-public static byte[] unpack(byte[] reply) {
-if (!isPacked(reply)) {
-return reply;
-}
-byte[] unpacked = new byte[length(reply)];
-Inflater inflater = new Inflater();
-try {
-inflater.setInput(reply, DEFLATED_AT, reply.length - DEFLATED_AT);
-Invariant.check(inflater.inflate(unpacked) == unpacked.length, "a packed reply is too short");
-} catch (DataFormatException e) {
-throw new IllegalStateException("a packed reply is corrupt", e);
-} finally {
-inflater.end();
-}
-return unpacked;
-}
+    public static byte[] unpack(byte[] reply) {
+        if (!isPacked(reply)) {
+            return reply;
+        }
+        byte[] unpacked = new byte[length(reply)];
+        Inflater inflater = new Inflater();
+        try {
+            inflater.setInput(reply, DEFLATED_AT, reply.length - DEFLATED_AT);
+            Invariant.check(inflater.inflate(unpacked) == unpacked.length, "a packed reply is too short");
+        } catch (DataFormatException e) {
+            throw new IllegalStateException("a packed reply is corrupt", e);
+        } finally {
+            inflater.end();
+        }
+        return unpacked;
+    }
 
-private static boolean isPacked(byte[] reply) {
-return reply.length > DEFLATED_AT && reply[0] == PACKED;
-}
+    private static boolean isPacked(byte[] reply) {
+        return reply.length > DEFLATED_AT && reply[0] == PACKED;
+    }
 }

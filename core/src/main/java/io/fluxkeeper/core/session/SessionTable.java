@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SessionTable {
     /** Smaller replies are mostly acknowledged before they become rows, and are bounded by their own limit. */
-private static final int LARGE_REPLY_BYTES = 256 << 10;
+    private static final int LARGE_REPLY_BYTES = 256 << 10;
 
-private EnsembleSettings settings;
+    private EnsembleSettings settings;
 
     /** Of the settings, since each write asks. */
     private boolean enforcesAcls;
@@ -37,8 +37,8 @@ private EnsembleSettings settings;
     /** The sum of {@link RecordedReplies#charge} over live and ended sessions. */
     private long replyBytes;
 
-/** The size of the large replies of which the store has not been told. */
-private long untoldBytes;
+    /** The size of the large replies of which the store has not been told. */
+    private long untoldBytes;
 
     private final BinaryWriter scratch = new BinaryWriter();
     private final TreeMap<SessionId, LiveSession> live = new TreeMap<>();
@@ -235,7 +235,7 @@ private long untoldBytes;
             removeFirstReply(replies, sink);
         }
         byte[] encoded = WriteReplyCodec.encode(reply, scratch);
-untoldBytes += encoded.length >= LARGE_REPLY_BYTES ? encoded.length : 0;
+        untoldBytes += encoded.length >= LARGE_REPLY_BYTES ? encoded.length : 0;
         replies.add(stamp.cxid(), encoded, sink.replyAdded(id, stamp.cxid(), encoded));
         replyBytes += replies.charge();
         Invariant.check(
@@ -317,13 +317,13 @@ untoldBytes += encoded.length >= LARGE_REPLY_BYTES ? encoded.length : 0;
             session.untold = false;
         }
         untold.clear();
-untoldBytes = 0;
-}
+        untoldBytes = 0;
+    }
 
-/** The size of the large replies among those rows, at most. */
-public long untoldBytes() {
-return untoldBytes;
-}
+    /** The size of the large replies among those rows, at most. */
+    public long untoldBytes() {
+        return untoldBytes;
+    }
 
     /** Ends a live session; its replies are kept until enough others have ended. */
     public void end(Zxid zxid, SessionId id, Sink sink) {

@@ -207,8 +207,7 @@ final class StateLoader implements StateMachine.Loader {
     private @Nullable String restoreSessions(SessionTable table) {
         sessions.forEach(stored -> table.restore(stored.session, stored.hash));
         for (Reply reply : replies) {
-            String problem =
-                    table.restoreReply(reply.session, reply.cxid, reply.encoded, reply.hash);
+            String problem = table.restoreReply(reply.session, reply.cxid, reply.encoded, reply.hash);
             if (problem != null) {
                 return problem;
             }

@@ -154,9 +154,8 @@ final class StateRows implements ZnodeTree.Sink, SessionTable.Sink, ChangeLog.Si
     @Override
     public void replyRowAdded(SessionId id, long cxid, byte[] reply) {
         int length = RecordedReplies.length(reply);
-StateValue value = out -> out.writeRaw(RecordedReplies.unpack(reply), 0, length);
-        changed(new StateChange(
-                StateTable.REPLIES, hex(id.value()) + hex(cxid), value, length, true));
+        StateValue value = out -> out.writeRaw(RecordedReplies.unpack(reply), 0, length);
+        changed(new StateChange(StateTable.REPLIES, hex(id.value()) + hex(cxid), value, length, true));
     }
 
     @Override

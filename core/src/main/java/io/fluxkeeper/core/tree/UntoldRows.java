@@ -59,6 +59,6 @@ final class UntoldRows {
     }
 
     private static long rowBytes(ZnodeTree.Entry entry, Znode znode) {
-        return entry.path().length() + znode.heldBytes() + PackedAcl.encodedBytes(znode.acl());
+        return (long) entry.path().length() + znode.heldBytes() + PackedAcl.encodedBytes(znode.acl());
     }
 }

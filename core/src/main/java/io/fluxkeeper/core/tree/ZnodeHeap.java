@@ -19,7 +19,7 @@ final class ZnodeHeap {
     static final int NAMED_BYTES = 100;
 
     /** A znode's overhead up to this size does not count against quotas. */
-    private static final int ORDINARY_OVERHEAD_BYTES = 1_024;
+    private static final int ORDINARY_OVERHEAD_BYTES = 2_048;
 
     /** An ephemeral znode's entry in the index by session. */
     private static final int OWNER_INDEX_BYTES = 64;

@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.watch;
 
+import io.fluxkeeper.core.memory.MemoryBudgets;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.tree.Change;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The index is bounded. Where it has dropped entries, it says so, and streams send the current state instead.
  */
 final class AclHistory {
-    static final long BYTES_MAX = 4 << 20;
+    static final long BYTES_MAX = MemoryBudgets.ACL_HISTORY;
     static final int ACLS_PER_PATH_MAX = 16;
 
     private static final int PATH_BYTES = 400;

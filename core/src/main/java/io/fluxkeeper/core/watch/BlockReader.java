@@ -1,21 +1,21 @@
 package io.fluxkeeper.core.watch;
 
-import java.util.List;
-import io.fluxkeeper.core.znode.Acl;
-import io.fluxkeeper.core.tree.Change;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.MalformedBytesException;
 import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.protocol.EventType;
 import io.fluxkeeper.core.protocol.WatchItem;
+import io.fluxkeeper.core.tree.Change;
 import io.fluxkeeper.core.tree.ChangeType;
 import io.fluxkeeper.core.tree.TreeValues;
 import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.AclCodec;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.StatCodec;
 import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

@@ -1,13 +1,13 @@
 package io.fluxkeeper.core.watch;
 
-import io.fluxkeeper.core.tree.Ancestry;
-import io.fluxkeeper.core.tree.ChangeType;
-import io.fluxkeeper.core.tree.Change;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ApiCodec;
 import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.protocol.EventType;
 import io.fluxkeeper.core.protocol.WatchItem;
+import io.fluxkeeper.core.tree.Ancestry;
+import io.fluxkeeper.core.tree.Change;
+import io.fluxkeeper.core.tree.ChangeType;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -68,7 +68,14 @@ final class CatchUp {
     private @Nullable ZnodePath tooLong;
 
     /** @param visitsMax changes and znodes to look at */
-    CatchUp(ChangeLog log, ZnodeTree tree, ChangePages pages, SendBudget budget, Subscription subscription, Zxid applied, int visitsMax) {
+    CatchUp(
+            ChangeLog log,
+            ZnodeTree tree,
+            ChangePages pages,
+            SendBudget budget,
+            Subscription subscription,
+            Zxid applied,
+            int visitsMax) {
         this.log = log;
         this.tree = tree;
         this.pages = pages;

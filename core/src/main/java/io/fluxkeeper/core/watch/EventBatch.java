@@ -57,7 +57,7 @@ public final class EventBatch {
 
         /** The heap that it takes beside its batch. */
         public long heapBytes() {
-            return SELECTION_BYTES + selected.size() / Byte.SIZE;
+            return (long) SELECTION_BYTES + selected.size() / Byte.SIZE;
         }
 
         @Override
@@ -84,7 +84,10 @@ public final class EventBatch {
 
         @Override
         public String toString() {
-            return selected.stream().mapToObj(bit -> events.get(first + bit)).toList().toString();
+            return selected.stream()
+                    .mapToObj(bit -> events.get(first + bit))
+                    .toList()
+                    .toString();
         }
     }
 }

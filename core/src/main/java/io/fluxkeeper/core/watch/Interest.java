@@ -1,11 +1,11 @@
 package io.fluxkeeper.core.watch;
 
-import java.util.Arrays;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.EventType;
 import io.fluxkeeper.core.protocol.WatchScope;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.fluxkeeper.core.watch;
 
-import io.fluxkeeper.core.tree.ChangeType;
-import io.fluxkeeper.core.tree.Change;
 import io.fluxkeeper.core.protocol.WatchScope;
+import io.fluxkeeper.core.tree.Change;
+import io.fluxkeeper.core.tree.ChangeType;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -87,10 +87,12 @@ final class InterestIndex {
         }
         lookUps++;
         int level = Interest.levelOf(changed.value());
-        ofSubtree.forEachAlong(changed.value(), (subtrees, pathLength) -> subtrees.byDepth
-                .tailMap(level - subtrees.level)
-                .values()
-                .forEach(there -> there.forEach(action)));
+        ofSubtree.forEachAlong(
+                changed.value(),
+                (subtrees, pathLength) -> subtrees.byDepth
+                        .tailMap(level - subtrees.level)
+                        .values()
+                        .forEach(there -> there.forEach(action)));
     }
 
     /** How often it has looked a path up. */

@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.watch;
 
+import io.fluxkeeper.core.tree.ChangeType;
 import io.fluxkeeper.core.tree.Ancestry;
 import io.fluxkeeper.core.tree.Change;
 import io.fluxkeeper.core.tree.ZnodeTree;
@@ -49,6 +50,10 @@ final class PathAcls {
         PathAcls acls = new PathAcls();
         Ancestry.forEachAcl(tree, change.path().value(), acls::add);
         history.addLaterAcls(change, acls);
+List<Acl> ofParent = change.type() == ChangeType.DELETED ? change.otherAcl() : null;
+if (ofParent != null) {
+acls.add(ofParent, Math.max(1, change.path().value().lastIndexOf('/')));
+}
         return acls;
     }
 

@@ -1,10 +1,8 @@
 package io.fluxkeeper.core.watch;
 
-import io.fluxkeeper.core.tree.ChangeType;
-import java.util.function.Predicate;
-import java.util.LinkedHashMap;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.tree.Change;
+import io.fluxkeeper.core.tree.ChangeType;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
 import io.fluxkeeper.core.znode.Acl;
@@ -14,10 +12,12 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -229,9 +229,6 @@ public final class Registrations {
         recursive.forEachAlong(path, (connections, top) -> connections.forEach(each -> deepestWatch.put(each, top)));
         if (!deepestWatch.isEmpty()) {
             PathAcls acls = PathAcls.since(change, tree, log.acls());
-            if (change.type() == ChangeType.DELETED && change.otherAcl() != null) {
-                acls.add(change.otherAcl(), Math.max(1, path.lastIndexOf('/')));
-            }
             deepestWatch.forEach((connection, top) -> {
                 if (!watching.contains(connection) && mayListDownTo(connection, path, top, acls)) {
                     watching.add(connection);
@@ -248,7 +245,8 @@ public final class Registrations {
         if (acls.firstDenied(top, allows) < path.length()) {
             return false;
         }
-        int deniedOnceEnforced = enforced ? PathAcls.NONE : acls.firstDenied(top, readers.permissions(connection, true));
+        int deniedOnceEnforced =
+                enforced ? PathAcls.NONE : acls.firstDenied(top, readers.permissions(connection, true));
         if (deniedOnceEnforced < path.length()) {
             readers.wouldHide(connection, path.substring(0, deniedOnceEnforced));
         }

@@ -1,13 +1,11 @@
 package io.fluxkeeper.core.watch;
 
-import io.fluxkeeper.core.znode.ZnodePath;
-import io.fluxkeeper.core.tree.ChangeType;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.protocol.EventType;
 import io.fluxkeeper.core.tree.Change;
 import io.fluxkeeper.core.znode.Identity;
-import java.nio.charset.StandardCharsets;
+import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

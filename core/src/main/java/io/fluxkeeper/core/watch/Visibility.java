@@ -50,7 +50,8 @@ enum Visibility {
         }
         int denied = acls.firstDenied(top, sight::shows);
         if (denied < path.length()) {
-            // The parent was closed after this deletion, so the client may still have the znode, but may not be told of it.
+            // The parent was closed after this deletion, so the client may still have the znode, but may not be told of
+            // it.
             return childDeleted && denied == Math.max(1, path.lastIndexOf('/')) ? RESET : HIDDEN;
         }
         Visibility own = of(sight.of(change));

@@ -2,29 +2,38 @@ package io.fluxkeeper.core.watch;
 
 import io.fluxkeeper.core.memory.FairShare;
 import io.fluxkeeper.core.memory.MemoryBudgets;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongUnaryOperator;
 
 /**
- * The heap that watches and observations take, at all ports of a peer together. Thread-safe: the native port charges a
- * watch on its event loop, before the request can wait for the replica, and the replica charges ZooKeeper's watches.
+ * The heap that watches and observations take, at all ports of a peer together. The native port charges a watch on its event
+ * loop, before the request can wait for the replica, and the replica charges ZooKeeper's watches.
  */
 public final class WatchBudget {
-    private final long max;
-    private final AtomicLong used = new AtomicLong();
+private final long max;
+private final LongUnaryOperator addAndGet;
+private long usedByOneThread;
 
-    public WatchBudget(long max) {
-        this.max = max;
-    }
+/** For one thread. */
+public WatchBudget(long max) {
+this.max = max;
+this.addAndGet = bytes -> usedByOneThread += bytes;
+}
 
-    public static WatchBudget ofDefaultSize() {
-        return new WatchBudget(MemoryBudgets.ofThisJvm().watches());
-    }
+/** @param addAndGet atomically adds to the bytes in use, and returns the sum */
+public WatchBudget(long max, LongUnaryOperator addAndGet) {
+this.max = max;
+this.addAndGet = addAndGet;
+}
 
-    public long used() {
-        return used.get();
-    }
+public static WatchBudget ofDefaultSize() {
+return new WatchBudget(MemoryBudgets.ofThisJvm().watches());
+}
 
-    /** Why a watch was refused. */
+public long used() {
+return addAndGet.applyAsLong(0);
+}
+
+/** Why a watch was refused. */
     public String exhaustedMessage() {
         return "No memory for another watch: this peer's watches may take " + max
                 + " bytes (limits.watchBytesMax), and the last eighth is reserved for connections with few watches."
@@ -53,20 +62,18 @@ public final class WatchBudget {
 
         /** @return false if the budget has no room for this connection; nothing is charged then */
         public boolean tryCharge(long bytes) {
-            long before;
-            do {
-                before = used.get();
-                if (!FairShare.admits(max, before, held, bytes)) {
-                    return false;
-                }
-            } while (!used.compareAndSet(before, before + bytes));
-            held += bytes;
+            long before = addAndGet.applyAsLong(bytes) - bytes;
+if (!FairShare.admits(max, before, held, bytes)) {
+long unused = addAndGet.applyAsLong(-bytes);
+return false;
+}
+held += bytes;
             return true;
         }
 
         public void release(long bytes) {
             held -= bytes;
-            used.addAndGet(-bytes);
+            long unused = addAndGet.applyAsLong(-bytes);
         }
     }
 }

@@ -1,10 +1,8 @@
 package io.fluxkeeper.core.watch;
 
-import io.fluxkeeper.core.memory.MemoryBudgets;
-import io.fluxkeeper.core.znode.AccessRules;
-import io.fluxkeeper.core.memory.FairShare;
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.memory.FairShare;
 import io.fluxkeeper.core.protocol.ApiCodec;
 import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.protocol.ClientRequest;
@@ -15,6 +13,7 @@ import io.fluxkeeper.core.protocol.WatchItem;
 import io.fluxkeeper.core.tree.Change;
 import io.fluxkeeper.core.tree.ZnodeTree;
 import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.znode.AccessRules;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -143,7 +142,8 @@ public final class Watches {
                     Refused.of(
                             applied,
                             ErrorCode.LIMIT_REACHED,
-                            "Too many watches: this peer has " + byId.size() + " of at most " + bounds.subscriptionsMax()
+                            "Too many watches: this peer has " + byId.size() + " of at most "
+                                    + bounds.subscriptionsMax()
                                     + " (replica.subscriptionsMax), and the last eighth is reserved for connections with"
                                     + " few watches. Cancel some watches, or try another peer"));
             return;
@@ -414,7 +414,9 @@ public final class Watches {
     }
 
     private void bookmark(Subscription subscription) {
-        if (subscription.mayBeSent() && applied.isAfter(subscription.lastSent) && sendBudget.tryReserve(subscription, ItemSize.BASE_BYTES)) {
+        if (subscription.mayBeSent()
+                && applied.isAfter(subscription.lastSent)
+                && sendBudget.tryReserve(subscription, ItemSize.BASE_BYTES)) {
             send(subscription, List.of(new WatchItem.Bookmark(applied, log.history())));
         }
     }

@@ -353,7 +353,7 @@ class JournalFaultTest {
         }
         assertThatThrownBy(() -> TestJournal.read(newer))
                 .isInstanceOf(DataDirectoryException.class)
-                .hasMessage("The journal in memory has format 6; this version reads up to 5: start a newer version.");
+                .hasMessage("The journal in memory has format 7; this version reads up to 6: start a newer version.");
     }
 
     @Test

@@ -1,5 +1,9 @@
 package io.fluxkeeper.core.memory;
 
+import java.util.Map;
+import java.nio.file.Path;
+import java.nio.file.Files;
+import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
@@ -18,7 +22,15 @@ class MemoryBudgetsTest {
     }
 
     @Test
-    void fixedBudgetsAreTheDefaultsOfTheirSettings() {
+void theManualListsEveryBudgetWithItsSize() throws IOException {
+String manual = Files.readString(Path.of("../rsocket-server/docs/memory.md"));
+Map<String, Long> large = new MemoryBudgets(2L << 30).all();
+new MemoryBudgets(MemoryBudgets.HEAP_MIN).all().forEach((name, bytes) ->
+assertThat(manual).containsPattern("\\| \\[?" + name + "[] ].* \\| " + (bytes >> 20) + " \\| " + (large.get(name) >> 20) + " \\|"));
+}
+
+@Test
+void fixedBudgetsAreTheDefaultsOfTheirSettings() {
         assertThat(MemoryBudgets.ofThisJvm().all())
                 .containsEntry("change log", ReplicaConfig.Bounds.DEFAULT.changeLogMemoryBytes())
                 .containsEntry(

@@ -31,7 +31,8 @@ public record ReleasedData(String commit, Algorithm consensus, String folder) {
 
     public static Stream<ReleasedData> all() {
         return commits()
-                .flatMap(commit -> Stream.of(Algorithm.values()).map(consensus -> new ReleasedData(commit, consensus, "")));
+                .flatMap(commit ->
+                        Stream.of(Algorithm.values()).map(consensus -> new ReleasedData(commit, consensus, "")));
     }
 
     /**

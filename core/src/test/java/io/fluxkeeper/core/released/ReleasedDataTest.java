@@ -17,7 +17,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** A peer starts on the data of a released version, and finds what that version found there: tree, sessions, digest. */
 class ReleasedDataTest {
     @ParameterizedTest
-    @MethodSource({"io.fluxkeeper.core.released.ReleasedData#all", "io.fluxkeeper.core.released.ReleasedData#withChangedMembers"})
+    @MethodSource({
+        "io.fluxkeeper.core.released.ReleasedData#all",
+        "io.fluxkeeper.core.released.ReleasedData#withChangedMembers"
+    })
     void eachPeerFindsWhatTheVersionThatWroteItFound(ReleasedData released, @TempDir Path directory)
             throws IOException {
         released.unpack(directory);

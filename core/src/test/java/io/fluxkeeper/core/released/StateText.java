@@ -1,23 +1,24 @@
 package io.fluxkeeper.core.released;
 
-import io.fluxkeeper.core.journal.ValueFiles;
-import io.fluxkeeper.core.value.ValueName;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.util.Arrays;
+import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.RecoveredLog;
+import io.fluxkeeper.core.journal.ValueFiles;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.state.PeerRecovery;
 import io.fluxkeeper.core.state.StateMachine;
+import io.fluxkeeper.core.value.ValueName;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Function;
@@ -31,7 +32,9 @@ public final class StateText {
     static List<String> of(PeerRecovery.Recovered recovered) {
         RecoveredLog log = recovered.log();
         StateMachine state = recovered.state();
-        state.tree().values().comeFrom((name, from, to) -> Arrays.copyOfRange(read(recovered.values(), name), from, to));
+        state.tree()
+                .values()
+                .comeFrom((name, from, to) -> Arrays.copyOfRange(read(recovered.values(), name), from, to));
         List<String> lines = new ArrayList<>();
         lines.add("membership " + log.membership());
         lines.add("ensemble " + Long.toHexString(log.ensembleId()));
@@ -46,7 +49,7 @@ public final class StateText {
             lines.add("reply " + (reply == null ? null : reply.getClass().getSimpleName() + " " + reply.zxid()));
         }
         lines.addAll(znodes(
-                path -> (ServerReply.Data) state.read(new ClientRequest.GetData(ZnodePath.of(path), ReadStamp.NONE)),
+                path -> (ServerReply.Data) state.read(new ClientRequest.GetData(ZnodePath.of(path), ReadStamp.NONE), Integer.MAX_VALUE, List.of(Identity.SUPER)),
                 path -> (ServerReply.ChildNames)
                         state.read(new ClientRequest.Children(ZnodePath.of(path), null, null, ReadStamp.NONE))));
         return lines;

@@ -46,8 +46,10 @@ final class NaiveHistory {
     /** Whether a path is closed now, or was closed when its ACL was set or a child was deleted after that change. */
     boolean isClosedLater(int index, ZnodePath path, Predicate<List<Acl>> readable) {
         for (Entry later : entries.subList(index + 1, entries.size())) {
-            boolean set = later.event.type() == ChangeType.ACL_CHANGED && later.path().equals(path);
-            boolean childDeleted = later.event.type() == ChangeType.DELETED && path.equals(later.path().parent());
+            boolean set =
+                    later.event.type() == ChangeType.ACL_CHANGED && later.path().equals(path);
+            boolean childDeleted = later.event.type() == ChangeType.DELETED
+                    && path.equals(later.path().parent());
             if ((set || childDeleted) && !readable.test(later.aclsBefore.get(path.value()))
                     || set && !readable.test(later.event.acl())) {
                 return true;

@@ -134,7 +134,9 @@ final class NaiveStream {
         NaiveHistory.Entry entry = history.entries.get(index);
         NaiveTree.Event event = entry.event();
         boolean last = true;
-        for (int i = index + 1; i < history.entries.size() && history.entries.get(i).zxid().equals(entry.zxid()); i++) {
+        for (int i = index + 1;
+                i < history.entries.size() && history.entries.get(i).zxid().equals(entry.zxid());
+                i++) {
             last &= verdictOn(i) == Verdict.HIDE;
         }
         String lack = peer.lackOf(event.path(), event.acl(), who);

@@ -1,7 +1,5 @@
 package io.fluxkeeper.core.replica;
 
-import java.util.Comparator;
-import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.core.tree.ChangeType;
 import io.fluxkeeper.core.tree.NaiveTree;
 import io.fluxkeeper.core.watch.Registrations.Subject;
@@ -9,6 +7,7 @@ import io.fluxkeeper.core.watch.WatchedEvent;
 import io.fluxkeeper.core.watch.WatchedEvent.Kind;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.Identity;
+import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -82,7 +81,8 @@ final class NaiveWatchers {
     }
 
     private boolean mayListDown(ZnodePath top, List<Identity> who) {
-        ZnodePath closed = peer.history.closedAncestor(index, top, acl -> peer.access(who).isListed(acl, Acl.READ));
+        ZnodePath closed =
+                peer.history.closedAncestor(index, top, acl -> peer.access(who).isListed(acl, Acl.READ));
         if (closed != null && !peer.enforced) {
             peer.lacks("READ on " + closed);
         }
@@ -97,7 +97,9 @@ final class NaiveWatchers {
             boolean used = watch.path.equals(path) && once.contains(watch.subject);
             boolean stays = watch.subject == Subject.PERSISTENT && watch.path.equals(path);
             ZnodePath top = ZnodePath.of(watch.path);
-            if (watch.subject == Subject.RECURSIVE && kind != Kind.CHILDREN_CHANGED && top.contains(ZnodePath.of(path))) {
+            if (watch.subject == Subject.RECURSIVE
+                    && kind != Kind.CHILDREN_CHANGED
+                    && top.contains(ZnodePath.of(path))) {
                 deepestRecursive.merge(watch.connection, top, (a, b) -> a.contains(b) ? b : a);
             }
             if (used) {

@@ -1,6 +1,5 @@
 package io.fluxkeeper.core.replica;
 
-import io.fluxkeeper.core.protocol.ChangePosition;
 import static io.fluxkeeper.core.replica.RandomOperations.ANNA;
 import static io.fluxkeeper.core.replica.RandomOperations.BERT;
 import static io.fluxkeeper.core.replica.RandomOperations.CARL;
@@ -11,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.ErrorCode;
@@ -136,11 +136,12 @@ final class RandomSequence {
     }
 
     private void step(Client client) {
-        if (client.inLine) {
-            watchers.isKnown(client.connection, client.who);
-        }
         int luck = random.nextInt(100);
-        if (luck < 55) {
+boolean sendsRequest = luck < 80 || luck >= 87 && luck < 90;
+if (client.inLine && sendsRequest) { // the peer learns of new identities with the next request
+watchers.isKnown(client.connection, client.who);
+}
+if (luck < 55) {
             write(client);
         } else if (luck < 75) {
             read(client);
@@ -369,13 +370,15 @@ final class RandomSequence {
         Subscriber subscriber = new Subscriber(
                 ++lastNumber, new NaiveStream(model, client.connection, request, List.copyOf(client.who)));
         subscribers.add(subscriber);
+trace.add(client + " subscribes " + request);
         harness.drain(new ReplicaInput.Subscribed(client.connection, subscriber.id, request, client.who));
         takeAll(subscriber);
     }
 
     /** It asks for some more, and gets what there is of it, now or later. */
     private void take(Subscriber subscriber, long items) {
-        subscriber.expected.demand(items);
+        trace.add(items + " more of " + subscriber.expected);
+subscriber.expected.demand(items);
         harness.drain(new ReplicaInput.Demanded(subscriber.id, items));
         told();
     }

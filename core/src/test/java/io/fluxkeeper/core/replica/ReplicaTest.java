@@ -393,13 +393,14 @@ class ReplicaTest {
         input(new ReplicaInput.Subscribed(HERE, 2, watch(), List.of(Identity.ANYONE)));
 
         assertThat(effects)
-                .contains(new ReplicaEffect.EndSubscription(
-                        2,
-                        Refused.of(
-                                Zxid.ZERO,
-                                ErrorCode.LIMIT_REACHED,
-                                "Too many watches: this peer has 1 of at most 1 (replica.subscriptionsMax), and the last eighth is"
- + " reserved for connections with few watches. Cancel some watches, or try another peer")));
+                .contains(
+                        new ReplicaEffect.EndSubscription(
+                                2,
+                                Refused.of(
+                                        Zxid.ZERO,
+                                        ErrorCode.LIMIT_REACHED,
+                                        "Too many watches: this peer has 1 of at most 1 (replica.subscriptionsMax), and the last eighth is"
+                                                + " reserved for connections with few watches. Cancel some watches, or try another peer")));
     }
 
     @Test

@@ -1,10 +1,10 @@
 package io.fluxkeeper.core.replica;
 
-import io.fluxkeeper.core.protocol.ChangePosition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ReadOperation;

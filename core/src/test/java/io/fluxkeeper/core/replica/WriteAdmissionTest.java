@@ -356,9 +356,8 @@ class WriteAdmissionTest {
         }
         peer.forgetEffects();
 
-        peer.broadcastEmits(IntStream.range(0, 20)
-                .mapToObj(i -> peer.deliverOldest())
-                .toArray(Effect[]::new));
+        peer.broadcastEmits(
+                IntStream.range(0, 20).mapToObj(i -> peer.deliverOldest()).toArray(Effect[]::new));
         peer.drain(new ReplicaInput.StoreBehind(true));
         assertThat(peer.asked(ReplicaEffect.Reply.class))
                 .as("each changes 3.7 MB")

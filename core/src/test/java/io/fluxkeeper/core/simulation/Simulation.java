@@ -398,7 +398,9 @@ final class Simulation {
         } else if (effect instanceof ReplicaEffect.ReplyInLine reply) {
             reply.handle().deliver(reply.reply(), reply.applied());
         } else if (effect instanceof ReplicaEffect.TellEvent tell) {
-            clientsInLine.stream().filter(c -> c.owns(tell.connection())).forEach(c -> tell.events().forEach(c::told));
+            clientsInLine.stream()
+                    .filter(c -> c.owns(tell.connection()))
+                    .forEach(c -> tell.events().forEach(c::told));
         } else if (effect instanceof ReplicaEffect.Emit emit) {
             if (!survivors.items(emit.subscription(), emit.items())) {
                 withWatch(emit.subscription(), (client, watch) -> client.items(watch, emit.items()));

@@ -50,7 +50,7 @@ class OtherVersionsTest {
                 out -> out.writeLong(SemanticsVersion.FOUNDING),
                 out -> out.writeLong(99));
 
-        assertRefused("The state file state-0000000000000000.mv has format 100; this version reads 2 to 6:"
+        assertRefused("The state file state-0000000000000000.mv has format 100; this version reads 2 to 7:"
                 + " start a newer version.");
     }
 

@@ -136,7 +136,7 @@ class MvStateStoresTest implements StateStoreContract {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, an older", "7, a newer"})
+    @CsvSource({"1, an older", "8, a newer"})
     void aStateOfAnotherFormatIsRefused(int format, String version) throws Exception {
         String file = write("x");
         try (MVStore raw = MVStore.open(directory.resolve(file).toString())) {
@@ -153,7 +153,7 @@ class MvStateStoresTest implements StateStoreContract {
 
         assertThatThrownBy(() -> stores().open(file))
                 .isInstanceOf(DataDirectoryException.class)
-                .hasMessage("The state file " + file + " has format " + format + "; this version reads 2 to 6: start "
+                .hasMessage("The state file " + file + " has format " + format + "; this version reads 2 to 7: start "
                         + version + " version.");
     }
 

@@ -58,7 +58,8 @@ class HistoryTest {
                 7,
                 id,
                 new ClientRequest.Observe(ZnodePath.of("/a"), null, from, null, true, null, atLeast),
-                List.of(Identity.ANYONE), false);
+                List.of(Identity.ANYONE),
+                false);
         after.demand(id, 1_000);
         after.ticks(1);
         after.catchUp();
@@ -167,7 +168,8 @@ class HistoryTest {
                 1,
                 new ClientRequest.Watch(
                         ZnodePath.of("/a"), WatchScope.ZNODE, null, null, null, null, false, true, null, Zxid.of(5, 1)),
-                List.of(Identity.ANYONE), false);
+                List.of(Identity.ANYONE),
+                false);
         after.demand(1, 10);
         after.sets("/a", "new");
         after.ticks(1);

@@ -54,7 +54,8 @@ class ObservationsTest {
                 7,
                 1,
                 new ClientRequest.Observe(ZnodePath.of("/a"), 1, null, null, false, null, null),
-                List.of(Identity.ANYONE), false);
+                List.of(Identity.ANYONE),
+                false);
         scene.demand(1, 100);
         scene.sets("/a/b/c", "1");
         scene.sets("/a/b", "1");
@@ -122,7 +123,8 @@ class ObservationsTest {
                 7,
                 1,
                 new ClientRequest.Observe(ZnodePath.of("/a"), null, null, null, true, null, Zxid.of(1, 3)),
-                List.of(Identity.ANYONE), false);
+                List.of(Identity.ANYONE),
+                false);
         scene.demand(1, 100);
         scene.sets("/a", "2");
         scene.catchUp();

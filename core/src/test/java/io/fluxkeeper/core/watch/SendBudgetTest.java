@@ -66,7 +66,8 @@ class SendBudgetTest {
             assertThat(unsent()).isLessThan(SendBudget.CONNECTION_BYTES_MAX + 2L * LARGE.length());
             read(1);
         }
-        LongStream.rangeClosed(1, WATCHERS).forEach(id -> assertThat(scene.paths(id)).containsExactly("/large"));
+        LongStream.rangeClosed(1, WATCHERS)
+                .forEach(id -> assertThat(scene.paths(id)).containsExactly("/large"));
         assertThat(scene.closed).isEmpty();
     }
 
@@ -80,7 +81,8 @@ class SendBudgetTest {
             scene.ticks(WatchScene.UNSENT_STALL_TICKS - 1);
             List.copyOf(scene.unsent.keySet()).forEach(this::read);
         }
-        LongStream.rangeClosed(1, WATCHERS).forEach(id -> assertThat(scene.paths(id)).hasSize(2));
+        LongStream.rangeClosed(1, WATCHERS)
+                .forEach(id -> assertThat(scene.paths(id)).hasSize(2));
         assertThat(scene.closed).isEmpty();
     }
 

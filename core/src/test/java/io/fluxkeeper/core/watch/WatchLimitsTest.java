@@ -73,7 +73,9 @@ class WatchLimitsTest {
             added++;
         }
         assertThat(registrations.add(1, subject, "/mine")).isFalse();
-        assertThat(registrations.add(1, subject, DEEP + 0)).as("one that it has").isTrue();
+        assertThat(registrations.add(1, subject, DEEP + 0))
+                .as("one that it has")
+                .isTrue();
         assertThat(registrations.add(2, subject, "/mine")).isTrue();
         assertThat(registrations.size()).isEqualTo(added + 1);
 

@@ -1,7 +1,5 @@
 package io.fluxkeeper.core.watch;
 
-import java.util.Set;
-import java.util.LinkedHashSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.SemanticsVersion;
@@ -27,8 +25,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -89,7 +89,13 @@ final class WatchScene implements WatchOutput, ChangeLog.Sink {
     }
 
     static Watches.Bounds bounds(int subscriptionsMax, int bookmarkTicks, int stallTicks) {
-        return new Watches.Bounds(subscriptionsMax, bookmarkTicks, stallTicks, WatchBudget.ofDefaultSize(), UNSENT_BYTES_MAX, UNSENT_STALL_TICKS);
+        return new Watches.Bounds(
+                subscriptionsMax,
+                bookmarkTicks,
+                stallTicks,
+                WatchBudget.ofDefaultSize(),
+                UNSENT_BYTES_MAX,
+                UNSENT_STALL_TICKS);
     }
 
     @Override
@@ -190,7 +196,8 @@ final class WatchScene implements WatchOutput, ChangeLog.Sink {
                 7,
                 id,
                 new ClientRequest.Watch(ZnodePath.of(path), scope, null, null, from, null, false, true, null, null),
-                List.of(Identity.ANYONE), false);
+                List.of(Identity.ANYONE),
+                false);
     }
 
     static ClientRequest.Watch watchOf(String path, WatchScope scope) {
@@ -202,7 +209,8 @@ final class WatchScene implements WatchOutput, ChangeLog.Sink {
                 7,
                 id,
                 new ClientRequest.Observe(ZnodePath.of(path), null, null, null, true, null, null),
-                List.of(Identity.ANYONE), false);
+                List.of(Identity.ANYONE),
+                false);
     }
 
     void demand(long id, long items) {

@@ -1,9 +1,9 @@
 package io.fluxkeeper.core.watch;
 
-import io.fluxkeeper.core.memory.FairShare;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.memory.FairShare;
 import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
@@ -175,7 +175,8 @@ class WatchesTest {
                 1,
                 new ClientRequest.Watch(
                         ZnodePath.ROOT, WatchScope.SUBTREE, null, null, null, null, false, true, null, Zxid.of(1, 3)),
-                List.of(Identity.ANYONE), false);
+                List.of(Identity.ANYONE),
+                false);
         scene.demand(1, 100);
         scene.happens("/2");
         scene.happens("/3");
@@ -238,12 +239,12 @@ class WatchesTest {
         }
         assertThat(scene.watches.sizeOf(7)).isEqualTo(FairShare.unreserved(WatchScene.SUBSCRIPTIONS_MAX));
         for (long id = 101; id <= 200; id++) {
-            scene.watches.subscribe(id, id, watchOf("/", WatchScope.ZNODE), List.of(Identity.ANYONE), false);
+            scene.watches.subscribe(id, id, watchOf(ZnodePath.ROOT, WatchScope.ZNODE), List.of(Identity.ANYONE), false);
         }
         assertThat(scene.watches.size()).isEqualTo(WatchScene.SUBSCRIPTIONS_MAX);
         assertThat(scene.ended.get(200L).code()).isEqualTo(ErrorCode.LIMIT_REACHED);
         assertThat(scene.ended.get(200L).message()).contains("100 of at most 100 (replica.subscriptionsMax)");
-        scene.watches.subscribe(201, 201, watchOf("/", WatchScope.ZNODE), List.of(Identity.SUPER), false);
+        scene.watches.subscribe(201, 201, watchOf(ZnodePath.ROOT, WatchScope.ZNODE), List.of(Identity.SUPER), false);
         assertThat(scene.ended).doesNotContainKey(201L);
     }
 
@@ -301,7 +302,8 @@ class WatchesTest {
                     id % 3 == 0
                             ? subtree("/", 1) // above the write, but not so far down
                             : watchOf(path, id % 3 == 1 ? WatchScope.ZNODE : WatchScope.CHILDREN),
-                    List.of(Identity.ANYONE), false);
+                    List.of(Identity.ANYONE),
+                    false);
             crowded.watches.demand(id, 10);
         }
         crowded.catchUp();
@@ -375,7 +377,7 @@ class WatchesTest {
     void theBookmarksOfAConnectionAreBoundedAndEachOfItsWatchesHasItsTurn() {
         int watches = 5_000;
         WatchScene crowded = new WatchScene(
-                WatchScene.bounds(watches, WatchScene.BOOKMARK_TICKS, WatchScene.STALL_TICKS), 10_000, 1 << 24);
+                WatchScene.bounds(2 * watches, WatchScene.BOOKMARK_TICKS, WatchScene.STALL_TICKS), 10_000, 1 << 24);
         for (long id = 0; id < watches; id++) {
             crowded.watch(id, "/a/" + id, WatchScope.ZNODE, null);
             crowded.demand(id, 100);

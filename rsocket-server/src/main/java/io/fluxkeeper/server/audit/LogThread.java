@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.audit;
 
+import io.fluxkeeper.core.memory.MemoryBudgets;
 import io.fluxkeeper.server.loop.PlainThread;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -19,10 +20,10 @@ public final class LogThread implements PlainThread.Work {
     private static final Logger LOG = LoggerFactory.getLogger(LogThread.class);
 
     /** The backlog from which clients are held back, or lines dropped if the disk hangs. */
-    static final long BACKLOG_BYTES = 4 << 20;
+    static final long BACKLOG_BYTES = MemoryBudgets.ofThisJvm().auditBacklog();
 
     /** Beyond this backlog, lines are dropped that no client could be held back for, such as those of expired sessions. */
-    private static final long BACKLOG_BYTES_MAX = 32 << 20;
+    private static final long BACKLOG_BYTES_MAX = 4 * BACKLOG_BYTES;
 
     /** The heap of a waiting line, without its path. */
     static final int LINE_BYTES = 200;
@@ -113,7 +114,7 @@ public final class LogThread implements PlainThread.Work {
         return dropped.get();
     }
 
-    /** A bounded number of lines, or drops would not be told while the disk stays behind.  */
+    /** A bounded number of lines, or drops would not be told while the disk stays behind. */
     @Override
     public long turn() {
         for (int left = LINES_PER_TURN; left > 0; left--) {

@@ -1,12 +1,11 @@
 package io.fluxkeeper.server.client;
 
-import java.util.List;
-import io.fluxkeeper.core.watch.ItemSize;
-import io.fluxkeeper.core.protocol.WatchItem;
 import io.fluxkeeper.core.protocol.MalformedRequestException;
 import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.protocol.WatchItem;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.core.watch.ItemSize;
 import io.fluxkeeper.core.znode.Users;
 import io.fluxkeeper.server.audit.AuditTrail;
 import io.fluxkeeper.server.front.FrontConnection;
@@ -16,6 +15,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.rsocket.Payload;
 import io.rsocket.RSocket;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;

@@ -78,7 +78,7 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
     Mono<Void> serve(DuplexConnection transport, reactor.netty.Connection netty, int framingBytes) {
         UnsentBytes unsent = new UnsentBytes(channel, framingBytes, services.limits(), this);
         netty.addHandlerLast("fluxkeeper.unsent", unsent);
-services.front().unread().monitor(channel, unsent::unsent);
+        services.front().unread().monitor(channel, unsent::unsent);
         FrameGate gate = new FrameGate(transport, unsent, services.limits(), services.metrics());
         LiveConnection living =
                 LiveConnection.accepted(gate, channel, services.limits()::keepAlive, new LiveConnection.Listener() {});

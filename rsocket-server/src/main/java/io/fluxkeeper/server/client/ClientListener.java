@@ -1,7 +1,7 @@
 package io.fluxkeeper.server.client;
 
+import java.util.concurrent.atomic.AtomicLong;
 import io.fluxkeeper.core.watch.WatchBudget;
-import io.fluxkeeper.server.front.ClientLimits;
 import io.fluxkeeper.server.front.FrontServices;
 import io.fluxkeeper.server.front.UnfinishedBytes;
 import io.fluxkeeper.server.loop.PeerMeters;
@@ -51,13 +51,13 @@ public final class ClientListener {
      * @param loops the event loops to run on; the caller's to dispose of, after {@link Listening#stop}
      */
     public ClientListener(FrontServices front, PeerMeters meters, LoopResources loops) {
-        this(front, new WatchBudget(front.limits().watchBytesMax()), meters, loops);
+        this(front, new WatchBudget(front.limits().watchBytesMax(), new AtomicLong()::addAndGet), meters, loops);
     }
 
     /** @param watchBudget shared with the replica, which charges the watches of ZooKeeper's port */
     public ClientListener(FrontServices front, WatchBudget watchBudget, PeerMeters meters, LoopResources loops) {
-        this.services =
-                new ClientServices(front, watchBudget, new LoopEncoders(), new ClientMetrics(meters, front, watchBudget));
+        this.services = new ClientServices(
+                front, watchBudget, new LoopEncoders(), new ClientMetrics(meters, front, watchBudget));
         this.loops = loops;
     }
 

@@ -1,9 +1,9 @@
 package io.fluxkeeper.server.client;
 
-import io.fluxkeeper.core.watch.WatchBudget;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.watch.WatchBudget;
 import io.fluxkeeper.server.front.FrontServices;
 import io.fluxkeeper.server.front.RequestTimers;
 import io.fluxkeeper.server.loop.PeerMeters;
@@ -42,7 +42,7 @@ final class ClientMetrics {
         gauge("connection.bytes", front.admission()::bytes, "Estimated heap of open connections");
         gauge("unanswered.bytes", front.unanswered()::counted, "Bytes of requests that are not answered yet");
         gauge("unread.bytes", front.unread()::counted, "Memory of responses that clients have not read");
-gauge("unfinished.bytes", front.unfinished()::counted, "Bytes held by frames that have not come whole yet");
+        gauge("unfinished.bytes", front.unfinished()::counted, "Bytes held by frames that have not come whole yet");
         gauge("subscriptions", front.port()::subscriptions, "Watches");
         gauge("watch.bytes", watchBudget::used, "Bytes that watches take of the heap, about");
     }

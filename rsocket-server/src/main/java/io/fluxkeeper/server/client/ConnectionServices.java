@@ -1,6 +1,5 @@
 package io.fluxkeeper.server.client;
 
-import java.time.Duration;
 import io.fluxkeeper.core.protocol.ApiCodec;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
@@ -17,6 +16,7 @@ import io.netty.channel.Channel;
 import io.rsocket.Payload;
 import io.rsocket.exceptions.ConnectionCloseException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -76,7 +76,8 @@ final class ConnectionServices {
                 .trail("fluxkeeper", (InetSocketAddress) channel.remoteAddress(), identities::known);
         this.unsent = unsent;
         this.outbox = listener.port().outboxOf(channel.eventLoop());
-        this.sentItems = new SentItemsReporter(channel, unsent, outbox, bytes -> tellAtOnce(new ReplicaInput.ItemsSent(number, bytes)));
+        this.sentItems = new SentItemsReporter(
+                channel, unsent, outbox, bytes -> tellAtOnce(new ReplicaInput.ItemsSent(number, bytes)));
         unsent.reportTo(sentItems);
         this.lane = new ReplicaLane(channel.eventLoop(), listener.front().mailbox(), () -> {});
         this.encoder = listener.encoders().of(channel.eventLoop());

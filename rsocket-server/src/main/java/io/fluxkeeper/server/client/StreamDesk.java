@@ -1,9 +1,9 @@
 package io.fluxkeeper.server.client;
 
-import io.fluxkeeper.core.watch.WatchBudget;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.core.watch.WatchBudget;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +41,8 @@ final class StreamDesk {
             return turnedAway;
         }
         if (!memory.tryCharge(watch.heapBytes())) {
-            ServerReply.Refused refused = Refusal.because(ErrorCode.LIMIT_REACHED, listener.watchBudget().exhaustedMessage());
+            ServerReply.Refused refused = Refusal.because(
+                    ErrorCode.LIMIT_REACHED, listener.watchBudget().exhaustedMessage());
             listener.metrics().answered(watch.route, refused, watch.startNanos);
             return refused;
         }

@@ -1,6 +1,5 @@
 package io.fluxkeeper.server.client;
 
-import org.jspecify.annotations.Nullable;
 import io.fluxkeeper.server.front.ClientLimits;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufHolder;
@@ -11,6 +10,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelPromise;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the bytes of a connection that its socket has not taken: what RSocket queues without bound (rsocket-java

@@ -1,16 +1,16 @@
 package io.fluxkeeper.server.client;
 
-import io.netty.buffer.ByteBufUtil;
-import io.fluxkeeper.core.znode.ZnodePath;
-import io.fluxkeeper.core.protocol.WatchScope;
-import io.fluxkeeper.core.watch.WatchBudget;
-import io.fluxkeeper.core.watch.ItemSize;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WatchItem;
+import io.fluxkeeper.core.protocol.WatchScope;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.core.watch.ItemSize;
+import io.fluxkeeper.core.watch.WatchBudget;
+import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.server.front.FrontStream;
 import io.fluxkeeper.server.front.ReplicaLane;
+import io.netty.buffer.ByteBufUtil;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -43,14 +43,8 @@ public record ClientLimits(
         int streamBytesHigh,
         int unsentBytesHigh,
         int unsentBytesMax) {
-    /** The least memory for connections: 2,000 native clients fit, whatever the heap. */
-    private static final long CONNECTION_BYTES_MIN = 32 << 20;
-
     /** Of the direct memory, for {@code unfinishedBytesMax}: what is sent, and other peers, need it too. */
     private static final int DIRECT_MEMORY_SHARE = 8;
-
-    /** Of the heap, for {@code watchBytesMax}: the tree takes three eighths, and needs them again during a transfer. */
-    private static final int WATCH_HEAP_SHARE = 8;
 
     public static final ClientLimits DEFAULT = new ClientLimits(
             1_572_864,
@@ -61,7 +55,7 @@ public record ClientLimits(
             2_048,
             MemoryBudgets.ofThisJvm().requests(),
             Math.max(4 << 20, PlatformDependent.maxDirectMemory() / DIRECT_MEMORY_SHARE),
-            Math.max(32 << 20, Runtime.getRuntime().maxMemory() / WATCH_HEAP_SHARE),
+            MemoryBudgets.ofThisJvm().watches(),
             Duration.ofMillis(500),
             Duration.ofSeconds(60),
             Duration.ofSeconds(120),
@@ -173,7 +167,7 @@ public record ClientLimits(
      * budget grows to hold them.
      */
     public long connectionBytesMax() {
-        long share = Math.max(CONNECTION_BYTES_MIN, MemoryBudgets.ofThisJvm().connections());
+        long share = MemoryBudgets.ofThisJvm().connections();
         return connectionsMax == DEFAULT.connectionsMax
                 ? share
                 : Math.max(share, 2L * connectionsMax * Admission.RSOCKET_CONNECTION_BYTES);

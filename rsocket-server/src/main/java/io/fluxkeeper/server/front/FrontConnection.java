@@ -2,7 +2,6 @@ package io.fluxkeeper.server.front;
 
 import io.fluxkeeper.core.protocol.WatchItem;
 import io.fluxkeeper.core.watch.EventBatch;
-import io.fluxkeeper.core.watch.WatchedEvent;
 import io.fluxkeeper.core.znode.Identity;
 import io.netty.channel.Channel;
 import java.util.List;

@@ -1,10 +1,9 @@
 package io.fluxkeeper.server.front;
 
-import io.fluxkeeper.core.watch.EventBatch;
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WatchItem;
-import io.fluxkeeper.core.watch.WatchedEvent;
+import io.fluxkeeper.core.watch.EventBatch;
 import io.fluxkeeper.server.loop.ClientPort;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.front;
 
+import io.fluxkeeper.core.memory.MemoryBudgets;
 import io.fluxkeeper.core.znode.PasswordHash;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -19,9 +20,6 @@ import org.jspecify.annotations.Nullable;
  * again and again.
  */
 final class PasswordChecks {
-    /** Room for as many clients as a peer has by default, each with one password of ordinary length. */
-    static final long WAITING_BYTES_MAX = 6 << 20;
-
     /** Then all are forgotten, and checked again. */
     static final int REMEMBERED_MAX = 10_000;
 
@@ -37,7 +35,7 @@ final class PasswordChecks {
     /** Whether each was right. */
     private final Map<ByteBuffer, Boolean> known = new ConcurrentHashMap<>();
 
-    private final FairExecutor executor = new FairExecutor("fluxkeeper-passwords", WAITING_BYTES_MAX);
+    private final FairExecutor executor = new FairExecutor("fluxkeeper-passwords", MemoryBudgets.ofThisJvm().authentication());
 
     /** @param hash null if the user does not exist or has no password */
     record Attempt(

@@ -1,18 +1,18 @@
 package io.fluxkeeper.server.front;
 
-import java.util.Set;
-import java.util.Comparator;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
-import io.netty.channel.ChannelFuture;
 import io.netty.util.concurrent.Future;
 import io.netty.util.internal.PlatformDependent;
+import java.util.Comparator;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
@@ -46,7 +46,8 @@ public final class UnreadResponses {
 
     /** With a quarter of the direct memory, where responses wait. */
     static UnreadResponses ofThisJvm() {
-        long memory = Math.min(PlatformDependent.maxDirectMemory(), Runtime.getRuntime().maxMemory());
+        long memory = Math.min(
+                PlatformDependent.maxDirectMemory(), Runtime.getRuntime().maxMemory());
         return new UnreadResponses(Math.max(32 << 20, memory / 4));
     }
 
@@ -68,7 +69,9 @@ public final class UnreadResponses {
     /** A lone connection has its own limits. */
     private synchronized void makeRoom() {
         while (bytes.get() > max && backlogged.size() > 1) {
-            backlogged.stream().min(Comparator.comparingLong(meter -> meter.lastRead)).ifPresent(Meter::evict);
+            backlogged.stream()
+                    .min(Comparator.comparingLong(meter -> meter.lastRead))
+                    .ifPresent(Meter::evict);
         }
     }
 
@@ -140,7 +143,14 @@ public final class UnreadResponses {
         private void sampleLater() {
             if (!sampling) {
                 sampling = true;
-                Future<?> unused = channel.eventLoop().schedule(() -> { sampling = false; sample(); }, SAMPLE_MILLIS, TimeUnit.MILLISECONDS);
+                Future<?> unused = channel.eventLoop()
+                        .schedule(
+                                () -> {
+                                    sampling = false;
+                                    sample();
+                                },
+                                SAMPLE_MILLIS,
+                                TimeUnit.MILLISECONDS);
             }
         }
 
@@ -167,7 +177,9 @@ public final class UnreadResponses {
             log.log("Closing the connection of " + channel.remoteAddress() + ": it has not read " + charged
                     + " bytes, and all unread responses exceed " + max + " bytes");
             end();
-            channel.eventLoop().execute(() -> { ChannelFuture unused = channel.close(); });
+            channel.eventLoop().execute(() -> {
+                ChannelFuture unused = channel.close();
+            });
         }
     }
 }

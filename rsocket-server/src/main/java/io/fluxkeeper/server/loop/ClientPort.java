@@ -1,9 +1,8 @@
 package io.fluxkeeper.server.loop;
 
-import io.fluxkeeper.core.watch.EventBatch;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WatchItem;
-import io.fluxkeeper.core.watch.WatchedEvent;
+import io.fluxkeeper.core.watch.EventBatch;
 import java.util.List;
 
 /**

@@ -1,9 +1,9 @@
 package io.fluxkeeper.server.zookeeper;
 
-import io.fluxkeeper.core.watch.EventBatch;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.replica.contract.AnswerSize;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.core.watch.EventBatch;
 import io.fluxkeeper.server.front.FrontPort;
 import io.fluxkeeper.server.front.Outbox;
 import io.netty.buffer.ByteBuf;
@@ -44,7 +44,13 @@ final class Outflow {
      * @param taken called when the client has taken something that made it wait
      * @param tooSlow closes the connection because of its unread events
      */
-    Outflow(long connection, Channel channel, ZooKeeperServices services, Outbox outbox, Runnable taken, Runnable tooSlow) {
+    Outflow(
+            long connection,
+            Channel channel,
+            ZooKeeperServices services,
+            Outbox outbox,
+            Runnable taken,
+            Runnable tooSlow) {
         this.events = new EventQueue(channel, services.unsentEvents(), taken, tooSlow);
         this.connection = connection;
         this.channel = channel;
@@ -55,7 +61,8 @@ final class Outflow {
 
     /** Whether the client has so many answers to take that it is to ask for no more. */
     boolean isCrowded() {
-        return (!channel.isWritable() || !events.isEmpty()) && pending() + events.responseBytes() - countedElsewhere > SMALL_BYTES_MAX;
+        return (!channel.isWritable() || !events.isEmpty())
+                && pending() + events.responseBytes() - countedElsewhere > SMALL_BYTES_MAX;
     }
 
     private long pending() {

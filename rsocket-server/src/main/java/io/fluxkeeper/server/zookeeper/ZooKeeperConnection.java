@@ -1,13 +1,12 @@
 package io.fluxkeeper.server.zookeeper;
 
-import io.fluxkeeper.core.watch.EventBatch;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.replica.contract.LineRequest;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
-import io.fluxkeeper.core.watch.WatchedEvent;
+import io.fluxkeeper.core.watch.EventBatch;
 import io.fluxkeeper.server.audit.AuditTrail;
 import io.fluxkeeper.server.audit.SlowRequests;
 import io.fluxkeeper.server.front.Admission;
@@ -118,7 +117,13 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         this.reader = new RequestReader(this, identities);
         this.writer = new ReplyWriter(channel.alloc());
         this.outbox = services.front().port().outboxOf(channel.eventLoop());
-        this.out = new Outflow(number, channel, services, outbox, this::readOn, () -> abort("it is furthest behind in reading watch events, and their memory is used up"));
+        this.out = new Outflow(
+                number,
+                channel,
+                services,
+                outbox,
+                this::readOn,
+                () -> abort("it is furthest behind in reading watch events, and their memory is used up"));
         this.lane = new ReplicaLane(channel.eventLoop(), services.front().mailbox(), this::readOn);
         this.unansweredBytes = services.front().unanswered().open(channel, this::abort);
         this.frames = new FrameReader(

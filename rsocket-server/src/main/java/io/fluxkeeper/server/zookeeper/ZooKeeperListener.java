@@ -1,5 +1,4 @@
 package io.fluxkeeper.server.zookeeper;
-import io.fluxkeeper.server.front.UnreadResponses;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.server.config.HostPort;
@@ -7,6 +6,7 @@ import io.fluxkeeper.server.front.Admission;
 import io.fluxkeeper.server.front.FrontServices;
 import io.fluxkeeper.server.front.RequestTimers;
 import io.fluxkeeper.server.front.ThrottledLog;
+import io.fluxkeeper.server.front.UnreadResponses;
 import io.fluxkeeper.server.loop.PeerMeters;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -84,7 +84,7 @@ public final class ZooKeeperListener {
         }
         ZooKeeperConnection client = new ZooKeeperConnection(channel, services, ticket);
         services.opened(client);
-services.front().unread().monitor(channel, () -> UnreadResponses.pendingIn(channel));
+        services.front().unread().monitor(channel, () -> UnreadResponses.pendingIn(channel));
         connection.addHandlerLast("zookeeper.frames", client.frames()).addHandlerLast("zookeeper.connection", client);
         client.readOn();
         Mono.<Void>never().subscribe(connection.disposeSubscriber());

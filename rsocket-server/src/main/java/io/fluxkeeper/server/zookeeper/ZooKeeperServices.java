@@ -4,7 +4,6 @@ import io.fluxkeeper.core.memory.MemoryBudgets;
 import io.fluxkeeper.server.front.FrontServices;
 import io.fluxkeeper.server.front.RequestTimers;
 import io.fluxkeeper.server.front.ThrottledLog;
-import io.netty.util.internal.PlatformDependent;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -50,7 +49,7 @@ record ZooKeeperServices(
                 timers,
                 new Traffic(),
                 ConcurrentHashMap.newKeySet(),
-                new UnsentEvents(MemoryBudgets.ofThisJvm().responses()),
+                new UnsentEvents(MemoryBudgets.ofThisJvm().events()),
                 BuildDate.read(),
                 System.nanoTime(),
                 new ThrottledLog(LoggerFactory.getLogger(ZooKeeperConnection.class), Level.INFO),

@@ -30,7 +30,9 @@ class EnsembleIT extends Installation {
         TestCertificates certificates = new TestCertificates(directory);
         Path ca = certificates.ca();
         Path certificate = certificates.of("peer");
-        List<LaunchedPeer> peers = ensemble(2, peer -> peer.debuggable()
+        List<LaunchedPeer> peers = ensemble(
+                2,
+                peer -> peer.debuggable()
                         .set("tls.peers", "required")
                         .set("tls.ca", ca)
                         .set("tls.certificate", certificate)
@@ -80,11 +82,13 @@ class EnsembleIT extends Installation {
     @Test
     @ChecksKeys({"consensus", "history.entriesKept", "timing.diskStallTicks", "acceptLoss", "timing.initTicks"})
     void peersFailAndReturn() throws Exception {
-        List<LaunchedPeer> peers = ensemble(3, peer -> peer.debuggable()
-                .set("consensus", "multi-paxos")
-                .set("history.entriesKept", 0)
-                .set("store.commitInterval", "50ms")
-                .set("timing.diskStallTicks", 40));
+        List<LaunchedPeer> peers = ensemble(
+                3,
+                peer -> peer.debuggable()
+                        .set("consensus", "multi-paxos")
+                        .set("history.entriesKept", 0)
+                        .set("store.commitInterval", "50ms")
+                        .set("timing.diskStallTicks", 40));
         startAll(peers);
         LaunchedPeer leader = leaderOf(peers);
         LaunchedPeer follower = peers.get((peers.indexOf(leader) + 1) % peers.size());

@@ -1,12 +1,12 @@
 package io.fluxkeeper.server.acceptance;
 
-import java.util.concurrent.CompletableFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.jdi.ThreadReference;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
@@ -157,7 +157,8 @@ class LimitsIT extends Installation {
     private static double batchesFor(int reads, LaunchedPeer peer, Debugger debugger) throws Exception {
         ThreadReference replica = debugger.suspend("fluxkeeper-replica");
         double before = peer.metric("fluxkeeper_replica_drain_count");
-        CompletableFuture<String> done = peer.api().sendMany(reads, "znode.get", "{'path':'/a'}").last().toFuture();
+        CompletableFuture<String> done =
+                peer.api().sendMany(reads, "znode.get", "{'path':'/a'}").last().toFuture();
         await().until(() -> peer.metric("fluxkeeper_mailbox_waiting", "lane=\"clients\"") >= reads);
         replica.resume();
         assertThat(done).succeedsWithin(DEADLINE);

@@ -275,8 +275,7 @@ class HostileClientTest {
         ServerReply.Refused refused = refusal(
                 client.requestStream(request("watch", "{\"path\":\"/c\"}")).next());
         assertThat(refused.code()).isEqualTo(ErrorCode.LIMIT_REACHED);
-        assertThat(refused.message())
-                .contains("No memory for another watch", "3500 bytes (limits.watchBytesMax)");
+        assertThat(refused.message()).contains("No memory for another watch", "3500 bytes (limits.watchBytesMax)");
         first.dispose();
         await().until(() -> gauge("subscriptions") == 1);
         client.requestStream(request("watch", "{\"path\":\"/d\"}")).subscribe(i -> {}, e -> {});

@@ -1,49 +1,66 @@
 package io.fluxkeeper.server.fault;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import java.util.List;
-import java.util.ArrayList;
-import static io.fluxkeeper.server.fault.FloodedPeer.SMALL;
 import static io.fluxkeeper.server.fault.FloodedPeer.BIG;
 import static io.fluxkeeper.server.fault.FloodedPeer.TARGET;
 import static io.fluxkeeper.server.fault.FloodedPeer.WIDE;
-import static io.fluxkeeper.server.fault.FloodedPeer.TOO_WIDE;
-import static io.fluxkeeper.server.fault.FloodedPeer.LONG_NAMES;
-import static io.fluxkeeper.server.fault.FloodedPeer.LONG_NAME;
-import static io.fluxkeeper.server.fault.FloodedPeer.LONG_ACL;
-import static io.fluxkeeper.server.fault.FloodedPeer.CLOSED;
-import static io.fluxkeeper.server.fault.FloodedPeer.SCRATCH;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.ArrayList;
+import java.util.List;
 
 /** The rows of {@link FloodIT} for the admin port. */
 final class AdminFloods {
-/** The longest that fits a request line. */
-private static final String LONG_PATH = "/" + "p".repeat(3_900);
+    /** The longest that fits a request line. */
+    private static final String LONG_PATH = "/" + "p".repeat(3_900);
 
-private AdminFloods() {}
+    private AdminFloods() {}
 
-static List<Flood> all() {
-List<Flood> rows = new ArrayList<>();
-for (String page : List.of("/livez", "/readyz", "/metrics", "/console", "/status", "/ensemble", "/disks", "/settings", "/connections")) { rows.add(row(page, true, "GET ")); }
-rows.add(row("/commands/", true, "GET cons"));
-rows.add(row("/backup", true, "GET ").times(3));
-rows.add(row("/holders", true, "GET ?path=" + WIDE));
-rows.add(row("/znodes", true, "GET ?path=" + WIDE));
-rows.add(row("/znode", true, "GET ?path=" + BIG).on(90));
-rows.add(row("/find", true, "GET ?name=n"));
-rows.add(row("/changes", true, "GET ?path=/").on(40));
-rows.add(upload("largest value", true, "PUT ?path=" + TARGET));
-rows.add(upload("largest value, without a token", false, FloodOverHttp.ANONYMOUS + "PUT ?path=" + TARGET));
-for (String page : List.of("/status", "/backup", "/changes")) { rows.add(row(page, false, FloodOverHttp.ANONYMOUS + "GET ")); }
-for (String page : List.of("/holders", "/znodes", "/znode", "/find", "/commands/")) { rows.add(row(page, false, "GET ?unknown=" + LONG_PATH)); }
-return rows;
-}
+    static List<Flood> all() {
+        List<Flood> rows = new ArrayList<>();
+        for (String page : List.of(
+                "/livez",
+                "/readyz",
+                "/metrics",
+                "/console",
+                "/status",
+                "/ensemble",
+                "/disks",
+                "/settings",
+                "/connections")) {
+            rows.add(row(page, true, "GET "));
+        }
+        rows.add(row("/commands/", true, "GET cons"));
+        rows.add(row("/backup", true, "GET ").times(3));
+        rows.add(row("/holders", true, "GET ?path=" + WIDE));
+        rows.add(row("/znodes", true, "GET ?path=" + WIDE));
+        rows.add(row("/znode", true, "GET ?path=" + BIG).on(90));
+        rows.add(row("/find", true, "GET ?name=n"));
+        rows.add(row("/changes", true, "GET ?path=/").on(40));
+        rows.add(upload("largest value", true, "PUT ?path=" + TARGET));
+        rows.add(upload("largest value, without a token", false, FloodOverHttp.ANONYMOUS + "PUT ?path=" + TARGET));
+        for (String page : List.of("/status", "/backup", "/changes")) {
+            rows.add(row(page, false, FloodOverHttp.ANONYMOUS + "GET "));
+        }
+        for (String page : List.of("/holders", "/znodes", "/znode", "/find", "/commands/")) {
+            rows.add(row(page, false, "GET ?unknown=" + LONG_PATH));
+        }
+        return rows;
+    }
 
-private static Flood row(String page, boolean accepted, String request) {
-String variant = request.substring(0, Math.min(40, request.length())).strip();
-return Flood.of(Flood.Port.ADMIN, page, variant, accepted, s -> (request + "\n").getBytes(UTF_8)).times(500);
-}
+    private static Flood row(String page, boolean accepted, String request) {
+        String variant = request.substring(0, Math.min(40, request.length())).strip();
+        return Flood.of(Flood.Port.ADMIN, page, variant, accepted, s -> (request + "\n").getBytes(UTF_8))
+                .times(500);
+    }
 
-private static Flood upload(String variant, boolean accepted, String request) {
-return Flood.of(Flood.Port.ADMIN, "/znode", variant, accepted, s -> (request + "\n" + "v".repeat(s.bytesMax)).getBytes(UTF_8)).on(40).times(2);
-}
+    private static Flood upload(String variant, boolean accepted, String request) {
+        return Flood.of(
+                        Flood.Port.ADMIN,
+                        "/znode",
+                        variant,
+                        accepted,
+                        s -> (request + "\n" + "v".repeat(s.bytesMax)).getBytes(UTF_8))
+                .on(40)
+                .times(2);
+    }
 }

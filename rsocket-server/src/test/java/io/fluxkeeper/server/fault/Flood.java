@@ -1,8 +1,8 @@
 package io.fluxkeeper.server.fault;
 
-import java.util.List;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -13,51 +13,80 @@ import java.util.concurrent.atomic.AtomicLong;
  * @param prelude sent on each connection before the flood, one request at a time
  * @param repeats the most requests of one connection
  */
-record Flood(Port port, String kind, String variant, boolean accepted, Request request, List<Step> prelude, int connections, int repeats) {
+record Flood(
+        Port port,
+        String kind,
+        String variant,
+        boolean accepted,
+        Request request,
+        List<Step> prelude,
+        int connections,
+        int repeats) {
 
-/** More than a connection may have unanswered. */
-private static final int REPEATS = 2_500;
+    /** More than a connection may have unanswered. */
+    private static final int REPEATS = 2_500;
 
-enum Port { RSOCKET, ZOOKEEPER, WORDS, ADMIN }
+    enum Port {
+        RSOCKET,
+        ZOOKEEPER,
+        WORDS,
+        ADMIN
+    }
 
-/** Makes the body of a request. */
-interface Request { byte[] next(Sender sender); }
+    /** Makes the body of a request. */
+    interface Request {
+        byte[] next(Sender sender);
+    }
 
-record Step(String kind, Request request) {}
+    record Step(String kind, Request request) {}
 
-/** The state of the connection that a request is made for. */
-static final class Sender {
-private static final AtomicLong UNIQUE = new AtomicLong();
+    /** The state of the connection that a request is made for. */
+    static final class Sender {
+        private static final AtomicLong UNIQUE = new AtomicLong();
 
-/** The largest body that the transport accepts, less some room for fields. */
-final int bytesMax;
+        /** The largest body that the transport accepts, less some room for fields. */
+        final int bytesMax;
 
-String session = "";
-private long cxid;
+        String session = "";
+        private long cxid;
 
-Sender(int bytesMax) { this.bytesMax = bytesMax; }
+        Sender(int bytesMax) {
+            this.bytesMax = bytesMax;
+        }
 
-long nextCxid() { return ++cxid; }
+        long nextCxid() {
+            return ++cxid;
+        }
 
-long unique() { return UNIQUE.incrementAndGet(); }
+        long unique() {
+            return UNIQUE.incrementAndGet();
+        }
 
-/** A valid path that fills the request, and does not exist. */
-String longestPath() { return "/" + unique() + "p".repeat(bytesMax); }
-}
+        /** A valid path that fills the request, and does not exist. */
+        String longestPath() {
+            return "/" + unique() + "p".repeat(bytesMax);
+        }
+    }
 
-static Flood of(Port port, String kind, String variant, boolean accepted, Request request) {
-return new Flood(port, kind, variant, accepted, request, List.of(), port == Port.RSOCKET ? 8 : 6, REPEATS);
-}
+    static Flood of(Port port, String kind, String variant, boolean accepted, Request request) {
+        return new Flood(port, kind, variant, accepted, request, List.of(), port == Port.RSOCKET ? 8 : 6, REPEATS);
+    }
 
-Flood on(int count) { return new Flood(port, kind, variant, accepted, request, prelude, count, repeats); }
+    Flood on(int count) {
+        return new Flood(port, kind, variant, accepted, request, prelude, count, repeats);
+    }
 
-Flood times(int count) { return new Flood(port, kind, variant, accepted, request, prelude, connections, count); }
+    Flood times(int count) {
+        return new Flood(port, kind, variant, accepted, request, prelude, connections, count);
+    }
 
-Flood after(int count, String otherKind, Request other) {
-List<Step> steps = new ArrayList<>(prelude);
-steps.addAll(Collections.nCopies(count, new Step(otherKind, other)));
-return new Flood(port, kind, variant, accepted, request, steps, connections, repeats);
-}
+    Flood after(int count, String otherKind, Request other) {
+        List<Step> steps = new ArrayList<>(prelude);
+        steps.addAll(Collections.nCopies(count, new Step(otherKind, other)));
+        return new Flood(port, kind, variant, accepted, request, steps, connections, repeats);
+    }
 
-String name() { return port + " " + kind + (accepted ? " accepted: " : " refused: ") + variant; }
+    String name() {
+        return port + " " + kind + (accepted ? " accepted: " : " refused: ") + variant;
+    }
 }

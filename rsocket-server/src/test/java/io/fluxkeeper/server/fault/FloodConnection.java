@@ -1,126 +1,167 @@
 package io.fluxkeeper.server.fault;
 
-import java.util.List;
-import java.time.Duration;
-import java.io.IOException;
-import java.io.EOFException;
-import java.io.DataInputStream;
 import java.io.BufferedInputStream;
-import java.io.UncheckedIOException;
 import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.SocketException;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
-import java.nio.channels.SocketChannel;
-import java.nio.channels.Selector;
 import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A socket that sends one {@link Flood}: blocking during its handshake and prelude, then as fast as the peer takes it. */
 final class FloodConnection implements AutoCloseable {
-private static final int BATCH_BYTES = 32 << 10;
-private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(60);
+    private static final int BATCH_BYTES = 32 << 10;
+    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(60);
 
-/** A flood ends when the peer has neither taken nor sent a byte for so long: it is applying back-pressure. */
-private static final Duration QUIET = Duration.ofMillis(200);
+    /** A flood ends when the peer has neither taken nor sent a byte for so long: it is applying back-pressure. */
+    private static final Duration QUIET = Duration.ofMillis(200);
 
-final Flood.Sender sender;
-private final FloodProtocol protocol;
-private final Flood flood;
-private final boolean reads;
-private final SocketChannel socket = SocketChannel.open();
-private @Nullable DataInputStream in;
-private ByteBuffer unsent = ByteBuffer.allocate(0);
-private long requestsLeft;
-private long bytesLeft;
+    final Flood.Sender sender;
+    private final FloodProtocol protocol;
+    private final Flood flood;
+    private final boolean reads;
+    private final SocketChannel socket = SocketChannel.open();
+    private @Nullable DataInputStream in;
+    private ByteBuffer unsent = ByteBuffer.allocate(0);
+    private long requestsLeft;
+    private long bytesLeft;
 
-FloodConnection(FloodProtocol protocol, Flood flood, boolean reads) throws IOException {
-this.protocol = protocol;
-this.flood = flood;
-this.reads = reads;
-this.sender = new Flood.Sender(protocol.bytesMax());
-}
+    FloodConnection(FloodProtocol protocol, Flood flood, boolean reads) throws IOException {
+        this.protocol = protocol;
+        this.flood = flood;
+        this.reads = reads;
+        this.sender = new Flood.Sender(protocol.bytesMax());
+    }
 
-/** Connects, opens a session and sends the prelude. @return false if the peer refused or closed the connection */
-boolean open(String from, int port) throws IOException {
-if (!reads) { socket.setOption(StandardSocketOptions.SO_RCVBUF, 4_096); // what is not read must stay with the peer
-}
-socket.setOption(StandardSocketOptions.TCP_NODELAY, true);
-socket.bind(new InetSocketAddress(from, 0)).connect(new InetSocketAddress("127.0.0.1", port));
-socket.socket().setSoTimeout((int) REPLY_TIMEOUT.toMillis());
-in = new DataInputStream(new BufferedInputStream(socket.socket().getInputStream(), 512));
-try {
-if (!protocol.open(this)) { return false; }
-for (Flood.Step step : flood.prelude()) { exchange(step.kind(), step.request()); }
-return true;
-} catch (EOFException | SocketException closedByPeer) { return false; }
-}
+    /** Connects, opens a session and sends the prelude. @return false if the peer refused or closed the connection */
+    boolean open(String from, int port) throws IOException {
+        if (!reads) {
+            socket.setOption(StandardSocketOptions.SO_RCVBUF, 4_096); // what is not read must stay with the peer
+        }
+        socket.setOption(StandardSocketOptions.TCP_NODELAY, true);
+        socket.bind(new InetSocketAddress(from, 0)).connect(new InetSocketAddress("127.0.0.1", port));
+        socket.socket().setSoTimeout((int) REPLY_TIMEOUT.toMillis());
+        in = new DataInputStream(new BufferedInputStream(socket.socket().getInputStream(), 512));
+        try {
+            if (!protocol.open(this)) {
+                return false;
+            }
+            for (Flood.Step step : flood.prelude()) {
+                exchange(step.kind(), step.request());
+            }
+            return true;
+        } catch (EOFException | SocketException closedByPeer) {
+            return false;
+        }
+    }
 
-DataInputStream in() { return in; }
+    DataInputStream in() {
+        return in;
+    }
 
-void write(byte[] bytes) throws IOException { socket.socket().getOutputStream().write(bytes); }
+    void write(byte[] bytes) throws IOException {
+        socket.socket().getOutputStream().write(bytes);
+    }
 
-private boolean exchange(String kind, Flood.Request request) throws IOException {
-write(protocol.frame(kind, request.next(sender)));
-return protocol.readAccepted(in);
-}
+    private boolean exchange(String kind, Flood.Request request) throws IOException {
+        write(protocol.frame(kind, request.next(sender)));
+        return protocol.readAccepted(in);
+    }
 
-/** Sends the request once. Closing the connection is a way to refuse it. */
-boolean isAccepted() throws IOException {
-try { return exchange(flood.kind(), flood.request()); } catch (EOFException | SocketException closedByPeer) { return false; }
-}
+    /** Sends the request once. Closing the connection is a way to refuse it. */
+    boolean isAccepted() throws IOException {
+        try {
+            return exchange(flood.kind(), flood.request());
+        } catch (EOFException | SocketException closedByPeer) {
+            return false;
+        }
+    }
 
-/** Sends on all connections at once, until each has sent its share, is closed, or is not read from any more. */
-static void sendAll(List<FloodConnection> connections, long requestsEach, long bytesEach) throws IOException {
-ByteBuffer sink = ByteBuffer.allocateDirect(256 << 10);
-try (Selector selector = Selector.open()) {
-for (FloodConnection each : connections) {
-each.requestsLeft = requestsEach;
-each.bytesLeft = bytesEach;
-each.socket.configureBlocking(false).register(selector, SelectionKey.OP_WRITE | each.readInterest(), each);
-}
-while (selector.keys().stream().anyMatch(FloodConnection::isSending) && selector.select(QUIET.toMillis()) > 0) {
-for (SelectionKey key : selector.selectedKeys()) { ((FloodConnection) key.attachment()).serve(key, sink); }
-selector.selectedKeys().clear();
-}
-}
-}
+    /** Sends on all connections at once, until each has sent its share, is closed, or is not read from any more. */
+    static void sendAll(List<FloodConnection> connections, long requestsEach, long bytesEach) throws IOException {
+        ByteBuffer sink = ByteBuffer.allocateDirect(256 << 10);
+        try (Selector selector = Selector.open()) {
+            for (FloodConnection each : connections) {
+                each.requestsLeft = requestsEach;
+                each.bytesLeft = bytesEach;
+                each.socket
+                        .configureBlocking(false)
+                        .register(selector, SelectionKey.OP_WRITE | each.readInterest(), each);
+            }
+            while (selector.keys().stream().anyMatch(FloodConnection::isSending)
+                    && selector.select(QUIET.toMillis()) > 0) {
+                for (SelectionKey key : selector.selectedKeys()) {
+                    ((FloodConnection) key.attachment()).serve(key, sink);
+                }
+                selector.selectedKeys().clear();
+            }
+        }
+    }
 
-private static boolean isSending(SelectionKey key) { return key.isValid() && (key.interestOps() & SelectionKey.OP_WRITE) != 0; }
+    private static boolean isSending(SelectionKey key) {
+        return key.isValid() && (key.interestOps() & SelectionKey.OP_WRITE) != 0;
+    }
 
-private int readInterest() { return reads ? SelectionKey.OP_READ : 0; }
+    private int readInterest() {
+        return reads ? SelectionKey.OP_READ : 0;
+    }
 
-private void serve(SelectionKey key, ByteBuffer sink) {
-try {
-if (key.isReadable() && socket.read(sink.clear()) < 0) { key.cancel(); }
-else if (key.isWritable()) {
-if (!unsent.hasRemaining()) { unsent = nextBatch(); }
-if (unsent.hasRemaining()) { socket.write(unsent); } else { key.interestOps(readInterest()); }
-}
-} catch (IOException closedByPeer) { key.cancel(); // one of the peer's defences
-}
-}
+    private void serve(SelectionKey key, ByteBuffer sink) {
+        try {
+            if (key.isReadable() && socket.read(sink.clear()) < 0) {
+                key.cancel();
+            } else if (key.isWritable()) {
+                if (!unsent.hasRemaining()) {
+                    unsent = nextBatch();
+                }
+                if (unsent.hasRemaining()) {
+                    socket.write(unsent);
+                } else {
+                    key.interestOps(readInterest());
+                }
+            }
+        } catch (IOException closedByPeer) {
+            key.cancel(); // one of the peer's defences
+        }
+    }
 
-private ByteBuffer nextBatch() {
-ByteArrayOutputStream batch = new ByteArrayOutputStream();
-for (; batch.size() < BATCH_BYTES && requestsLeft > 0 && bytesLeft > 0; requestsLeft--) {
-byte[] frame = protocol.frame(flood.kind(), flood.request().next(sender));
-batch.writeBytes(frame);
-bytesLeft -= frame.length;
-}
-return ByteBuffer.wrap(batch.toByteArray());
-}
+    private ByteBuffer nextBatch() {
+        ByteArrayOutputStream batch = new ByteArrayOutputStream();
+        for (; batch.size() < BATCH_BYTES && requestsLeft > 0 && bytesLeft > 0; requestsLeft--) {
+            byte[] frame = protocol.frame(flood.kind(), flood.request().next(sender));
+            batch.writeBytes(frame);
+            bytesLeft -= frame.length;
+        }
+        return ByteBuffer.wrap(batch.toByteArray());
+    }
 
-/** Reads what has arrived, if this is a connection that reads. */
-void readAvailable(ByteBuffer sink) {
-try {
-int read = reads && socket.isOpen() ? socket.read(sink.clear()) : 0;
-if (read < 0) { socket.close(); }
-} catch (IOException closedByPeer) { close(); }
-}
+    /** Reads what has arrived, if this is a connection that reads. */
+    void readAvailable(ByteBuffer sink) {
+        try {
+            int read = reads && socket.isOpen() ? socket.read(sink.clear()) : 0;
+            if (read < 0) {
+                socket.close();
+            }
+        } catch (IOException closedByPeer) {
+            close();
+        }
+    }
 
-@Override public void close() {
-try { socket.close(); } catch (IOException failed) { throw new UncheckedIOException(failed); }
-}
+    @Override
+    public void close() {
+        try {
+            socket.close();
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
 }

@@ -1,33 +1,34 @@
 package io.fluxkeeper.server.fault;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import java.util.List;
-import java.util.ArrayList;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
-import java.util.stream.Collectors;
-import java.time.Duration;
+
+import io.fluxkeeper.core.protocol.Routes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.nio.file.Files;
-import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestFactory;
-import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
-import io.fluxkeeper.core.protocol.Routes;
-import java.util.regex.MatchResult;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * No client can take a peer down. One client repeats each kind of request with its largest arguments, accepted and refused,
@@ -39,165 +40,243 @@ import org.junit.jupiter.api.function.Executable;
  */
 @Timeout(value = 2, unit = TimeUnit.HOURS)
 class FloodIT {
-private static final Pattern ROWS = Pattern.compile(System.getProperty("flood.rows", ""));
-private static final int SCALE = Integer.getInteger("flood.scale", 1);
+    private static final Pattern ROWS = Pattern.compile(System.getProperty("flood.rows", ""));
+    private static final int SCALE = Integer.getInteger("flood.scale", 1);
 
-/** What one connection sends at most: more than its share of any budget. */
-private static final long BYTES_PER_CONNECTION = 4_000_000;
+    /** What one connection sends at most: more than its share of any budget. */
+    private static final long BYTES_PER_CONNECTION = 4_000_000;
 
-/** So many connections cannot use up the reserve of a budget, so the bystander's larger writes must work too. */
-private static final int FEW_CONNECTIONS = 100;
+    /** So many connections cannot use up the reserve of a budget, so the bystander's larger writes must work too. */
+    private static final int FEW_CONNECTIONS = 100;
 
-/** Below the default of {@code limits.connectionsPerAddressMax}. */
-private static final int CONNECTIONS_PER_ADDRESS = 900;
+    /** Below the default of {@code limits.connectionsPerAddressMax}. */
+    private static final int CONNECTIONS_PER_ADDRESS = 900;
 
-@TempDir static Path directory;
+    @TempDir
+    static Path directory;
 
-private static @Nullable FloodedPeer running;
+    private static @Nullable FloodedPeer running;
 
-private static List<Flood> probed() { return Stream.of(RSocketFloods.all(), ZooKeeperFloods.all(), AdminFloods.all()).flatMap(List::stream).toList(); }
+    private static List<Flood> probed() {
+        return Stream.of(RSocketFloods.all(), ZooKeeperFloods.all(), AdminFloods.all())
+                .flatMap(List::stream)
+                .toList();
+    }
 
-private static FloodedPeer peer() throws IOException {
-if (running == null) {
-running = new FloodedPeer(Files.createTempDirectory(directory, "peer"));
-running.start();
-}
-return running;
-}
+    private static FloodedPeer peer() throws IOException {
+        if (running == null) {
+            running = new FloodedPeer(Files.createTempDirectory(directory, "peer"));
+            running.start();
+        }
+        return running;
+    }
 
-@AfterAll static void stop() {
-if (running != null) { running.close(); running = null; }
-}
+    @AfterAll
+    static void stop() {
+        if (running != null) {
+            running.close();
+            running = null;
+        }
+    }
 
-@Test void everyKindOfRequestHasARow() throws IOException {
-assertThat(kindsAt(Flood.Port.RSOCKET)).containsAll(Routes.ALL.stream().map(Routes.Route::name).toList());
-assertThat(kindsAt(Flood.Port.ZOOKEEPER)).containsAll(FloodOverZooKeeper.OPERATIONS.keySet());
-assertThat(kindsAt(Flood.Port.WORDS)).containsAll(listedByPeer(Flood.Port.WORDS, "none", "", "[a-z]{4}(?=[,\\]])", "ruok"));
-assertThat(kindsAt(Flood.Port.ADMIN)).containsAll(listedByPeer(Flood.Port.ADMIN, "/none", "GET \n", "(?<= )/[a-z/]+", "/livez"));
-}
+    @Test
+    void everyKindOfRequestHasARow() throws IOException {
+        assertThat(kindsAt(Flood.Port.RSOCKET))
+                .containsAll(Routes.ALL.stream().map(Routes.Route::name).toList());
+        assertThat(kindsAt(Flood.Port.ZOOKEEPER)).containsAll(FloodOverZooKeeper.OPERATIONS.keySet());
+        assertThat(kindsAt(Flood.Port.WORDS))
+                .containsAll(listedByPeer(Flood.Port.WORDS, "none", "", "[a-z]{4}(?=[,\\]])", "ruok"));
+        assertThat(kindsAt(Flood.Port.ADMIN))
+                .containsAll(listedByPeer(Flood.Port.ADMIN, "/none", "GET \n", "(?<= )/[a-z/]+", "/livez"));
+    }
 
-private static Set<String> kindsAt(Flood.Port port) { return probed().stream().filter(row -> row.port() == port).map(Flood::kind).collect(Collectors.toSet()); }
+    private static Set<String> kindsAt(Flood.Port port) {
+        return probed().stream()
+                .filter(row -> row.port() == port)
+                .map(Flood::kind)
+                .collect(Collectors.toSet());
+    }
 
-/** The refusal of an unknown word or page lists all that exist. */
-private static List<String> listedByPeer(Flood.Port port, String unknown, String body, String each, String example) throws IOException {
-Flood row = Flood.of(port, unknown, "", false, sender -> new byte[0]);
-try (FloodConnection connection = open(row, 0)) {
-connection.write(protocol(port, 0).frame(unknown, body.getBytes(UTF_8)));
-StringBuilder refusal = new StringBuilder();
-for (int c = connection.in().read(); c >= 0 && c != '}'; c = connection.in().read()) { refusal.append((char) c); }
-List<String> listed = Pattern.compile(each).matcher(refusal).results().map(MatchResult::group).toList();
-assertThat(listed).as(refusal.toString()).contains(example);
-return listed;
-}
-}
+    /** The refusal of an unknown word or page lists all that exist. */
+    private static List<String> listedByPeer(Flood.Port port, String unknown, String body, String each, String example)
+            throws IOException {
+        Flood row = Flood.of(port, unknown, "", false, sender -> new byte[0]);
+        try (FloodConnection connection = open(row, 0)) {
+            connection.write(protocol(port, 0).frame(unknown, body.getBytes(UTF_8)));
+            StringBuilder refusal = new StringBuilder();
+            for (int c = connection.in().read();
+                    c >= 0 && c != '}';
+                    c = connection.in().read()) {
+                refusal.append((char) c);
+            }
+            List<String> listed = Pattern.compile(each)
+                    .matcher(refusal)
+                    .results()
+                    .map(MatchResult::group)
+                    .toList();
+            assertThat(listed).as(refusal.toString()).contains(example);
+            return listed;
+        }
+    }
 
-@TestFactory Stream<DynamicTest> thePeerAndItsOtherClientsSurvive() {
-List<DynamicTest> tests = new ArrayList<>();
-probed().forEach(row -> tests.add(test(row.name(), () -> { probe(row); flood(row); peer().cleanUp(); })));
-Stream.concat(RSocketFloods.waitingReads().stream(), Stream.of(RSocketFloods.unfinishedFrames())).forEach(row -> tests.add(test(row.name(), () -> flood(row))));
-tests.add(test("more connections than fit the heap", FloodIT::crowd));
-RSocketFloods.fillingTheTree().forEach(row -> tests.add(test(row.name() + ", and a restart", () -> { flood(row); restart(); })));
-return Stream.concat(tests.stream().filter(test -> ROWS.matcher(test.getDisplayName()).find()), Stream.of(test("restart", FloodIT::restart)));
-}
+    @TestFactory
+    Stream<DynamicTest> thePeerAndItsOtherClientsSurvive() {
+        List<DynamicTest> tests = new ArrayList<>();
+        probed().forEach(row -> tests.add(test(row.name(), () -> {
+            probe(row);
+            flood(row);
+            peer().cleanUp();
+        })));
+        Stream.concat(RSocketFloods.waitingReads().stream(), Stream.of(RSocketFloods.unfinishedFrames()))
+                .forEach(row -> tests.add(test(row.name(), () -> flood(row))));
+        tests.add(test("more connections than fit the heap", FloodIT::crowd));
+        RSocketFloods.fillingTheTree()
+                .forEach(row -> tests.add(test(row.name() + ", and a restart", () -> {
+                    flood(row);
+                    restart();
+                })));
+        return Stream.concat(
+                tests.stream()
+                        .filter(test -> ROWS.matcher(test.getDisplayName()).find()),
+                Stream.of(test("restart", FloodIT::restart)));
+    }
 
-/** After a failure, the remaining rows get a new peer. */
-private static DynamicTest test(String name, Executable body) {
-return DynamicTest.dynamicTest(name, () -> {
-long start = System.nanoTime();
-try { body.execute(); } catch (Exception | AssertionError failed) {
-AssertionError report = new AssertionError(name + ": " + failed + "\nThe peer's log ends:\n" + peer().logTail(), failed);
-stop();
-throw report;
-} finally { System.out.printf("flood: %5d ms  %s%n", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start), name); }
-});
-}
+    /** After a failure, the remaining rows get a new peer. */
+    private static DynamicTest test(String name, Executable body) {
+        return DynamicTest.dynamicTest(name, () -> {
+            long start = System.nanoTime();
+            try {
+                body.execute();
+            } catch (Exception | AssertionError failed) {
+                AssertionError report = new AssertionError(
+                        name + ": " + failed + "\nThe peer's log ends:\n" + peer().logTail(), failed);
+                stop();
+                throw report;
+            } finally {
+                System.out.printf(
+                        "flood: %5d ms  %s%n", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start), name);
+            }
+        });
+    }
 
-private static void probe(Flood row) throws IOException {
-// The peer may still be busy with the previous row.
-await().atMost(Duration.ofSeconds(5)).pollDelay(Duration.ZERO).pollInSameThread().untilAsserted(() -> {
-try (FloodConnection connection = open(row, 0)) { assertThat(connection.isAccepted()).as("accepted").isEqualTo(row.accepted()); }
-});
-}
+    private static void probe(Flood row) throws IOException {
+        // The peer may still be busy with the previous row.
+        await().atMost(Duration.ofSeconds(5))
+                .pollDelay(Duration.ZERO)
+                .pollInSameThread()
+                .untilAsserted(() -> {
+                    try (FloodConnection connection = open(row, 0)) {
+                        assertThat(connection.isAccepted()).as("accepted").isEqualTo(row.accepted());
+                    }
+                });
+    }
 
-private static void flood(Flood row) throws IOException {
-FloodedPeer peer = peer();
-String written = row.connections() <= FEW_CONNECTIONS ? "/bystander/long" : "/bystander/short";
-List<FloodConnection> connections = new ArrayList<>();
-try {
-for (int i = 0; i < row.connections(); i++) { connections.add(open(row, i)); }
-CompletableFuture<Void> meanwhile = peer.bystanderRound(written).delaySubscription(Duration.ofMillis(20)).toFuture();
-FloodConnection.sendAll(connections, (long) SCALE * row.repeats(), SCALE * BYTES_PER_CONNECTION);
-awaitWhileReading(meanwhile.thenCompose(done -> peer.bystanderRound(written).toFuture()), connections);
-} finally { connections.forEach(FloodConnection::close); }
-peer.assertAlive();
-}
+    private static void flood(Flood row) throws IOException {
+        FloodedPeer peer = peer();
+        String written = row.connections() <= FEW_CONNECTIONS ? "/bystander/long" : "/bystander/short";
+        List<FloodConnection> connections = new ArrayList<>();
+        try {
+            for (int i = 0; i < row.connections(); i++) {
+                connections.add(open(row, i));
+            }
+            CompletableFuture<Void> meanwhile = peer.bystanderRound(written)
+                    .delaySubscription(Duration.ofMillis(20))
+                    .toFuture();
+            FloodConnection.sendAll(connections, (long) SCALE * row.repeats(), SCALE * BYTES_PER_CONNECTION);
+            awaitWhileReading(
+                    meanwhile.thenCompose(done -> peer.bystanderRound(written).toFuture()), connections);
+        } finally {
+            connections.forEach(FloodConnection::close);
+        }
+        peer.assertAlive();
+    }
 
-private static void awaitWhileReading(CompletableFuture<Void> bystander, List<FloodConnection> connections) throws IOException {
-ByteBuffer sink = ByteBuffer.allocate(256 << 10);
-FloodedPeer peer = peer();
-await("the bystander").atMost(FloodedPeer.PATIENCE).pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(5)).pollInSameThread().until(() -> {
-connections.forEach(connection -> connection.readAvailable(sink));
-return bystander.isDone() || !peer.isRunning();
-});
-peer.assertAlive();
-bystander.join();
-}
+    private static void awaitWhileReading(CompletableFuture<Void> bystander, List<FloodConnection> connections)
+            throws IOException {
+        ByteBuffer sink = ByteBuffer.allocate(256 << 10);
+        FloodedPeer peer = peer();
+        await("the bystander")
+                .atMost(FloodedPeer.PATIENCE)
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(5))
+                .pollInSameThread()
+                .until(() -> {
+                    connections.forEach(connection -> connection.readAvailable(sink));
+                    return bystander.isDone() || !peer.isRunning();
+                });
+        peer.assertAlive();
+        bystander.join();
+    }
 
-/** Idle connections with sessions, from several loopback addresses, until the peer refuses one. */
-private static void crowd() throws IOException {
-Flood idle = Flood.of(Flood.Port.RSOCKET, "", "", true, sender -> new byte[0]);
-List<FloodConnection> connections = new ArrayList<>();
-try {
-boolean admitted = true;
-while (admitted && connections.size() < 4_000) {
-FloodConnection next = new FloodConnection(new FloodOverRSocket(FloodOverRSocket.Transport.PIPELINE), idle, true);
-connections.add(next);
-admitted = next.open("127.0.0." + (2 + connections.size() / CONNECTIONS_PER_ADDRESS), peer().tcpPort());
-}
-assertThat(connections.size()).as("connections until one was refused").isBetween(2_000, 3_000);
-peer().bystanderRound("/bystander/long").block(FloodedPeer.PATIENCE);
-try (FloodConnection newcomer = open(idle, 0)) { assertThat(newcomer.sender.session).isNotEmpty(); }
-} finally { connections.forEach(FloodConnection::close); }
-peer().assertAlive();
-}
+    /** Idle connections with sessions, from several loopback addresses, until the peer refuses one. */
+    private static void crowd() throws IOException {
+        Flood idle = Flood.of(Flood.Port.RSOCKET, "", "", true, sender -> new byte[0]);
+        List<FloodConnection> connections = new ArrayList<>();
+        try {
+            boolean admitted = true;
+            while (admitted && connections.size() < 4_000) {
+                FloodConnection next =
+                        new FloodConnection(new FloodOverRSocket(FloodOverRSocket.Transport.PIPELINE), idle, true);
+                connections.add(next);
+                admitted = next.open("127.0.0." + (2 + connections.size() / CONNECTIONS_PER_ADDRESS), peer().tcpPort());
+            }
+            assertThat(connections.size())
+                    .as("connections until one was refused")
+                    .isBetween(2_000, 3_000);
+            peer().bystanderRound("/bystander/long").block(FloodedPeer.PATIENCE);
+            try (FloodConnection newcomer = open(idle, 0)) {
+                assertThat(newcomer.sender.session).isNotEmpty();
+            }
+        } finally {
+            connections.forEach(FloodConnection::close);
+        }
+        peer().assertAlive();
+    }
 
-private static void restart() throws IOException {
-peer().restart();
-peer().bystanderRound("/bystander/long").block(FloodedPeer.PATIENCE);
-peer().assertAlive();
-}
+    private static void restart() throws IOException {
+        peer().restart();
+        peer().bystanderRound("/bystander/long").block(FloodedPeer.PATIENCE);
+        peer().assertAlive();
+    }
 
-/** The connections of a row take turns at the transports, and at reading and not reading. */
-private static FloodConnection open(Flood row, int index) throws IOException {
-FloodedPeer peer = peer();
-int transports = row.port() == Flood.Port.RSOCKET ? FloodOverRSocket.Transport.values().length : 1;
-boolean reads = index / transports % 2 == 0;
-int port = switch (row.port()) {
-case RSOCKET -> transport(index) == FloodOverRSocket.Transport.WEBSOCKET ? peer.webSocketPort() : peer.tcpPort();
-case ZOOKEEPER, WORDS -> peer.zooKeeperPort();
-case ADMIN -> peer.adminPort();
-};
-Callable<FloodConnection> attempt = () -> {
-FloodConnection connection = new FloodConnection(protocol(row.port(), index), row, reads);
-if (connection.open("127.0.0.1", port)) { return connection; }
-connection.close();
-return null;
-};
-// The sessions of the previous row may have to expire first.
-return await("a connection with a session").atMost(FloodedPeer.PATIENCE).pollDelay(Duration.ZERO).pollInSameThread().until(attempt, Objects::nonNull);
-}
+    /** The connections of a row take turns at the transports, and at reading and not reading. */
+    private static FloodConnection open(Flood row, int index) throws IOException {
+        FloodedPeer peer = peer();
+        int transports = row.port() == Flood.Port.RSOCKET ? FloodOverRSocket.Transport.values().length : 1;
+        boolean reads = index / transports % 2 == 0;
+        int port = switch (row.port()) {
+            case RSOCKET ->
+                transport(index) == FloodOverRSocket.Transport.WEBSOCKET ? peer.webSocketPort() : peer.tcpPort();
+            case ZOOKEEPER, WORDS -> peer.zooKeeperPort();
+            case ADMIN -> peer.adminPort();
+        };
+        Callable<FloodConnection> attempt = () -> {
+            FloodConnection connection = new FloodConnection(protocol(row.port(), index), row, reads);
+            if (connection.open("127.0.0.1", port)) {
+                return connection;
+            }
+            connection.close();
+            return null;
+        };
+        // The sessions of the previous row may have to expire first.
+        return await("a connection with a session")
+                .atMost(FloodedPeer.PATIENCE)
+                .pollDelay(Duration.ZERO)
+                .pollInSameThread()
+                .until(attempt, Objects::nonNull);
+    }
 
-private static FloodProtocol protocol(Flood.Port port, int index) throws IOException {
-return switch (port) {
-case RSOCKET -> new FloodOverRSocket(transport(index));
-case ZOOKEEPER -> new FloodOverZooKeeper();
-case WORDS -> new FloodOverWords();
-case ADMIN -> new FloodOverHttp(peer().operatorToken());
-};
-}
+    private static FloodProtocol protocol(Flood.Port port, int index) throws IOException {
+        return switch (port) {
+            case RSOCKET -> new FloodOverRSocket(transport(index));
+            case ZOOKEEPER -> new FloodOverZooKeeper();
+            case WORDS -> new FloodOverWords();
+            case ADMIN -> new FloodOverHttp(peer().operatorToken());
+        };
+    }
 
-private static FloodOverRSocket.Transport transport(int index) {
-FloodOverRSocket.Transport[] all = FloodOverRSocket.Transport.values();
-return all[index % all.length];
-}
+    private static FloodOverRSocket.Transport transport(int index) {
+        FloodOverRSocket.Transport[] all = FloodOverRSocket.Transport.values();
+        return all[index % all.length];
+    }
 }

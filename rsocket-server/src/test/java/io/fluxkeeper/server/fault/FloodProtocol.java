@@ -1,18 +1,18 @@
 package io.fluxkeeper.server.fault;
 
-import java.io.IOException;
 import java.io.DataInputStream;
+import java.io.IOException;
 
 /** The framing of one port, written out, since no client library would send without reading. One instance per connection. */
 interface FloodProtocol {
-/** The largest body of a request, less some room for fields. */
-int bytesMax();
+    /** The largest body of a request, less some room for fields. */
+    int bytesMax();
 
-/** Sends a handshake and opens a session, as far as the protocol has them. @return whether the peer agreed */
-boolean open(FloodConnection connection) throws IOException;
+    /** Sends a handshake and opens a session, as far as the protocol has them. @return whether the peer agreed */
+    boolean open(FloodConnection connection) throws IOException;
 
-byte[] frame(String kind, byte[] body);
+    byte[] frame(String kind, byte[] body);
 
-/** Reads up to the next response. @return whether it reports success */
-boolean readAccepted(DataInputStream in) throws IOException;
+    /** Reads up to the next response. @return whether it reports success */
+    boolean readAccepted(DataInputStream in) throws IOException;
 }

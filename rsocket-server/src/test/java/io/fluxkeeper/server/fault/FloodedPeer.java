@@ -2,145 +2,223 @@ package io.fluxkeeper.server.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import java.util.List;
-import java.util.ArrayList;
-import java.util.stream.IntStream;
-import java.time.Duration;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.nio.file.Files;
+
 import io.fluxkeeper.client.FluxkeeperClient;
-import io.fluxkeeper.client.recipe.lock.Locks;
 import io.fluxkeeper.client.recipe.lock.Lease;
 import io.fluxkeeper.client.recipe.lock.LockSpec;
+import io.fluxkeeper.client.recipe.lock.Locks;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.Acl;
-import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.CreateMode;
+import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.server.TestPorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** The packaged peer at {@code -Xmx256m} with all ports open, the znodes that floods aim at, and a bystander. */
 final class FloodedPeer implements AutoCloseable {
-static final String SMALL = "/flood/small";
-static final String BIG = "/flood/big";
-static final String TARGET = "/flood/target";
+    static final String SMALL = "/flood/small";
+    static final String BIG = "/flood/big";
+    static final String TARGET = "/flood/target";
 
-/** Has children whose names nearly fill one reply. */
-static final String WIDE = "/flood/wide";
+    /** Has children whose names nearly fill one reply. */
+    static final String WIDE = "/flood/wide";
 
-/** Has children whose names exceed one reply. */
-static final String TOO_WIDE = "/flood/too-wide";
+    /** Has children whose names exceed one reply. */
+    static final String TOO_WIDE = "/flood/too-wide";
 
-/** Has 30 children with long names. */
-static final String LONG_NAMES = "/flood/long-names";
+    /** Has 30 children with long names. */
+    static final String LONG_NAMES = "/flood/long-names";
 
-/** Has one child with a long name. */
-static final String LONG_NAME = "/flood/long-name";
+    /** Has one child with a long name. */
+    static final String LONG_NAME = "/flood/long-name";
 
-static final String LONG_ACL = "/flood/long-acl";
+    static final String LONG_ACL = "/flood/long-acl";
 
-/** Floods have no permission on it. */
-static final String CLOSED = "/flood/closed";
+    /** Floods have no permission on it. */
+    static final String CLOSED = "/flood/closed";
 
-/** Floods create znodes below it; emptied before the next row. */
-static final String SCRATCH = "/flood/scratch";
+    /** Floods create znodes below it; emptied before the next row. */
+    static final String SCRATCH = "/flood/scratch";
 
-static final Duration PATIENCE = Duration.ofSeconds(60);
+    static final Duration PATIENCE = Duration.ofSeconds(60);
 
-private final List<Integer> ports = TestPorts.take(4);
-private final ServerProcess process;
-private FluxkeeperClient bystander;
-private Lease heldThroughout;
+    private final List<Integer> ports = TestPorts.take(4);
+    private final ServerProcess process;
+    private FluxkeeperClient bystander;
+    private Lease heldThroughout;
 
-FloodedPeer(Path directory) {
-Path data = directory.resolve("data");
-String address = "127.0.0.1:" + tcpPort();
-process = ServerProcess.of(1, address, data, directory.resolve("peer.log"), List.of("--id", "1", "--data", data.toString(), "--client", address,
- "--websocket-port", Integer.toString(webSocketPort()), "--zookeeper-port", Integer.toString(zooKeeperPort()), "--admin", "127.0.0.1:" + adminPort()));
-process.withShippedOptions();
-process.classesBy(List.of());
-String jar = System.getProperty("flood.jar");
-if (jar != null) { process.runs(List.of("-jar", jar)); }
-}
+    FloodedPeer(Path directory) {
+        Path data = directory.resolve("data");
+        String address = "127.0.0.1:" + tcpPort();
+        process = ServerProcess.of(
+                1,
+                address,
+                data,
+                directory.resolve("peer.log"),
+                List.of(
+                        "--id",
+                        "1",
+                        "--data",
+                        data.toString(),
+                        "--client",
+                        address,
+                        "--websocket-port",
+                        Integer.toString(webSocketPort()),
+                        "--zookeeper-port",
+                        Integer.toString(zooKeeperPort()),
+                        "--admin",
+                        "127.0.0.1:" + adminPort()));
+        process.withShippedOptions();
+        process.classesBy(List.of());
+        String jar = System.getProperty("flood.jar");
+        if (jar != null) {
+            process.runs(List.of("-jar", jar));
+        }
+    }
 
-int tcpPort() { return ports.get(0); }
+    int tcpPort() {
+        return ports.get(0);
+    }
 
-int webSocketPort() { return ports.get(1); }
+    int webSocketPort() {
+        return ports.get(1);
+    }
 
-int zooKeeperPort() { return ports.get(2); }
+    int zooKeeperPort() {
+        return ports.get(2);
+    }
 
-int adminPort() { return ports.get(3); }
+    int adminPort() {
+        return ports.get(3);
+    }
 
-String operatorToken() throws IOException { return Files.readString(process.data().resolve("operator.token")).strip(); }
+    String operatorToken() throws IOException {
+        return Files.readString(process.data().resolve("operator.token")).strip();
+    }
 
-void start() {
-launch();
-bystander = FluxkeeperClient.builder().addresses(process.clientAddress).requestTimeout(PATIENCE).connect().block(PATIENCE);
-Flux.just("/flood", SMALL, TARGET, WIDE, TOO_WIDE, LONG_NAMES, LONG_NAME, SCRATCH, "/bystander", "/bystander/lock").concatMap(path -> bystander.create(path, null)).blockLast(PATIENCE);
-bystander.create(BIG, new byte[1_000_000]).block(PATIENCE);
-bystander.create("/bystander/short", new byte[100]).block(PATIENCE);
-bystander.create("/bystander/long", new byte[4_000]).block(PATIENCE);
-createChildren(WIDE, 3_000, 300);
-createChildren(TOO_WIDE, 400, 3_000);
-createChildren(LONG_NAMES, 30, 4_000);
-createChildren(LONG_NAME, 1, 4_000);
-List<Acl> acl = new ArrayList<>(List.of(Acl.OPEN));
-IntStream.range(0, 70).forEach(i -> acl.add(new Acl(Acl.READ, new Identity("ip", "127.9.0." + i))));
-bystander.create(LONG_ACL, null, CreateMode.PERSISTENT, acl).block(PATIENCE);
-bystander.create(CLOSED, null, CreateMode.PERSISTENT, acl.subList(1, 2)).block(PATIENCE);
-heldThroughout = Locks.of(bystander).acquire(LockSpec.exclusive("/bystander/held")).block(PATIENCE);
-}
+    void start() {
+        launch();
+        bystander = FluxkeeperClient.builder()
+                .addresses(process.clientAddress)
+                .requestTimeout(PATIENCE)
+                .connect()
+                .block(PATIENCE);
+        Flux.just(
+                        "/flood",
+                        SMALL,
+                        TARGET,
+                        WIDE,
+                        TOO_WIDE,
+                        LONG_NAMES,
+                        LONG_NAME,
+                        SCRATCH,
+                        "/bystander",
+                        "/bystander/lock")
+                .concatMap(path -> bystander.create(path, null))
+                .blockLast(PATIENCE);
+        bystander.create(BIG, new byte[1_000_000]).block(PATIENCE);
+        bystander.create("/bystander/short", new byte[100]).block(PATIENCE);
+        bystander.create("/bystander/long", new byte[4_000]).block(PATIENCE);
+        createChildren(WIDE, 3_000, 300);
+        createChildren(TOO_WIDE, 400, 3_000);
+        createChildren(LONG_NAMES, 30, 4_000);
+        createChildren(LONG_NAME, 1, 4_000);
+        List<Acl> acl = new ArrayList<>(List.of(Acl.OPEN));
+        IntStream.range(0, 70).forEach(i -> acl.add(new Acl(Acl.READ, new Identity("ip", "127.9.0." + i))));
+        bystander.create(LONG_ACL, null, CreateMode.PERSISTENT, acl).block(PATIENCE);
+        bystander.create(CLOSED, null, CreateMode.PERSISTENT, acl.subList(1, 2)).block(PATIENCE);
+        heldThroughout = Locks.of(bystander)
+                .acquire(LockSpec.exclusive("/bystander/held"))
+                .block(PATIENCE);
+    }
 
-private void launch() {
-process.start();
-await("the peer serves").atMost(PATIENCE).until(() -> { assertAlive(); return process.status().filter(ServerReply.Status::serving).isPresent(); });
-}
+    private void launch() {
+        process.start();
+        await("the peer serves").atMost(PATIENCE).until(() -> {
+            assertAlive();
+            return process.status().filter(ServerReply.Status::serving).isPresent();
+        });
+    }
 
-private void createChildren(String parent, int count, int nameLength) {
-Flux.range(0, count).<Operation>map(i -> new Operation.Create(parent + "/" + i + "n".repeat(nameLength), null, CreateMode.PERSISTENT, null))
-.buffer(200).concatMap(bystander::multi).blockLast(PATIENCE);
-}
+    private void createChildren(String parent, int count, int nameLength) {
+        Flux.range(0, count)
+                .<Operation>map(i -> new Operation.Create(
+                        parent + "/" + i + "n".repeat(nameLength), null, CreateMode.PERSISTENT, null))
+                .buffer(200)
+                .concatMap(bystander::multi)
+                .blockLast(PATIENCE);
+    }
 
-/**
- * What the bystander must be able to do at any time: write, read, take and release a lock, and use the lock it holds.
- *
- * @param path the znode to write, without changing its size
- */
-Mono<Void> bystanderRound(String path) {
-return bystander.sync().then(bystander.get(path)).flatMap(read -> bystander.set(path, read.data()))
-.thenMany(Locks.of(bystander).usingLock("/bystander/lock", fence -> fence.write(multi -> multi.set("/bystander/short", new byte[100], -1))))
-.then(heldThroughout.fence().write(multi -> multi.set("/bystander/short", new byte[100], -1))).then();
-}
+    /**
+     * What the bystander must be able to do at any time: write, read, take and release a lock, and use the lock it holds.
+     *
+     * @param path the znode to write, without changing its size
+     */
+    Mono<Void> bystanderRound(String path) {
+        return bystander
+                .sync()
+                .then(bystander.get(path))
+                .flatMap(read -> bystander.set(path, read.data()))
+                .thenMany(Locks.of(bystander)
+                        .usingLock(
+                                "/bystander/lock",
+                                fence -> fence.write(multi -> multi.set("/bystander/short", new byte[100], -1))))
+                .then(heldThroughout.fence().write(multi -> multi.set("/bystander/short", new byte[100], -1)))
+                .then();
+    }
 
-/** Removes what the last flood has created. */
-void cleanUp() {
-if (bystander.get(SCRATCH).block(PATIENCE).stat().numChildren() > 0) {
-bystander.deleteSubtree(SCRATCH).blockLast(PATIENCE);
-bystander.create(SCRATCH, null).block(PATIENCE);
-}
-}
+    /** Removes what the last flood has created. */
+    void cleanUp() {
+        if (bystander.get(SCRATCH).block(PATIENCE).stat().numChildren() > 0) {
+            bystander.deleteSubtree(SCRATCH).blockLast(PATIENCE);
+            bystander.create(SCRATCH, null).block(PATIENCE);
+        }
+    }
 
-boolean isRunning() { return process.isAlive(); }
+    boolean isRunning() {
+        return process.isAlive();
+    }
 
-String logTail() { String output = process.output(); return output.substring(Math.max(0, output.length() - 1_500)); }
+    String logTail() {
+        String output = process.output();
+        return output.substring(Math.max(0, output.length() - 1_500));
+    }
 
-void assertAlive() {
-String output = process.outputSinceStart();
-assertThat(output.lines().filter(line -> line.contains("OutOf") || line.contains(" ERROR ") || line.contains("exhausted")).limit(5)).as("errors in the peer's log").isEmpty();
-assertThat(process.isAlive()).as("the peer is running").isTrue();
-assertThat(output.length()).as("size of the peer's log").isLessThan(1 << 20);
-}
+    void assertAlive() {
+        String output = process.outputSinceStart();
+        assertThat(output.lines()
+                        .filter(line ->
+                                line.contains("OutOf") || line.contains(" ERROR ") || line.contains("exhausted"))
+                        .limit(5))
+                .as("errors in the peer's log")
+                .isEmpty();
+        assertThat(process.isAlive()).as("the peer is running").isTrue();
+        assertThat(output.length()).as("size of the peer's log").isLessThan(1 << 20);
+    }
 
-/** Kills the peer and starts it in the same heap. */
-void restart() { process.kill(); launch(); }
+    /** Kills the peer and starts it in the same heap. */
+    void restart() {
+        process.kill();
+        launch();
+    }
 
-@Override public void close() {
-if (process.isAlive()) { process.kill(); }
-if (bystander != null) { bystander.close().timeout(Duration.ofSeconds(1)).onErrorComplete().block(); // its peer is gone
-}
-TestPorts.giveBack(ports);
-}
+    @Override
+    public void close() {
+        if (process.isAlive()) {
+            process.kill();
+        }
+        if (bystander != null) {
+            bystander.close().timeout(Duration.ofSeconds(1)).onErrorComplete().block(); // its peer is gone
+        }
+        TestPorts.giveBack(ports);
+    }
 }

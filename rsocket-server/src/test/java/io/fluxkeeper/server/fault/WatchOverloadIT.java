@@ -1,10 +1,5 @@
 package io.fluxkeeper.server.fault;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.Collections;
-import java.net.Socket;
-import java.net.InetAddress;
-import java.io.DataOutputStream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -12,10 +7,15 @@ import static org.awaitility.Awaitility.await;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.WatchSpec;
 import io.fluxkeeper.server.TestPorts;
+import java.io.DataOutputStream;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.zookeeper.AddWatchMode;
 import org.apache.zookeeper.CreateMode;
@@ -54,7 +54,8 @@ class WatchOverloadIT {
                 List.of("--websocket-port", "" + ports.get(1), "--zookeeper-port", "" + ports.get(2)));
         if (System.getenv("W_JAR") != null) peer.runs(List.of("-jar", System.getenv("W_JAR"))); // TEMP
         peer.start();
-        await().atMost(PATIENCE).until(() -> peer.status().filter(status -> status.serving()).isPresent());
+        await().atMost(PATIENCE)
+                .until(() -> peer.status().filter(status -> status.serving()).isPresent());
     }
 
     @AfterEach

@@ -88,7 +88,9 @@ final class CliTranscript {
             String address = server.clientAddress().toString();
             awaitNewestSettings(address);
             Path token = server.dataDirectory().resolve("operator.token");
-            return commands.stream().map(command -> run(command, address, token)).toList();
+            return commands.stream()
+                    .map(command -> run(command, address, token))
+                    .toList();
         } finally {
             server.stop().block(SOON);
         }

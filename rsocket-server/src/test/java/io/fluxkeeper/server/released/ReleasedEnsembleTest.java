@@ -1,10 +1,8 @@
 package io.fluxkeeper.server.released;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import io.fluxkeeper.core.znode.Acl;
-import io.fluxkeeper.core.znode.Identity;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.client.BadRequestException;
@@ -16,7 +14,9 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.released.ReleasedData;
 import io.fluxkeeper.core.released.StateText;
+import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
+import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.server.FluxkeeperServer;
 import io.fluxkeeper.server.TestPorts;
 import io.fluxkeeper.server.config.ConfigKey;
@@ -132,11 +132,13 @@ class ReleasedEnsembleTest {
         assertThat(refusedToStranger()).containsExactly(GUARDED);
         assertThat(operator.acl("/subjects").block(SOON).acl())
                 .contains(new Acl(Acl.ALL, new Identity("x509", "CN=ann,O=Example")));
-        FluxkeeperClient anna = asStranger().authenticate("user", "anna:secret").connect().block(SOON);
+        FluxkeeperClient anna =
+                asStranger().authenticate("user", "anna:secret").connect().block(SOON);
         try {
             anna.set("/anna", null).block(SOON);
             assertThatThrownBy(() -> anna.get("/subjects").block(SOON)).hasMessageContaining("NO_AUTH");
-            assertThatThrownBy(() -> anna.create("/limited/child", null).block(SOON)).hasMessageContaining("QUOTA_EXCEEDED");
+            assertThatThrownBy(() -> anna.create("/limited/child", null).block(SOON))
+                    .hasMessageContaining("QUOTA_EXCEEDED");
         } finally {
             anna.close().block(SOON);
         }

@@ -1,6 +1,5 @@
 package io.fluxkeeper.core.replica.contract;
 
-import io.fluxkeeper.core.watch.EventBatch;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
@@ -12,7 +11,7 @@ import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WatchItem;
 import io.fluxkeeper.core.store.StateDelta;
 import io.fluxkeeper.core.value.ValueName;
-import io.fluxkeeper.core.watch.WatchedEvent;
+import io.fluxkeeper.core.watch.EventBatch;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;

@@ -3,7 +3,6 @@ package io.fluxkeeper.core.simulation.check;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
 import io.fluxkeeper.core.replica.contract.ReplicaView;
-import io.fluxkeeper.core.watch.Registrations;
 
 /** I14: what waits in a replica stays within its bounds. */
 public final class QueueBounds implements Checker {
@@ -12,7 +11,6 @@ public final class QueueBounds implements Checker {
         check(peer, "pending writes", view.pendingWrites(), bounds.pendingWritesMax());
         check(peer, "waiting reads", view.waitingReads(), bounds.waitingReadsMax());
         check(peer, "watches", view.watches(), bounds.subscriptionsMax());
-
     }
 
     private static void check(PeerId peer, String queue, int size, int max) {

@@ -1,6 +1,5 @@
 package io.fluxkeeper.core.simulation.check;
 
-import io.fluxkeeper.core.tree.ChangeType;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.EventType;
 import io.fluxkeeper.core.protocol.WatchItem;
@@ -61,7 +60,8 @@ public final class WatchStream {
                 throw new Violation("watch events", "%s %s shows %s, due was %s", scope, path, changed, due);
             }
             if (isClosedLater(at, Zxid.max(peerHas, changed.zxid()))) {
-                throw new Violation("watch events", "%s %s shows %s, which has been closed since", scope, path, changed);
+                throw new Violation(
+                        "watch events", "%s %s shows %s, which has been closed since", scope, path, changed);
             }
             next = at + 1;
             copyChange(changed);

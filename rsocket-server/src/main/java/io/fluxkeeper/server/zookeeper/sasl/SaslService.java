@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.zookeeper.sasl;
 
+import io.fluxkeeper.core.memory.MemoryBudgets;
 import io.fluxkeeper.server.config.SaslSettings;
 import io.fluxkeeper.server.front.FairExecutor;
 import java.net.InetAddress;
@@ -7,11 +8,8 @@ import java.net.InetSocketAddress;
 
 /** Judges clients' proofs on a thread of its own, since that takes a while and may read files. */
 public final class SaslService {
-    /** Room for 10,000 clients with passwords, or a few thousand with Kerberos tickets. */
-    private static final long WAITING_BYTES_MAX = 8 << 20;
-
     private final SaslMechanism mechanism;
-    private final FairExecutor executor = new FairExecutor("fluxkeeper-sasl", WAITING_BYTES_MAX);
+    private final FairExecutor executor = new FairExecutor("fluxkeeper-sasl", MemoryBudgets.ofThisJvm().authentication());
 
     private SaslService(SaslMechanism mechanism) {
         this.mechanism = mechanism;

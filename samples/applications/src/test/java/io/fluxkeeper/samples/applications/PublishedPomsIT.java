@@ -23,12 +23,16 @@ class PublishedPomsIT {
     void applicationsInheritOnlyExclusionsThatAreKnownToBeNeeded(String module) throws Exception {
         Path pom = Path.of("../..", module, "target/published-pom.xml");
         XPath xpath = XPathFactory.newInstance().newXPath();
-        NodeList nodes = (NodeList) xpath.evaluate(INHERITED_EXCLUSIONS, new InputSource(pom.toUri().toString()), XPathConstants.NODESET);
+        NodeList nodes = (NodeList)
+                xpath.evaluate(INHERITED_EXCLUSIONS, new InputSource(pom.toUri().toString()), XPathConstants.NODESET);
         List<String> exclusions = new ArrayList<>();
         for (int i = 0; i < nodes.getLength(); i++) {
-            exclusions.add(xpath.evaluate("concat(*[local-name()='artifactId'], ' from ', ../../*[local-name()='artifactId'])", nodes.item(i)));
+            exclusions.add(xpath.evaluate(
+                    "concat(*[local-name()='artifactId'], ' from ', ../../*[local-name()='artifactId'])",
+                    nodes.item(i)));
         }
 
-        assertThat(exclusions).isSubsetOf("h2-mvstore from fluxkeeper-core", "reactor-netty-http from rsocket-transport-netty");
+        assertThat(exclusions)
+                .isSubsetOf("h2-mvstore from fluxkeeper-core", "reactor-netty-http from rsocket-transport-netty");
     }
 }

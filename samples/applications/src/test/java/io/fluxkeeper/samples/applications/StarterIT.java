@@ -39,7 +39,8 @@ class StarterIT {
                 tls: {clients: required, certificate: peer.pem, ca: peer.pem}
                 """);
         Path output = directory.resolve("output");
-        ProcessBuilder launcher = new ProcessBuilder(directory.resolve("bin/fluxkeeper").toString(), "server", "--config", "peer.yaml")
+        ProcessBuilder launcher = new ProcessBuilder(
+                        directory.resolve("bin/fluxkeeper").toString(), "server", "--config", "peer.yaml")
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile());
@@ -67,8 +68,10 @@ class StarterIT {
                 "--fluxkeeper.tls.certificate=" + certificate,
                 "--fluxkeeper.tls.key=" + certificate);
         try (RunningApplication application = RunningApplication.start(name, arguments)) {
-            assertThat(application.await(line -> line.startsWith("WebClient: "), TIMEOUT)).contains("CN=peer,O=Example");
-            assertThat(application.await(line -> line.startsWith("RSocket: "), TIMEOUT)).endsWith("echo");
+            assertThat(application.await(line -> line.startsWith("WebClient: "), TIMEOUT))
+                    .contains("CN=peer,O=Example");
+            assertThat(application.await(line -> line.startsWith("RSocket: "), TIMEOUT))
+                    .endsWith("echo");
             assertThat(application.await(line -> line.startsWith("another host name: "), TIMEOUT))
                     .contains("refused", "other.example");
         }
@@ -85,18 +88,33 @@ class StarterIT {
     /** A PEM file with a certificate for 127.0.0.1 and its key. */
     private static Path selfSignedCertificate(Path directory) throws Exception {
         Path store = directory.resolve("peer.p12");
-        run(Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
-                "-genkeypair", "-alias", ALIAS, "-dname", "CN=peer,O=Example", "-keyalg", "EC", "-ext", "san=ip:127.0.0.1",
-                "-storepass", PASSWORD, "-keystore", store.toString());
+        run(
+                Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
+                "-genkeypair",
+                "-alias",
+                ALIAS,
+                "-dname",
+                "CN=peer,O=Example",
+                "-keyalg",
+                "EC",
+                "-ext",
+                "san=ip:127.0.0.1",
+                "-storepass",
+                PASSWORD,
+                "-keystore",
+                store.toString());
         KeyStore keys = KeyStore.getInstance(store.toFile(), PASSWORD.toCharArray());
         return Files.writeString(
                 directory.resolve("peer.pem"),
                 pem("CERTIFICATE", keys.getCertificate(ALIAS).getEncoded())
-                        + pem("PRIVATE KEY", keys.getKey(ALIAS, PASSWORD.toCharArray()).getEncoded()));
+                        + pem(
+                                "PRIVATE KEY",
+                                keys.getKey(ALIAS, PASSWORD.toCharArray()).getEncoded()));
     }
 
     private static String pem(String label, byte[] der) {
-        return "-----BEGIN %s-----\n%s\n-----END %s-----\n".formatted(label, Base64.getMimeEncoder().encodeToString(der), label);
+        return "-----BEGIN %s-----\n%s\n-----END %s-----\n"
+                .formatted(label, Base64.getMimeEncoder().encodeToString(der), label);
     }
 
     private static void run(String... command) throws IOException, InterruptedException {
