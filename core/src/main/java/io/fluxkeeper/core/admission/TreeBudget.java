@@ -63,13 +63,18 @@ final class TreeBudget {
     /** @param inSession whether the write belongs to a session, as those of locks and elections do */
     Decision decide(Writer writer, boolean inSession, TreeGrowth growth, long treeBytes, long pending, int peers) {
         long bytes = growth.bytes();
-        if (bytes == 0 || fits(treeBytes, pending + bytes, peers) || isAlwaysAllowed(growth, writer.operator())) {
+        // A write that is alone may exceed this peer's share, or large ones would never fit.
+        boolean fitsAlone = fits(treeBytes, bytes, 1);
+        if (bytes == 0
+                || (pending == 0 && fitsAlone)
+                || fits(treeBytes, pending + bytes, peers)
+                || isAlwaysAllowed(growth, writer.operator())) {
             if (!drawn.isEmpty() && treeBytes <= bytesMax - reserveBytes) {
                 drawn.clear();
             }
             return Decision.ADMIT;
         }
-        if (fits(treeBytes, bytes, peers)) {
+        if (fitsAlone) {
             return Decision.RETRY;
         }
         return fromReserve(writer.connection(), inSession, growth, treeBytes + pending + bytes - bytesMax);

@@ -23,12 +23,12 @@ public record MemoryBudgets(long heap) {
     private static final long CHANGE_LOG = 8 * MIB;
 
     /** The earlier ACLs that watches must check. */
-public static final long ACL_HISTORY = 4 * MIB;
+    public static final long ACL_HISTORY = 4 * MIB;
 
-/** The names of the children that were created or deleted while a listing was pinned. */
-public static final long PINNED_NAMES = 6 * MIB;
+    /** The names of the children that were created or deleted while a listing was pinned. */
+    public static final long PINNED_NAMES = 6 * MIB;
 
-/** MVStore's page cache. */
+    /** MVStore's page cache. */
     private static final long STORE_CACHE = 4 * MIB;
 
     /** Classes, threads and fixed buffers of an idle peer. */
@@ -71,26 +71,26 @@ public static final long PINNED_NAMES = 6 * MIB;
     }
 
     /** Responses that clients have not read yet. They wait in direct memory, so they are not part of {@link #all}. */
-public long responses() {
-return Math.max(4 * MIB, heap / 16);
-}
+    public long responses() {
+        return Math.max(4 * MIB, heap / 16);
+    }
 
-/** Events that ZooKeeper's clients have not read yet. */
-public long events() {
-return Math.max(4 * MIB, heap / 32);
-}
+    /** Events that ZooKeeper's clients have not read yet. */
+    public long events() {
+        return Math.max(4 * MIB, heap / 32);
+    }
 
-/** Passwords that wait to be checked; SASL tokens have as much again. */
-public long authentication() {
-return Math.min(8 * MIB, Math.max(2 * MIB, heap / 128));
-}
+    /** Passwords that wait to be checked; SASL tokens have as much again. */
+    public long authentication() {
+        return Math.min(8 * MIB, Math.max(2 * MIB, heap / 128));
+    }
 
-/** The backlog of the audit log at which clients are held back. It can grow to four times as much. */
-public long auditBacklog() {
-return Math.min(4 * MIB, Math.max(MIB, heap / 256));
-}
+    /** The backlog of the audit log at which clients are held back. It can grow to four times as much. */
+    public long auditBacklog() {
+        return Math.min(4 * MIB, Math.max(MIB, heap / 256));
+    }
 
-/** Requests that have not been answered yet. */
+    /** Requests that have not been answered yet. */
     public long requests() {
         return Math.max(4 * MIB, heap / 32);
     }
@@ -98,9 +98,9 @@ return Math.min(4 * MIB, Math.max(MIB, heap / 256));
     /** The state that a peer keeps for each open connection. */
     public long connections() {
         return Math.max(32 * MIB, heap / 16);
-}
+    }
 
-/** The large values that were used last. */
+    /** The large values that were used last. */
     public long valueCache() {
         return Math.min(64 * MIB, heap / 16);
     }
@@ -145,12 +145,12 @@ return Math.min(4 * MIB, Math.max(MIB, heap / 256));
         all.put("connections", connections());
         all.put("requests", 2 * requests()); // once decoded, and once as a transaction
         all.put("ZooKeeper events", events());
-all.put("authentication", 2 * authentication());
-all.put("audit log", 4 * auditBacklog());
-all.put("pinned listings", PINNED_NAMES);
+        all.put("authentication", 2 * authentication());
+        all.put("audit log", 4 * auditBacklog());
+        all.put("pinned listings", PINNED_NAMES);
         all.put("value cache", valueCache());
         all.put("change log", CHANGE_LOG);
-all.put("ACL history", ACL_HISTORY);
+        all.put("ACL history", ACL_HISTORY);
         all.put("history", history());
         all.put("store", dirtyRows() + storeQueue() + storeCommit() + storeBuffer() + STORE_CACHE);
         all.put("baseline", BASELINE);

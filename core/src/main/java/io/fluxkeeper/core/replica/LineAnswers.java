@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.replica;
 
+import io.fluxkeeper.core.memory.WatchBudget;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ReadStamp;
@@ -9,7 +10,6 @@ import io.fluxkeeper.core.replica.contract.LineRequest;
 import io.fluxkeeper.core.state.ReadAllowance;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.watch.Registrations;
-import io.fluxkeeper.core.watch.WatchBudget;
 import io.fluxkeeper.core.znode.AccessRules;
 import io.fluxkeeper.core.znode.Users;
 import io.fluxkeeper.core.znode.ZnodePath;

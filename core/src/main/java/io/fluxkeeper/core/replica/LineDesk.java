@@ -1,6 +1,7 @@
 package io.fluxkeeper.core.replica;
 
 import io.fluxkeeper.core.SessionId;
+import io.fluxkeeper.core.memory.WatchBudget;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
@@ -15,7 +16,6 @@ import io.fluxkeeper.core.tree.Standing;
 import io.fluxkeeper.core.watch.EventBatch;
 import io.fluxkeeper.core.watch.PendingEvents;
 import io.fluxkeeper.core.watch.Registrations;
-import io.fluxkeeper.core.watch.WatchBudget;
 import io.fluxkeeper.core.znode.AccessRules;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.Identity;

@@ -1,8 +1,8 @@
 package io.fluxkeeper.core.replica;
 
-import io.fluxkeeper.core.memory.MemoryBudgets;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.memory.FairShare;
+import io.fluxkeeper.core.memory.MemoryBudgets;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;

@@ -14,10 +14,10 @@ import java.util.Map;
  */
 final class ScanThrottle {
     /** Some milliseconds of work. */
-    static final int ZNODES_PER_TICK = 200_000;
+    static final int ZNODES_PER_TICK = 20_000;
 
     /** What a read is charged that ended at a size limit. */
-    static final int ABANDONED_SCAN_ZNODES = 50_000;
+    static final int ABANDONED_SCAN_ZNODES = 10_000;
 
     private final ReplicaContext context;
     private final Map<Long, Integer> scannedByConnection = new LinkedHashMap<>();
@@ -58,14 +58,15 @@ final class ScanThrottle {
         return !scannedByConnection.isEmpty() && scannedByConnection.getOrDefault(connection, 0) >= ZNODES_PER_TICK;
     }
 
-    /** Starts the next tick. @return the connections that were throttled */
+    /** Starts the next tick; what a connection has overdrawn counts against it. @return the connections that were throttled */
     List<Long> reset() {
         if (scannedByConnection.isEmpty()) {
             return List.of();
         }
         List<Long> throttled =
                 scannedByConnection.keySet().stream().filter(this::isThrottled).toList();
-        scannedByConnection.clear();
+        scannedByConnection.replaceAll((connection, znodes) -> znodes - ZNODES_PER_TICK);
+        scannedByConnection.values().removeIf(znodes -> znodes <= 0);
         return throttled;
     }
 }

@@ -1,7 +1,8 @@
 package io.fluxkeeper.core.watch;
 
-import io.fluxkeeper.core.memory.MemoryBudgets;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.memory.MemoryBudgets;
+import io.fluxkeeper.core.memory.WatchBudget;
 import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.tree.Change;
 import io.fluxkeeper.core.tree.ChangeType;

@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.watch;
 
+import io.fluxkeeper.core.memory.WatchBudget;
 import java.util.LinkedHashSet;
 import java.util.Set;
 

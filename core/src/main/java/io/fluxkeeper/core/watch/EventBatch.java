@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.watch;
 
+import io.fluxkeeper.core.memory.WatchBudget;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Iterator;

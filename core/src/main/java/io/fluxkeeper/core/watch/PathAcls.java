@@ -1,8 +1,8 @@
 package io.fluxkeeper.core.watch;
 
-import io.fluxkeeper.core.tree.ChangeType;
 import io.fluxkeeper.core.tree.Ancestry;
 import io.fluxkeeper.core.tree.Change;
+import io.fluxkeeper.core.tree.ChangeType;
 import io.fluxkeeper.core.tree.ZnodeTree;
 import io.fluxkeeper.core.znode.Acl;
 import java.util.ArrayList;
@@ -50,10 +50,10 @@ final class PathAcls {
         PathAcls acls = new PathAcls();
         Ancestry.forEachAcl(tree, change.path().value(), acls::add);
         history.addLaterAcls(change, acls);
-List<Acl> ofParent = change.type() == ChangeType.DELETED ? change.otherAcl() : null;
-if (ofParent != null) {
-acls.add(ofParent, Math.max(1, change.path().value().lastIndexOf('/')));
-}
+        List<Acl> ofParent = change.type() == ChangeType.DELETED ? change.otherAcl() : null;
+        if (ofParent != null) {
+            acls.add(ofParent, Math.max(1, change.path().value().lastIndexOf('/')));
+        }
         return acls;
     }
 

@@ -3,6 +3,7 @@ package io.fluxkeeper.core.watch;
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.memory.FairShare;
+import io.fluxkeeper.core.memory.WatchBudget;
 import io.fluxkeeper.core.protocol.ApiCodec;
 import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.protocol.ClientRequest;

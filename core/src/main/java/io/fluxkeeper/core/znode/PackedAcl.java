@@ -3,6 +3,7 @@ package io.fluxkeeper.core.znode;
 import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.BinaryWriter;
 import java.util.AbstractList;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.ListIterator;
@@ -18,6 +19,11 @@ public final class PackedAcl extends AbstractList<Acl> {
 
     /** An {@link Acl}, its {@link Identity} and two strings, without their characters. */
     private static final int ENTRY_BYTES = 140;
+
+    private record Unpacked(byte[] encoded, List<Acl> acl) {}
+
+    /** One request reads an ACL several times, and neighbouring znodes mostly have equal ones. */
+    private static volatile @Nullable Unpacked lastUnpacked;
 
     private final byte[] encoded;
     private final int size;
@@ -86,7 +92,12 @@ public final class PackedAcl extends AbstractList<Acl> {
     }
 
     private List<Acl> unpacked() {
-        List<Acl> acl = AclCodec.readAcl(new BinaryReader(encoded));
-        return acl == null ? List.of() : acl;
+        Unpacked last = lastUnpacked;
+        if (last == null || !Arrays.equals(last.encoded, encoded)) {
+            List<Acl> acl = AclCodec.readAcl(new BinaryReader(encoded));
+            last = new Unpacked(encoded, acl == null ? List.of() : List.copyOf(acl));
+            lastUnpacked = last;
+        }
+        return last.acl;
     }
 }

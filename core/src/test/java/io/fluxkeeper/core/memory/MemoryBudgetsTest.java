@@ -1,13 +1,13 @@
 package io.fluxkeeper.core.memory;
 
-import java.util.Map;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
 import io.fluxkeeper.core.session.Setting;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class MemoryBudgetsTest {
@@ -22,15 +22,18 @@ class MemoryBudgetsTest {
     }
 
     @Test
-void theManualListsEveryBudgetWithItsSize() throws IOException {
-String manual = Files.readString(Path.of("../rsocket-server/docs/memory.md"));
-Map<String, Long> large = new MemoryBudgets(2L << 30).all();
-new MemoryBudgets(MemoryBudgets.HEAP_MIN).all().forEach((name, bytes) ->
-assertThat(manual).containsPattern("\\| \\[?" + name + "[] ].* \\| " + (bytes >> 20) + " \\| " + (large.get(name) >> 20) + " \\|"));
-}
+    void theManualListsEveryBudgetWithItsSize() throws IOException {
+        String manual = Files.readString(Path.of("../rsocket-server/docs/memory.md"));
+        Map<String, Long> large = new MemoryBudgets(2L << 30).all();
+        new MemoryBudgets(MemoryBudgets.HEAP_MIN)
+                .all()
+                .forEach((name, bytes) -> assertThat(manual)
+                        .containsPattern("\\| \\[?" + name + "[] ].* \\| " + (bytes >> 20) + " \\| "
+                                + (large.get(name) >> 20) + " \\|"));
+    }
 
-@Test
-void fixedBudgetsAreTheDefaultsOfTheirSettings() {
+    @Test
+    void fixedBudgetsAreTheDefaultsOfTheirSettings() {
         assertThat(MemoryBudgets.ofThisJvm().all())
                 .containsEntry("change log", ReplicaConfig.Bounds.DEFAULT.changeLogMemoryBytes())
                 .containsEntry(

@@ -1,6 +1,5 @@
 package io.fluxkeeper.core.released;
 
-import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.RecoveredLog;
@@ -11,6 +10,7 @@ import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.state.PeerRecovery;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.io.IOException;
@@ -49,7 +49,10 @@ public final class StateText {
             lines.add("reply " + (reply == null ? null : reply.getClass().getSimpleName() + " " + reply.zxid()));
         }
         lines.addAll(znodes(
-                path -> (ServerReply.Data) state.read(new ClientRequest.GetData(ZnodePath.of(path), ReadStamp.NONE), Integer.MAX_VALUE, List.of(Identity.SUPER)),
+                path -> (ServerReply.Data) state.read(
+                        new ClientRequest.GetData(ZnodePath.of(path), ReadStamp.NONE),
+                        Integer.MAX_VALUE,
+                        List.of(Identity.SUPER)),
                 path -> (ServerReply.ChildNames)
                         state.read(new ClientRequest.Children(ZnodePath.of(path), null, null, ReadStamp.NONE))));
         return lines;

@@ -66,48 +66,53 @@ final class NaivePeer {
         } else if (ofConfig && !(operation instanceof Operation.Check) && !who.contains(Identity.SUPER)) {
             return ErrorCode.NO_AUTH;
         } else if (isClosed() && !who.contains(Identity.SUPER) && isReserved(operation, who)) {
-return ErrorCode.NO_AUTH;
-}
+            return ErrorCode.NO_AUTH;
+        }
         return access(who).isInvalid(operation.newAcl()) ? ErrorCode.INVALID_ACL : null;
     }
 
     private boolean isClosed() {
-NaiveAccess anybody = access(List.of());
-return Stream.of(Acl.READ, Acl.WRITE, Acl.CREATE, Acl.DELETE, Acl.ADMIN).anyMatch(permission -> !anybody.may(tree.get("/").acl, permission));
-}
+        NaiveAccess anybody = access(List.of());
+        return Stream.of(Acl.READ, Acl.WRITE, Acl.CREATE, Acl.DELETE, Acl.ADMIN)
+                .anyMatch(permission -> !anybody.may(tree.get("/").acl, permission));
+    }
 
-/** Once the root is closed, a client may change nothing in {@code /zookeeper} but the quotas that it administers. */
-private boolean isReserved(Operation operation, List<Identity> who) {
-String path = operation.target();
-boolean system = (path + "/").startsWith("/zookeeper/");
-Operation.Create create = operation instanceof Operation.Create it ? it : null;
-boolean createsOrDeletes = create != null || operation instanceof Operation.Delete || operation instanceof Operation.DeleteSubtree;
-boolean failsAnyway = createsOrDeletes && (create == null || !create.mode().isSequential())
- && List.of("/zookeeper", "/zookeeper/config", "/zookeeper/quota").contains(path);
-if (!system || operation instanceof Operation.Check || failsAnyway) {
-return false;
-}
-NaiveAccess anybody = new NaiveAccess(List.of(), true, true);
-boolean staysOpen = !(operation instanceof Operation.SetAcl)
- && Stream.of(Acl.READ, Acl.WRITE, Acl.CREATE, Acl.DELETE, Acl.ADMIN).allMatch(permission -> anybody.isListed(operation.newAcl(), permission))
- && (create == null || create.mode() == CreateMode.PERSISTENT && create.ttl() == null);
-if (!path.startsWith("/zookeeper/quota/") || !staysOpen) {
-return true;
-}
-String subject = path.substring("/zookeeper/quota".length());
-boolean quotaZnode = subject.matches(".+/zookeeper_(limits|stats)");
-boolean empty = create != null && (create.data() == null || create.data().length == 0);
-if (!quotaZnode && (empty || operation instanceof Operation.Delete)) {
-return false;
-}
-ZnodePath nearest = quotaZnode ? ZnodePath.of(subject).parent() : ZnodePath.of(subject.replaceAll("/$", ""));
-while (!tree.rows.containsKey(nearest.value())) {
-nearest = nearest.parent();
-}
-return !access(who).may(tree.get(nearest.value()).acl, Acl.ADMIN);
-}
+    /** Once the root is closed, a client may change nothing in {@code /zookeeper} but the quotas that it administers. */
+    private boolean isReserved(Operation operation, List<Identity> who) {
+        String path = operation.target();
+        boolean system = (path + "/").startsWith("/zookeeper/");
+        Operation.Create create = operation instanceof Operation.Create it ? it : null;
+        boolean createsOrDeletes =
+                create != null || operation instanceof Operation.Delete || operation instanceof Operation.DeleteSubtree;
+        boolean failsAnyway = createsOrDeletes
+                && (create == null || !create.mode().isSequential())
+                && List.of("/zookeeper", "/zookeeper/config", "/zookeeper/quota")
+                        .contains(path);
+        if (!system || operation instanceof Operation.Check || failsAnyway) {
+            return false;
+        }
+        NaiveAccess anybody = new NaiveAccess(List.of(), true, true);
+        boolean staysOpen = !(operation instanceof Operation.SetAcl)
+                && Stream.of(Acl.READ, Acl.WRITE, Acl.CREATE, Acl.DELETE, Acl.ADMIN)
+                        .allMatch(permission -> anybody.isListed(operation.newAcl(), permission))
+                && (create == null || create.mode() == CreateMode.PERSISTENT && create.ttl() == null);
+        if (!path.startsWith("/zookeeper/quota/") || !staysOpen) {
+            return true;
+        }
+        String subject = path.substring("/zookeeper/quota".length());
+        boolean quotaZnode = subject.matches(".+/zookeeper_(limits|stats)");
+        boolean empty = create != null && (create.data() == null || create.data().length == 0);
+        if (!quotaZnode && (empty || operation instanceof Operation.Delete)) {
+            return false;
+        }
+        ZnodePath nearest = quotaZnode ? ZnodePath.of(subject).parent() : ZnodePath.of(subject.replaceAll("/$", ""));
+        while (!tree.rows.containsKey(nearest.value())) {
+            nearest = nearest.parent();
+        }
+        return !access(who).may(tree.get(nearest.value()).acl, Acl.ADMIN);
+    }
 
-@Nullable Refused whyNotLogged(ClientRequest.When request, List<Identity> who) {
+    @Nullable Refused whyNotLogged(ClientRequest.When request, List<Identity> who) {
         if (version < 4) {
             String path = request.when().get(0).path().value();
             return Refused.at(applied, ErrorCode.UNIMPLEMENTED, path, "");

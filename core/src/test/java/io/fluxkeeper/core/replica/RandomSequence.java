@@ -137,11 +137,11 @@ final class RandomSequence {
 
     private void step(Client client) {
         int luck = random.nextInt(100);
-boolean sendsRequest = luck < 80 || luck >= 87 && luck < 90;
-if (client.inLine && sendsRequest) { // the peer learns of new identities with the next request
-watchers.isKnown(client.connection, client.who);
-}
-if (luck < 55) {
+        boolean sendsRequest = luck < 80 || luck >= 87 && luck < 90;
+        if (client.inLine && sendsRequest) { // the peer learns of new identities with the next request
+            watchers.isKnown(client.connection, client.who);
+        }
+        if (luck < 55) {
             write(client);
         } else if (luck < 75) {
             read(client);
@@ -370,7 +370,7 @@ if (luck < 55) {
         Subscriber subscriber = new Subscriber(
                 ++lastNumber, new NaiveStream(model, client.connection, request, List.copyOf(client.who)));
         subscribers.add(subscriber);
-trace.add(client + " subscribes " + request);
+        trace.add(client + " subscribes " + request);
         harness.drain(new ReplicaInput.Subscribed(client.connection, subscriber.id, request, client.who));
         takeAll(subscriber);
     }
@@ -378,7 +378,7 @@ trace.add(client + " subscribes " + request);
     /** It asks for some more, and gets what there is of it, now or later. */
     private void take(Subscriber subscriber, long items) {
         trace.add(items + " more of " + subscriber.expected);
-subscriber.expected.demand(items);
+        subscriber.expected.demand(items);
         harness.drain(new ReplicaInput.Demanded(subscriber.id, items));
         told();
     }

@@ -37,11 +37,15 @@ class SimulationTest {
     @ValueSource(strings = {"zab", "multi-paxos"})
     void noSeedBreaksAPromiseOverAnUpgrade(String consensus) throws InterruptedException {
         long containersDeleted = 0;
-// Only one run in ten lasts long enough after the upgrade to delete a container.
-for (long first = Operator.FIRST_SEED + 1; containersDeleted == 0 && first < Operator.FIRST_SEED + 150; first += 15) {
-containersDeleted = new SimulationRun(consensus, false, each -> {}).run(first, first + 14).containersDeleted();
-}
-assertThat(containersDeleted).isPositive();
+        // Only one run in ten lasts long enough after the upgrade to delete a container.
+        for (long first = Operator.FIRST_SEED + 1;
+                containersDeleted == 0 && first < Operator.FIRST_SEED + 150;
+                first += 15) {
+            containersDeleted = new SimulationRun(consensus, false, each -> {})
+                    .run(first, first + 14)
+                    .containersDeleted();
+        }
+        assertThat(containersDeleted).isPositive();
     }
 
     /** Peers are started without some of the others, or on an old backup. */

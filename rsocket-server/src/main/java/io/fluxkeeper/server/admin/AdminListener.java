@@ -23,6 +23,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.netty.Connection;
 import reactor.netty.DisposableServer;
+import reactor.netty.channel.AbortedException;
 import reactor.netty.http.server.HttpServer;
 import reactor.netty.http.server.HttpServerRequest;
 import reactor.netty.http.server.HttpServerResponse;
@@ -174,6 +175,10 @@ public final class AdminListener {
         }
         if (failed instanceof java.util.concurrent.TimeoutException) {
             return late(ANSWER_MAX);
+        }
+        if (failed instanceof AbortedException) {
+            return Answer.error(
+                    HttpResponseStatus.BAD_REQUEST, "the connection was closed before the request was complete");
         }
         LOG.error("a page of the admin port failed", failed);
         return Answer.error(HttpResponseStatus.INTERNAL_SERVER_ERROR, "this page failed; see the peer's log");

@@ -4,8 +4,8 @@ import io.fluxkeeper.core.protocol.MalformedRequestException;
 import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WatchItem;
+import io.fluxkeeper.core.replica.contract.AnswerSize;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
-import io.fluxkeeper.core.watch.ItemSize;
 import io.fluxkeeper.core.znode.Users;
 import io.fluxkeeper.server.audit.AuditTrail;
 import io.fluxkeeper.server.front.FrontConnection;
@@ -123,7 +123,7 @@ final class ClientConnection implements RSocket, FrontConnection {
 
     @Override
     public void dropped(List<WatchItem> items) {
-        connection.sentItems.track(ItemSize.of(items), () -> {});
+        connection.sentItems.track(AnswerSize.ofItems(items), () -> {});
     }
 
     void congested(boolean congested) {

@@ -1,8 +1,8 @@
 package io.fluxkeeper.server.client;
 
-import java.util.concurrent.atomic.AtomicLong;
-import io.fluxkeeper.core.watch.WatchBudget;
+import io.fluxkeeper.core.memory.WatchBudget;
 import io.fluxkeeper.server.front.FrontServices;
+import io.fluxkeeper.server.front.TimeSlicedReads;
 import io.fluxkeeper.server.front.UnfinishedBytes;
 import io.fluxkeeper.server.loop.PeerMeters;
 import io.netty.channel.Channel;
@@ -15,6 +15,7 @@ import io.rsocket.exceptions.ConnectionErrorException;
 import io.rsocket.transport.netty.TcpDuplexConnection;
 import io.rsocket.transport.netty.WebsocketDuplexConnection;
 import java.net.InetSocketAddress;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -141,9 +142,10 @@ public final class ClientListener {
     }
 
     private static <T extends ServerTransport<T, ?>> T bounded(T server) {
+        T sliced = server.childOption(ChannelOption.RECVBUF_ALLOCATOR, new TimeSlicedReads());
         return LoopResources.hasNativeSupport() && Epoll.isAvailable()
-                ? server.childOption(EpollChannelOption.TCP_NOTSENT_LOWAT, NOT_SENT_BYTES_MAX)
-                : server.childOption(ChannelOption.SO_SNDBUF, SEND_BUFFER_BYTES);
+                ? sliced.childOption(EpollChannelOption.TCP_NOTSENT_LOWAT, NOT_SENT_BYTES_MAX)
+                : sliced.childOption(ChannelOption.SO_SNDBUF, SEND_BUFFER_BYTES);
     }
 
     private UnfinishedBytes.OfConnection unfinished(Connection connection, DuplexConnection transport) {

@@ -1,9 +1,9 @@
 package io.fluxkeeper.server.client;
 
+import io.fluxkeeper.core.memory.WatchBudget;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
-import io.fluxkeeper.core.watch.WatchBudget;
 import io.fluxkeeper.server.front.FrontServices;
 import io.fluxkeeper.server.front.RequestTimers;
 import io.fluxkeeper.server.loop.PeerMeters;

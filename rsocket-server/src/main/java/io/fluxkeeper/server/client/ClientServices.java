@@ -1,8 +1,8 @@
 package io.fluxkeeper.server.client;
 
+import io.fluxkeeper.core.memory.WatchBudget;
 import io.fluxkeeper.core.protocol.MalformedRequestException;
 import io.fluxkeeper.core.protocol.ServerReply;
-import io.fluxkeeper.core.watch.WatchBudget;
 import io.fluxkeeper.server.front.ClientLimits;
 import io.fluxkeeper.server.front.FrontPort;
 import io.fluxkeeper.server.front.FrontServices;

@@ -35,7 +35,8 @@ final class PasswordChecks {
     /** Whether each was right. */
     private final Map<ByteBuffer, Boolean> known = new ConcurrentHashMap<>();
 
-    private final FairExecutor executor = new FairExecutor("fluxkeeper-passwords", MemoryBudgets.ofThisJvm().authentication());
+    private final FairExecutor executor =
+            new FairExecutor("fluxkeeper-passwords", MemoryBudgets.ofThisJvm().authentication());
 
     /** @param hash null if the user does not exist or has no password */
     record Attempt(

@@ -1,6 +1,7 @@
 package io.fluxkeeper.server.front;
 
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.server.loop.ClientSource;
 import io.fluxkeeper.server.loop.Mailbox;
 import io.netty.channel.EventLoop;
 import java.util.ArrayDeque;
@@ -28,6 +29,7 @@ public final class ReplicaLane {
     private final EventLoop loop;
     private final Mailbox mailbox;
     private final Runnable free;
+    private final ClientSource source = new ClientSource();
     private final ArrayDeque<Waiting> held = new ArrayDeque<>();
 
     /** @param free called when nothing is held any more */
@@ -44,7 +46,7 @@ public final class ReplicaLane {
 
     /** @return false if there was no room, and it was not accepted */
     public boolean offer(ReplicaInput input) {
-        return held.isEmpty() && mailbox.client(input);
+        return held.isEmpty() && mailbox.client(source, input);
     }
 
     /** Always accepts it. */
@@ -60,7 +62,8 @@ public final class ReplicaLane {
      * @param dropped run when the replica has dropped the connection's requests
      */
     public void close(long connection, Runnable dropped) {
-        Waiting end = new Closed(new ReplicaInput.ConnectionClosed(connection), mailbox, dropped);
+        Waiting end = new Closed(
+                new ReplicaInput.ConnectionClosed(connection), () -> mailbox.afterClientInputs(source, dropped));
         if (offer(end.input())) {
             end.told();
         } else {
@@ -82,7 +85,7 @@ public final class ReplicaLane {
 
     private void tellHeld() {
         for (Waiting first = held.peek(); first != null; first = held.peek()) {
-            if (!mailbox.client(first.input())) {
+            if (!mailbox.client(source, first.input())) {
                 tellHeldLater();
                 return;
             }
@@ -97,10 +100,10 @@ public final class ReplicaLane {
         public void told() {}
     }
 
-    private record Closed(ReplicaInput input, Mailbox mailbox, Runnable dropped) implements Waiting {
+    private record Closed(ReplicaInput input, Runnable whenTold) implements Waiting {
         @Override
         public void told() {
-            mailbox.afterClientInputs(dropped);
+            whenTold.run();
         }
     }
 }

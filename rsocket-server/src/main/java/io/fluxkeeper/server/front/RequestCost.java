@@ -33,7 +33,9 @@ public final class RequestCost {
 
     /** What the decoded request adds to {@link #base}. @param request null if it could not be decoded */
     public static int decoded(@Nullable ClientRequest request, int identityBytes) {
-        if (request instanceof ClientRequest.Create create) {
+        if (request instanceof ClientRequest.GetData || request instanceof ClientRequest.SetData) {
+            return 0;
+        } else if (request instanceof ClientRequest.Create create) {
             return ofAcl(create.acl(), identityBytes);
         } else if (request instanceof ClientRequest.SetAcl set) {
             return ofAcl(set.acl(), identityBytes);

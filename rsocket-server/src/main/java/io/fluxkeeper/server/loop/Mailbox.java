@@ -4,7 +4,8 @@ import io.fluxkeeper.core.replica.contract.ReplicaInput;
 
 /**
  * The input of the replica, from any thread; never blocks. It has lanes with limits of their own, served in this order
- * with a quota each: internal, live, log, clients. Inputs of one lane are processed in order.
+ * with a quota each: internal, live, log, clients. Inputs of one lane are processed in order; in the clients' lane, those of
+ * one connection.
  */
 public interface Mailbox {
     /** Ticks, completions of journal and store, links going up and down, connections closing: never refused. */
@@ -26,10 +27,15 @@ public interface Mailbox {
     boolean client(ReplicaInput input);
 
     /**
-     * Runs the task once the replica has handled all inputs that {@link #client} has accepted so far. Never refused. The
+     * A request of a connection. Under load, connections take turns, and a full lane still takes a few requests of each. The
      * default is for a mailbox that does not queue.
      */
-    default void afterClientInputs(Runnable task) {
+    default boolean client(ClientSource source, ReplicaInput input) {
+        return client(input);
+    }
+
+    /** Runs the task once the replica has handled all inputs of that source so far. Never refused. */
+    default void afterClientInputs(ClientSource source, Runnable task) {
         task.run();
     }
 }

@@ -6,38 +6,61 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The replica's mailbox: many threads put in, the replica's thread drains. Each round of a drain gives every lane its
  * quota, so that none starves another.
  *
- * <p>A drain that handles a tick ends no sooner than everything that was waiting with the tick has been handled, so
- * that the end-of-drain step may trust that a session which has let its deadline pass was really silent. Bounds of the lanes bound that drain too.
+ * <p>A drain that handles a tick ends no sooner than everything that was waiting with the tick has been handled, so that the
+ * end-of-drain step may trust that a session which has let its deadline pass was really silent.
+ *
+ * <p>If a drain outlasts its time slice, clients have more work waiting than the replica can do promptly. Their connections then
+ * take turns until the backlog is gone, and a drain with a tick owes each of them one turn only. So a flood of costly requests
+ * delays neither other clients nor the ticks.
  */
 public final class ReplicaMailbox implements Mailbox {
     private static final ReplicaInput TICK = new ReplicaInput.Consensus(new Input.Tick());
 
+    static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
+
+    /** What a connection may have waiting although the clients' lane is full. */
+    static final int INPUTS_ALWAYS_TAKEN = 2;
+
+    /** Client inputs between two looks at the clock. */
+    private static final int INPUTS_PER_CLOCK_READ = 16;
+
+    private final LongSupplier nanoTime;
     private final MailboxBounds bounds;
     private final Runnable wakeUp;
     private final QueueLane internal = new QueueLane(Integer.MAX_VALUE);
     private final QueueLane live;
     private final LogLane log = new LogLane();
-    private final QueueLane clients;
+    private final ClientLane clients;
+    /** For inputs that belong to no connection. */
+    private final ClientSource unattached = new ClientSource();
+
     private final Lane[] lanes;
     /** Set by the timer, cleared by the drain: the missed ticks of a paused replica count as one. */
     private final AtomicBoolean tickWaits = new AtomicBoolean();
 
     /** @param wakeUp called, from any thread, after something was put in; cheap, never blocks */
     public ReplicaMailbox(MailboxBounds bounds, Runnable wakeUp) {
+        this(bounds, wakeUp, System::nanoTime);
+    }
+
+    ReplicaMailbox(MailboxBounds bounds, Runnable wakeUp, LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
         this.bounds = bounds;
         this.wakeUp = wakeUp;
         live = new QueueLane(bounds.liveInputsMax());
-        clients = new QueueLane(bounds.clientInputsMax());
+        clients = new ClientLane(bounds.clientInputsMax());
         lanes = new Lane[] {internal, live, log, clients};
     }
 
@@ -56,7 +79,7 @@ public final class ReplicaMailbox implements Mailbox {
 
     @Override
     public boolean live(ReplicaInput input) {
-        return offer(live, input);
+        return wakeIf(live.offer(input));
     }
 
     @Override
@@ -67,17 +90,28 @@ public final class ReplicaMailbox implements Mailbox {
 
     @Override
     public boolean client(ReplicaInput input) {
-        return offer(clients, input);
+        return wakeIf(clients.offer(new ClientInput(unattached, input), false));
     }
 
     @Override
-    public void afterClientInputs(Runnable task) {
-        clients.put(new Marker(task));
-        wakeUp.run();
+    public boolean client(ClientSource source, ReplicaInput input) {
+        return offer(source, input, source.waiting() < INPUTS_ALWAYS_TAKEN);
     }
 
-    private boolean offer(QueueLane lane, ReplicaInput input) {
-        boolean taken = lane.offer(input);
+    @Override
+    public void afterClientInputs(ClientSource source, Runnable task) {
+        offer(source, task, true);
+    }
+
+    private boolean offer(ClientSource source, Object item, boolean evenIfFull) {
+        boolean taken = clients.offer(new ClientInput(source, item), evenIfFull);
+        if (taken) {
+            source.added();
+        }
+        return wakeIf(taken);
+    }
+
+    private boolean wakeIf(boolean taken) {
         if (taken) {
             wakeUp.run();
         }
@@ -88,10 +122,11 @@ public final class ReplicaMailbox implements Mailbox {
     int drain(Consumer<ReplicaInput> handler) {
         int handled = 0;
         boolean moved;
+        clients.beginSlice();
         do {
             if (tickWaits.compareAndSet(true, false)) {
                 for (Lane lane : lanes) {
-                    lane.owed = lane.size();
+                    lane.owed = lane.owedWithTick();
                 }
                 handler.accept(TICK);
                 handled++;
@@ -102,7 +137,7 @@ public final class ReplicaMailbox implements Mailbox {
                 moved |= count > 0;
                 handled += count;
             }
-        } while (moved && (handled < bounds.drainInputsMax() || owes()));
+        } while (moved && ((handled < bounds.drainInputsMax() && !clients.sliceIsOver) || owes()));
         return handled;
     }
 
@@ -165,6 +200,10 @@ public final class ReplicaMailbox implements Mailbox {
             return size.get();
         }
 
+        int owedWithTick() {
+            return size();
+        }
+
         void tookOne() {
             size.decrementAndGet();
             if (owed > 0) {
@@ -176,12 +215,8 @@ public final class ReplicaMailbox implements Mailbox {
         abstract int serve(int quota, Consumer<ReplicaInput> handler);
     }
 
-    /** A task that keeps its place among the inputs of a lane. */
-    private record Marker(Runnable task) {}
-
     private static final class QueueLane extends Lane {
-        /** Inputs and markers; wrapping each input would cost an allocation per request. */
-        private final ConcurrentLinkedQueue<Object> queue = new ConcurrentLinkedQueue<>();
+        private final ConcurrentLinkedQueue<ReplicaInput> queue = new ConcurrentLinkedQueue<>();
 
         private final int max;
 
@@ -199,28 +234,102 @@ public final class ReplicaMailbox implements Mailbox {
             return true;
         }
 
-        void put(Marker marker) {
-            size.incrementAndGet();
-            queue.add(marker);
+        @Override
+        int serve(int quota, Consumer<ReplicaInput> handler) {
+            int count = 0;
+            while (count < quota) {
+                ReplicaInput input = queue.poll();
+                if (input == null) {
+                    break; // a producer that has counted itself and not yet put in will wake us
+                }
+                tookOne();
+                handler.accept(input);
+                count++;
+            }
+            return count;
+        }
+    }
+
+    /** @param item a {@link ReplicaInput}, or a {@link Runnable} that keeps its place among the inputs of its source */
+    private record ClientInput(ClientSource source, Object item) {}
+
+    private final class ClientLane extends Lane {
+        private final ConcurrentLinkedQueue<ClientInput> arrived = new ConcurrentLinkedQueue<>();
+        private final int max;
+
+        // Used by the replica's thread alone.
+        private final FairQueue<ClientSource, ClientInput> backlog = new FairQueue<>();
+        private long sliceStartNanos;
+        private int served;
+        private boolean sliceIsOver;
+
+        ClientLane(int max) {
+            this.max = max;
+        }
+
+        boolean offer(ClientInput input, boolean evenIfFull) {
+            if (size.incrementAndGet() > max && !evenIfFull) {
+                size.decrementAndGet();
+                refused.incrementAndGet();
+                return false;
+            }
+
+            arrived.add(input);
+            return true;
+        }
+
+        void beginSlice() {
+            sliceStartNanos = nanoTime.getAsLong();
+            sliceIsOver = false;
+            if (backlog.sources() > 0) {
+                moveToBacklog();
+            }
+        }
+
+        private void moveToBacklog() {
+            for (ClientInput input = arrived.poll(); input != null; input = arrived.poll()) {
+                backlog.add(input.source, input);
+            }
+        }
+
+        @Override
+        int owedWithTick() {
+            if (backlog.sources() == 0) {
+                return size();
+            }
+            moveToBacklog();
+            return backlog.sources();
         }
 
         @Override
         int serve(int quota, Consumer<ReplicaInput> handler) {
             int count = 0;
-            while (count < quota) {
-                Object input = queue.poll();
+            while (count < quota && (!sliceIsOver || owed > 0)) {
+                ClientInput input = backlog.sources() > 0 ? backlog.poll() : arrived.poll();
                 if (input == null) {
                     break; // a producer that has counted itself and not yet put in will wake us
                 }
                 tookOne();
-                if (input instanceof Marker marker) {
-                    marker.task().run();
-                } else {
-                    handler.accept((ReplicaInput) input);
+                input.source.taken();
+                if (input.item instanceof ReplicaInput request) {
+                    handler.accept(request);
                     count++;
+                } else {
+                    ((Runnable) input.item).run();
+                }
+                if (++served % INPUTS_PER_CLOCK_READ == 0
+                        && !sliceIsOver
+                        && nanoTime.getAsLong() - sliceStartNanos > SLICE_NANOS) {
+                    endSlice();
                 }
             }
             return count;
+        }
+
+        private void endSlice() {
+            sliceIsOver = true;
+            moveToBacklog();
+            owed = Math.min(owed, backlog.sources());
         }
     }
 

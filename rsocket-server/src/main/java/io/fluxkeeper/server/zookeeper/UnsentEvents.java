@@ -25,7 +25,7 @@ final class UnsentEvents {
     private final long max;
 
     /** How many selections of each batch wait. */
-    private final Map<EventBatch, Integer> batches = new IdentityHashMap<>();
+    private final IdentityHashMap<EventBatch, Integer> batches = new IdentityHashMap<>();
 
     /** How many selections of each connection wait. */
     private final Map<Backlog, Integer> backlogs = new HashMap<>();

@@ -6,6 +6,7 @@ import io.fluxkeeper.server.front.Admission;
 import io.fluxkeeper.server.front.FrontServices;
 import io.fluxkeeper.server.front.RequestTimers;
 import io.fluxkeeper.server.front.ThrottledLog;
+import io.fluxkeeper.server.front.TimeSlicedReads;
 import io.fluxkeeper.server.front.UnreadResponses;
 import io.fluxkeeper.server.loop.PeerMeters;
 import io.netty.channel.Channel;
@@ -51,6 +52,7 @@ public final class ZooKeeperListener {
                 .bindAddress(() -> address)
                 .runOn(loops)
                 .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
+                .childOption(ChannelOption.RECVBUF_ALLOCATOR, new TimeSlicedReads())
                 .doOnChannelInit((observer, channel, remote) -> services.front()
                         .tls()
                         .beginForZooKeeper(channel, services.front().limits().setupTimeout()))

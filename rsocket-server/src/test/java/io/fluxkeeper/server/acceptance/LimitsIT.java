@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
@@ -141,16 +142,27 @@ class LimitsIT extends Installation {
             await().until(() -> batchesFor(20, peer, debugger) >= 18);
 
             overflow(debugger.suspend("fluxkeeper-journal"), api, 30, "znode.set", "{'path':'/a'}");
-        }
 
+            assertThat(turnsOfTwoWatchesCatchingUp(peer, api, debugger)).isGreaterThan(100);
+        }
+    }
+
+    private static long turnsOfTwoWatchesCatchingUp(LaunchedPeer peer, ApiClient api, Debugger debugger) {
         for (int i = 0; i < 300; i++) {
             api.set("/a", 1);
         }
-        double drainsBefore = peer.metric("fluxkeeper_replica_drain_count");
-        api.watch("{'path':'/a','from':{'zxid':'0'}}").take(300).blockLast(DEADLINE);
-        assertThat(peer.metric("fluxkeeper_replica_drain_count") - drainsBefore)
-                .as("turns of the replica while a watch catches up with 300 changes")
-                .isGreaterThan(250);
+        List<Integer> receivers = new CopyOnWriteArrayList<>();
+        ThreadReference replica = debugger.suspend("fluxkeeper-replica");
+        Flux.just(1, 2)
+                .flatMap(id ->
+                        api.watch("{'path':'/a','from':{'zxid':'0'}}").take(300).map(item -> id))
+                .subscribe(receivers::add);
+        await().until(() -> peer.metric("fluxkeeper_mailbox_waiting", "clients") >= 4);
+        replica.resume();
+        await().until(() -> receivers.size() == 600);
+        return IntStream.range(1, 600)
+                .filter(i -> !receivers.get(i).equals(receivers.get(i - 1)))
+                .count();
     }
 
     /** In how many batches the replica handles reads that are all waiting for it. */

@@ -86,8 +86,10 @@ final class FloodConnection implements AutoCloseable {
         }
     }
 
-    /** Sends on all connections at once, until each has sent its share, is closed, or is not read from any more. */
-    static void sendAll(List<FloodConnection> connections, long requestsEach, long bytesEach) throws IOException {
+    /** Sends on all connections at once, until each has sent its share, is closed or is not read from any more, or time is up. */
+    static void sendAll(List<FloodConnection> connections, long requestsEach, long bytesEach, Duration atMost)
+            throws IOException {
+        long deadline = System.nanoTime() + atMost.toNanos();
         ByteBuffer sink = ByteBuffer.allocateDirect(256 << 10);
         try (Selector selector = Selector.open()) {
             for (FloodConnection each : connections) {
@@ -97,7 +99,8 @@ final class FloodConnection implements AutoCloseable {
                         .configureBlocking(false)
                         .register(selector, SelectionKey.OP_WRITE | each.readInterest(), each);
             }
-            while (selector.keys().stream().anyMatch(FloodConnection::isSending)
+            while (System.nanoTime() < deadline
+                    && selector.keys().stream().anyMatch(FloodConnection::isSending)
                     && selector.select(QUIET.toMillis()) > 0) {
                 for (SelectionKey key : selector.selectedKeys()) {
                     ((FloodConnection) key.attachment()).serve(key, sink);

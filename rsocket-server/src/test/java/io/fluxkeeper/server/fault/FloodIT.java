@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
@@ -39,12 +40,16 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code -Dflood.jar=PATH} tests another build.
  */
 @Timeout(value = 2, unit = TimeUnit.HOURS)
+@Tag("slow")
 class FloodIT {
     private static final Pattern ROWS = Pattern.compile(System.getProperty("flood.rows", ""));
     private static final int SCALE = Integer.getInteger("flood.scale", 1);
 
     /** What one connection sends at most: more than its share of any budget. */
     private static final long BYTES_PER_CONNECTION = 4_000_000;
+
+    /** Budgets and socket buffers are full long before; from then on a flood only keeps the peer busy. */
+    private static final Duration SENDING_MAX = Duration.ofSeconds(2);
 
     /** So many connections cannot use up the reserve of a budget, so the bystander's larger writes must work too. */
     private static final int FEW_CONNECTIONS = 100;
@@ -182,7 +187,11 @@ class FloodIT {
             CompletableFuture<Void> meanwhile = peer.bystanderRound(written)
                     .delaySubscription(Duration.ofMillis(20))
                     .toFuture();
-            FloodConnection.sendAll(connections, (long) SCALE * row.repeats(), SCALE * BYTES_PER_CONNECTION);
+            FloodConnection.sendAll(
+                    connections,
+                    (long) SCALE * row.repeats(),
+                    SCALE * BYTES_PER_CONNECTION,
+                    SENDING_MAX.multipliedBy(SCALE));
             awaitWhileReading(
                     meanwhile.thenCompose(done -> peer.bystanderRound(written).toFuture()), connections);
         } finally {

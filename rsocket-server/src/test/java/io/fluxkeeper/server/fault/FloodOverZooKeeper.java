@@ -36,7 +36,7 @@ final class FloodOverZooKeeper implements FloodProtocol {
                 }
             }
         } catch (ReflectiveOperationException moved) {
-            throw new AssertionError("the list of operation codes has moved", moved);
+            throw new LinkageError("the list of operation codes has moved", moved);
         }
         return codes;
     }

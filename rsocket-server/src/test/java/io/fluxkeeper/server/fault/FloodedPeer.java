@@ -83,6 +83,7 @@ final class FloodedPeer implements AutoCloseable {
         if (jar != null) {
             process.runs(List.of("-jar", jar));
         }
+        process.withAllCompilers();
     }
 
     int tcpPort() {

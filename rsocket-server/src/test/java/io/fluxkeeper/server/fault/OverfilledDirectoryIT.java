@@ -34,6 +34,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,6 +48,7 @@ import reactor.core.publisher.Mono;
  * {@code -Dupgrade.released=JAR}, the release itself is filled until it exits.
  */
 @Timeout(400)
+@Tag("slow")
 class OverfilledDirectoryIT {
     private static final String RELEASED = System.getProperty("upgrade.released");
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -88,6 +88,11 @@ final class ServerProcess {
         command.add(1, "@" + SHIPPED_OPTIONS);
     }
 
+    /** From its next start on with the optimizing compiler, which pays off in a process that works for minutes. */
+    void withAllCompilers() {
+        command.add(command.indexOf(TIERS) + 1, "-XX:TieredStopAtLevel=4");
+    }
+
     /** From its next start on another program, in the place of {@link #PROGRAM}. */
     void runs(List<String> program) {
         List<String> current = command.subList(command.indexOf(TIERS) + 1, command.indexOf(ID));

@@ -170,7 +170,7 @@ class ReplicaMailboxTest {
     }
 
     private ReplicaMailbox mailbox(MailboxBounds bounds) {
-        return new ReplicaMailbox(bounds, wakeUps::incrementAndGet);
+        return new ReplicaMailbox(bounds, wakeUps::incrementAndGet, () -> 0);
     }
 
     private int drain(ReplicaMailbox mailbox) {
@@ -190,12 +190,54 @@ class ReplicaMailboxTest {
     }
 
     @Test
+    void aFullLaneStillTakesAFewInputsOfAnotherConnection() {
+        ReplicaMailbox mailbox = mailbox(new MailboxBounds(10, 5, 100, 10));
+        ClientSource flood = new ClientSource();
+        ClientSource other = new ClientSource();
+
+        assertThat(IntStream.range(0, 9).filter(i -> mailbox.client(flood, input(i))))
+                .hasSize(5);
+        assertThat(IntStream.range(0, 9).filter(i -> mailbox.client(other, input(i))))
+                .hasSize(ReplicaMailbox.INPUTS_ALWAYS_TAKEN);
+    }
+
+    @Test
+    void costlyInputsOfOneConnectionDelayNeitherAnotherConnectionNorTheEndOfADrain() {
+        // Each input takes a millisecond.
+        ReplicaMailbox mailbox = new ReplicaMailbox(MailboxBounds.DEFAULT, () -> {}, () -> handled.size() * 1_000_000L);
+        ClientSource flood = new ClientSource();
+        IntStream.range(0, 1_000).forEach(i -> mailbox.client(flood, input(i)));
+        mailbox.client(new ClientSource(), input(5_000));
+        mailbox.tick();
+
+        assertThat(drain(mailbox)).isLessThan(50);
+        assertThat(handled)
+                .as("a connection that waited with the tick is heard")
+                .contains("5000");
+
+        mailbox.client(new ClientSource(), input(6_000));
+        mailbox.client(flood, input(1_000));
+        assertThat(drain(mailbox)).isLessThan(50);
+        assertThat(handled).contains("6000");
+
+        while (!mailbox.isEmpty()) {
+            drain(mailbox);
+        }
+        handled.removeAll(List.of("tick", "5000", "6000"));
+        assertThat(handled)
+                .isEqualTo(IntStream.rangeClosed(0, 1_000)
+                        .mapToObj(Integer::toString)
+                        .toList());
+    }
+
+    @Test
     void aTaskRunsBehindTheClientInputsBeforeItEvenIfTheLaneIsFull() {
         ReplicaMailbox mailbox = mailbox(new MailboxBounds(10, 2, 100, 10));
-        mailbox.client(input(1));
-        mailbox.client(input(2));
+        ClientSource source = new ClientSource();
+        mailbox.client(source, input(1));
+        mailbox.client(source, input(2));
 
-        mailbox.afterClientInputs(() -> handled.add("task"));
+        mailbox.afterClientInputs(source, () -> handled.add("task"));
 
         assertThat(drain(mailbox)).isEqualTo(2);
         assertThat(handled).containsExactly("1", "2", "task");

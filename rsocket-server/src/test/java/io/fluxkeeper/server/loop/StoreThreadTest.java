@@ -237,7 +237,7 @@ class StoreThreadTest {
     }
 
     private static StateDelta large(long counter, int bytes) {
-        StateChange change = new StateChange(StateTable.ZNODES, "/a", out -> {}, bytes, false);
+        StateChange change = new StateChange(StateTable.ZNODES, "/a", out -> {}, bytes - "/a".length(), false);
         return new StateDelta(Zxid.of(1, counter), 0, 0, List.of(change));
     }
 

@@ -206,18 +206,23 @@ class OutlastingTest {
         expectAllToWork();
     }
 
-    /** Whoever has to make a znode anew cannot, until there is room. */
+    /** A recipe whose znode has data that does not fit waits until there is room. */
     @Test
     void aFullTree() {
         String filling = root + "-filling";
         user.create(filling, null).block(SOON);
         byte[] inTheHeap = new byte[ValueName.LENGTH_MIN - 1];
-        user.multi(Collections.<Operation>nCopies(
-                        TREE_BYTES / 1_000,
-                        new Operation.Create(
-                                filling + "/" + "n".repeat(100), inTheHeap, CreateMode.PERSISTENT_SEQUENTIAL, null)))
-                .block(SOON);
-        assertThatThrownBy(() -> user.create(filling + "/more", null).block(SOON))
+        for (int batch : new int[] {100, 10, 1}) {
+            List<Operation> creates = Collections.nCopies(
+                    batch,
+                    new Operation.Create(
+                            filling + "/" + "n".repeat(100), inTheHeap, CreateMode.PERSISTENT_SEQUENTIAL, null));
+            assertThatThrownBy(
+                            () -> user.multi(creates).repeat(TREE_BYTES / 1_000).blockLast(SOON))
+                    .hasMessageStartingWith("TREE_FULL");
+        }
+        assertThatThrownBy(() ->
+                        user.create(filling + "/" + "n".repeat(200), inTheHeap).block(SOON))
                 .hasMessageStartingWith("TREE_FULL");
         Flux.fromIterable(znodes())
                 .concatMap(path -> user.delete(path).onErrorComplete())

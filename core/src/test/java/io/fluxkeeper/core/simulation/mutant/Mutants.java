@@ -313,7 +313,8 @@ public final class Mutants {
             Mutant.of(
                     "an observation misses changes of the last znode shown",
                     "watch events, exact state, watch before data",
-                    "watch/CatchUp", "length, shownBytes) <= 0",
+                    "watch/CatchUp",
+                    "length, shownBytes) <= 0",
                     "length, shownBytes) < 0"),
             Mutant.of(
                     "no bound on writes under way",

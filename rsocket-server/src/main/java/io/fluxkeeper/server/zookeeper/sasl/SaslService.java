@@ -9,7 +9,8 @@ import java.net.InetSocketAddress;
 /** Judges clients' proofs on a thread of its own, since that takes a while and may read files. */
 public final class SaslService {
     private final SaslMechanism mechanism;
-    private final FairExecutor executor = new FairExecutor("fluxkeeper-sasl", MemoryBudgets.ofThisJvm().authentication());
+    private final FairExecutor executor =
+            new FairExecutor("fluxkeeper-sasl", MemoryBudgets.ofThisJvm().authentication());
 
     private SaslService(SaslMechanism mechanism) {
         this.mechanism = mechanism;

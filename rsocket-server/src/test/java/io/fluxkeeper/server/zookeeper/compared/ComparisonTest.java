@@ -49,6 +49,9 @@ class ComparisonTest {
             new Explained(
                     "a multi with a version below -1 is refused for that, whatever stands before it",
                     "multis that are refused: \\d+ a: multi of 2: (error|results.*error)"),
+            new Explained(
+                    "a recursive watch reports nothing below a znode that the client may not read",
+                    "what lists of rights hide: 14 b's events: .*"),
             new Explained("ZooKeeper has settings that are none here", "four-letter words: \\d+ conf: .*"),
             new Explained("nothing is told of the machine", "four-letter words: \\d+ envi: .*"),
             new Explained(

@@ -77,7 +77,8 @@ final class RandomScenario {
                 actor.watch(
                         path,
                         "watch " + i,
-                        random.nextBoolean() ? AddWatchMode.PERSISTENT : AddWatchMode.PERSISTENT_RECURSIVE);
+                        // ZooKeeper's recursive watches also report what their client could not list.
+                        random.nextBoolean() || withAcls ? AddWatchMode.PERSISTENT : AddWatchMode.PERSISTENT_RECURSIVE);
             case 12 -> {
                 if (!withAcls) { // ZooKeeper also counts what its client could not list
                     actor.ask("descendants of " + path, zk -> zk.getAllChildrenNumber(path));

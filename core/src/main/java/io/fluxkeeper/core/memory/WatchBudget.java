@@ -1,7 +1,5 @@
-package io.fluxkeeper.core.watch;
+package io.fluxkeeper.core.memory;
 
-import io.fluxkeeper.core.memory.FairShare;
-import io.fluxkeeper.core.memory.MemoryBudgets;
 import java.util.function.LongUnaryOperator;
 
 /**
@@ -9,31 +7,31 @@ import java.util.function.LongUnaryOperator;
  * loop, before the request can wait for the replica, and the replica charges ZooKeeper's watches.
  */
 public final class WatchBudget {
-private final long max;
-private final LongUnaryOperator addAndGet;
-private long usedByOneThread;
+    private final long max;
+    private final LongUnaryOperator addAndGet;
+    private long usedByOneThread;
 
-/** For one thread. */
-public WatchBudget(long max) {
-this.max = max;
-this.addAndGet = bytes -> usedByOneThread += bytes;
-}
+    /** For one thread. */
+    public WatchBudget(long max) {
+        this.max = max;
+        this.addAndGet = bytes -> usedByOneThread += bytes;
+    }
 
-/** @param addAndGet atomically adds to the bytes in use, and returns the sum */
-public WatchBudget(long max, LongUnaryOperator addAndGet) {
-this.max = max;
-this.addAndGet = addAndGet;
-}
+    /** @param addAndGet atomically adds to the bytes in use, and returns the sum */
+    public WatchBudget(long max, LongUnaryOperator addAndGet) {
+        this.max = max;
+        this.addAndGet = addAndGet;
+    }
 
-public static WatchBudget ofDefaultSize() {
-return new WatchBudget(MemoryBudgets.ofThisJvm().watches());
-}
+    public static WatchBudget ofDefaultSize() {
+        return new WatchBudget(MemoryBudgets.ofThisJvm().watches());
+    }
 
-public long used() {
-return addAndGet.applyAsLong(0);
-}
+    public long used() {
+        return addAndGet.applyAsLong(0);
+    }
 
-/** Why a watch was refused. */
+    /** Why a watch was refused. */
     public String exhaustedMessage() {
         return "No memory for another watch: this peer's watches may take " + max
                 + " bytes (limits.watchBytesMax), and the last eighth is reserved for connections with few watches."
@@ -63,11 +61,11 @@ return addAndGet.applyAsLong(0);
         /** @return false if the budget has no room for this connection; nothing is charged then */
         public boolean tryCharge(long bytes) {
             long before = addAndGet.applyAsLong(bytes) - bytes;
-if (!FairShare.admits(max, before, held, bytes)) {
-long unused = addAndGet.applyAsLong(-bytes);
-return false;
-}
-held += bytes;
+            if (!FairShare.admits(max, before, held, bytes)) {
+                long unused = addAndGet.applyAsLong(-bytes);
+                return false;
+            }
+            held += bytes;
             return true;
         }
 
