@@ -13,8 +13,10 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.memory.MemoryBudgets;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.znode.ZnodePath;
+import io.fluxkeeper.server.audit.AuditTrail;
 import io.fluxkeeper.server.config.ConfigKey;
 import io.fluxkeeper.server.config.HostPort;
 import java.io.DataOutputStream;
@@ -30,7 +32,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
@@ -166,12 +169,16 @@ class AuditLogTest {
         int multis = 40;
         int operations = 1_000;
         AtomicInteger written = new AtomicInteger();
-        Semaphore disk = new Semaphore(0);
+        CountDownLatch fast = new CountDownLatch(1);
         AppenderBase<ILoggingEvent> slow = new AppenderBase<>() {
             @Override
             protected void append(ILoggingEvent event) {
-                disk.acquireUninterruptibly();
-                disk.release();
+                try {
+                    boolean unused =
+                            fast.await(1, TimeUnit.SECONDS); // slow, but never so slow that it counts as hanging
+                } catch (InterruptedException nobodyInterruptsIt) {
+                    throw new AssertionError(nobodyInterruptsIt);
+                }
                 written.addAndGet(event.getMessage().contains("/absent") ? 1 : 0);
             }
         };
@@ -197,14 +204,16 @@ class AuditLogTest {
                                 .doOnSuccess(none -> answered.incrementAndGet()))
                         .subscribe();
             }
-            await().atMost(SOON).until(() -> answered.get() >= 15);
+            long fit = MemoryBudgets.ofThisJvm().auditBacklog() / (operations * AuditTrail.lineBytes("/absent"));
+            assertThat(fit).isBetween(1L, multis / 2L);
+            await().atMost(SOON).until(() -> answered.get() >= fit);
             bystander.create("/absent-not", null).block(SOON);
-            disk.release();
+            fast.countDown();
 
             await().atMost(SOON).until(() -> answered.get() == multis);
             await().atMost(SOON).untilAsserted(() -> assertThat(written).hasValue(multis * operations + 1));
         } finally {
-            disk.release();
+            fast.countDown();
             logger.detachAppender(slow);
             flooder.close().block(SOON);
             bystander.close().block(SOON);

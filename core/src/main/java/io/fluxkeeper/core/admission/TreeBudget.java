@@ -41,6 +41,9 @@ final class TreeBudget {
     /** The bytes that each connection has taken from the reserve for anything but ephemeral znodes. */
     private final Map<Long, Long> drawn = new HashMap<>();
 
+    /** The same for each address, since a client can open one connection after another. */
+    private final Map<String, Long> drawnByAddress = new HashMap<>();
+
     /** Connections with a pending write that draws on the reserve. Each may have one, so that their holdings are known. */
     private final Set<Long> drawing = new HashSet<>();
 
@@ -69,15 +72,16 @@ final class TreeBudget {
                 || (pending == 0 && fitsAlone)
                 || fits(treeBytes, pending + bytes, peers)
                 || isAlwaysAllowed(growth, writer.operator())) {
-            if (!drawn.isEmpty() && treeBytes <= bytesMax - reserveBytes) {
+            if (!drawnByAddress.isEmpty() && treeBytes <= bytesMax - reserveBytes) {
                 drawn.clear();
+                drawnByAddress.clear();
             }
             return Decision.ADMIT;
         }
         if (fitsAlone) {
             return Decision.RETRY;
         }
-        return fromReserve(writer.connection(), inSession, growth, treeBytes + pending + bytes - bytesMax);
+        return fromReserve(writer, inSession, growth, treeBytes + pending + bytes - bytesMax);
     }
 
     /** Changes of the members, and an operator's changes of ACLs, quotas and users. */
@@ -91,7 +95,8 @@ final class TreeBudget {
         return operation.target().equals(MemberList.PATH);
     }
 
-    private Decision fromReserve(long connection, boolean inSession, TreeGrowth growth, long reserveUsed) {
+    private Decision fromReserve(Writer writer, boolean inSession, TreeGrowth growth, long reserveUsed) {
+        long connection = writer.connection();
         if (growth.bytes() > DRAW_BYTES_MAX || reserveUsed > reserveBytes) {
             return Decision.FULL;
         }
@@ -108,7 +113,11 @@ final class TreeBudget {
             }
         }
         long total = drawn.getOrDefault(connection, 0L) + lasting;
-        if (lasting > 0 && (total > DRAW_BYTES_MAX || reserveUsed > reserveBytes / 2)) {
+        long ofAddress = drawnByAddress.getOrDefault(writer.address(), 0L) + lasting;
+        if (lasting > 0
+                && (total > DRAW_BYTES_MAX
+                        || ofAddress > Math.max(2 * DRAW_BYTES_MAX, reserveBytes / 8)
+                        || reserveUsed > reserveBytes / 2)) {
             return Decision.FULL;
         }
         if (ephemeral
@@ -119,7 +128,10 @@ final class TreeBudget {
         if (drawing.contains(connection)) {
             return Decision.RETRY;
         }
-        drawn.put(connection, total);
+        if (lasting > 0) {
+            drawn.put(connection, total);
+            drawnByAddress.put(writer.address(), ofAddress);
+        }
         return Decision.ADMIT_FROM_RESERVE;
     }
 

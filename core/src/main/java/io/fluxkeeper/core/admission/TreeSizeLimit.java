@@ -42,8 +42,8 @@ public final class TreeSizeLimit {
     }
 
     static String message(long treeBytes, long bytesMax) {
-        return "The tree has no room for this write: it takes " + treeBytes
-                + " bytes of the heap, and replica.treeBytesMax is " + bytesMax
-                + ". Delete znodes, or give every peer a larger heap";
+        return "The tree has no room for this write: the tree already takes " + treeBytes
+                + " of its " + bytesMax + " bytes of heap (replica.treeBytesMax)"
+                + ". Delete znodes, or raise that limit or the heap at every peer";
     }
 }

@@ -23,6 +23,9 @@ final class OperatorPolicy {
             + " without TLS: any process that reaches it can take an absent member's id and copy all data."
             + " Set tls.peers to required";
 
+    private static final String HOW_TO_AUTHENTICATE =
+            "; authenticate with operator.token or as an identity in access.super";
+
     /** From when an action is reserved for operators. */
     private enum Reserved {
         ALWAYS,
@@ -69,14 +72,13 @@ final class OperatorPolicy {
             return null;
         }
         if (action.reserved == Reserved.ALWAYS) {
-            return new Denial(ErrorCode.NO_AUTH, "only operators may " + action.description);
+            return new Denial(ErrorCode.NO_AUTH, "only operators may " + action.description + HOW_TO_AUTHENTICATE);
         }
         String reason = action.reserved == Reserved.ONCE_CLOSED ? whyClosed() : whyAccessControlled();
         if (reason != null) {
             return new Denial(
                     ErrorCode.NO_AUTH,
-                    reason + ", so only an operator may " + action.description
-                            + "; authenticate with operator.token or as an identity in access.super");
+                    reason + ", so only an operator may " + action.description + HOW_TO_AUTHENTICATE);
         }
         return caughtUp.getAsBoolean()
                 ? null

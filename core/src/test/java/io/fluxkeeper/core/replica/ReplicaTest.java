@@ -259,9 +259,8 @@ class ReplicaTest {
         ask(new ClientRequest.Create("/large", new byte[rest], CreateMode.PERSISTENT, null, null));
         long full = replica.treeBytes();
         assertThat(full).isEqualTo(TREE_BYTES_MAX);
-        String why = "The tree has no room for this write: it takes " + full
-                + " bytes of the heap, and replica.treeBytesMax is " + TREE_BYTES_MAX
-                + ". Delete znodes, or give every peer a larger heap";
+        String why = "The tree has no room for this write: the tree already takes " + full + " of its " + TREE_BYTES_MAX
+                + " bytes of heap (replica.treeBytesMax). Delete znodes, or raise that limit or the heap at every peer";
 
         assertRefused(ask(create("/a", null)), ErrorCode.TREE_FULL, why);
         assertRefused(ask(set("/small", 201, null)), ErrorCode.TREE_FULL, why);

@@ -239,6 +239,20 @@ class WriteAdmissionTest {
     }
 
     @Test
+    void aClientThatReconnectsLeavesOtherAddressesRoomForTheirLocks() {
+        Client first = new Client().opened();
+        first.repeatUntil(ErrorCode.TREE_FULL, i -> create("/" + i));
+        int created;
+        do {
+            Client next = new Client().opened();
+            created = next.repeatUntil(ErrorCode.TREE_FULL, i -> directory("/empty-" + next.connection + "-" + i));
+        } while (created > 0);
+
+        Client bystander = new Client(new Identity("ip", "10.0.0.2")).opened();
+        assertThat(bystander.write(directory("/a-lock-with-a-longer-name"))).isNull();
+    }
+
+    @Test
     void inAFullTreeLocksAndAdministrationWorkAndTheLogSaysSo() {
         Client offender = new Client().opened();
         offender.write(directory("/team"));

@@ -1,9 +1,12 @@
 package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.FluxkeeperException;
+import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.recipe.lock.Lease;
 import io.fluxkeeper.client.recipe.lock.LockSpec;
 import io.fluxkeeper.client.recipe.lock.Locks;
+import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.io.IOException;
 import java.time.Duration;
@@ -62,7 +65,7 @@ abstract class HoldingCommand extends ServiceCommand {
         Duration notice = client.sessionTimeout().dividedBy(NOTICE_SHARE);
         LockSpec spec = name == null ? lock() : lock().heldBy(name);
         while (true) {
-            Lease lease = acquire(service, Locks.of(client), spec.notice(notice));
+            Lease lease = acquire(service, client, spec.notice(notice));
             if (lease == null) {
                 return Cli.REFUSED;
             }
@@ -79,12 +82,16 @@ abstract class HoldingCommand extends ServiceCommand {
     }
 
     /** @return null if it was not free in time, which the user was told */
-    private @Nullable Lease acquire(Service service, Locks locks, LockSpec spec) throws InterruptedException {
+    private @Nullable Lease acquire(Service service, FluxkeeperClient client, LockSpec spec)
+            throws InterruptedException {
         Console console = surroundings().console();
-        Disposable waiting =
-                Mono.delay(console.silence()).subscribe(late -> console.complain("waiting for " + path.value()));
+        Disposable waiting = Mono.delay(console.silence())
+                .doOnNext(late -> console.complain("waiting for " + path.value()))
+                .flatMap(late -> whyNoRoom(client))
+                .subscribe(console::complain);
         try {
-            return service.awaitEnd(locks.acquire(spec)
+            return service.awaitEnd(Locks.of(client)
+                            .acquire(spec)
                             .map(Optional::of)
                             .onErrorResume(TimeoutException.class, taken -> {
                                 waiting.dispose();
@@ -95,6 +102,23 @@ abstract class HoldingCommand extends ServiceCommand {
         } finally {
             waiting.dispose();
         }
+    }
+
+    /** A lock waits silently until its znode can be created, which looks as if somebody held it. Empty if that is not the cause. */
+    private Mono<String> whyNoRoom(FluxkeeperClient client) {
+        return client.exists(path.value())
+                .hasElement()
+                .flatMap(exists -> exists ? Mono.empty() : client.createWithParents(path.value(), null))
+                .then(Mono.<String>empty())
+                .onErrorResume(
+                        FluxkeeperException.class,
+                        failure -> isNoRoom(failure) ? Mono.justOrEmpty(failure.getMessage()) : Mono.empty());
+    }
+
+    /** The lock itself reports or retries every other failure. */
+    private static boolean isNoRoom(FluxkeeperException failure) {
+        return failure instanceof RefusedException refused
+                && (refused.code() == ErrorCode.TREE_FULL || refused.code() == ErrorCode.QUOTA_EXCEEDED);
     }
 
     /** @return the program's exit code; null if it was stopped because the lock was about to be lost */

@@ -39,6 +39,7 @@ final class Text {
             return "";
         }
         String text = of(data);
-        return text == null ? BASE64 + base64(data) : text;
+        // A carriage return that ends no line would let the rest overwrite the line.
+        return text == null || text.replace("\r\n", "").indexOf('\r') >= 0 ? BASE64 + base64(data) : text;
     }
 }

@@ -58,9 +58,10 @@ class HeapExhaustedIT {
             StepVerifier.create(fill(client).then())
                     .expectErrorSatisfies(full -> assertThat(full)
                             .isInstanceOf(RefusedException.class)
-                            .hasMessageStartingWith("TREE_FULL: The tree has no room for this write: it takes ")
-                            .hasMessageContaining(" bytes of the heap, and replica.treeBytesMax is ")
-                            .hasMessageEndingWith("Delete znodes, or give every peer a larger heap"))
+                            .hasMessageStartingWith(
+                                    "TREE_FULL: The tree has no room for this write: the tree already takes ")
+                            .hasMessageContaining(" bytes of heap (replica.treeBytesMax)")
+                            .hasMessageEndingWith("Delete znodes, or raise that limit or the heap at every peer"))
                     .verify(PATIENCE);
 
             client.set("/fill-0", new byte[VALUE_BYTES]).block(PATIENCE);

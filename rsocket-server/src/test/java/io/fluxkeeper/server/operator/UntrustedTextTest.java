@@ -91,6 +91,13 @@ class UntrustedTextTest {
     }
 
     @Test
+    void dataThatWouldOverwriteItsLineIsNotPrintedAsText() {
+        succeeds(commands.run("create", "/overwrites", "ab\rc"));
+
+        assertThat(commands.run("get", "/overwrites").lines()).containsExactly("base64:YWINYw==");
+    }
+
+    @Test
     void dataAndJsonAreUnchanged() throws Exception {
         assertThat(commands.run("get", PATH).out()).isEqualTo(DATA + System.lineSeparator());
         assertThat(commands.run("get", "--raw", PATH).out()).isEqualTo(DATA);

@@ -87,6 +87,21 @@ class LockCommandTest {
     }
 
     @Test
+    void aLockThatWaitsForRoomSaysSo() throws Exception {
+        assertThat(run("create", "/full")).isZero();
+        await().atMost(SOON).until(() -> run("quota", "--znodes", "1", "/full") == 0);
+        said.reset();
+
+        CompletableFuture<Integer> waiting =
+                CompletableFuture.supplyAsync(() -> run("lock", "/full/lock", "--", "true"));
+
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(said.toString(UTF_8)).contains("QUOTA_EXCEEDED"));
+        assertThat(run("quota", "--delete", "/full")).isZero();
+        assertThat(waiting.get()).isZero();
+    }
+
+    @Test
     void aTakenLockIsWaitedForOrNot() throws Exception {
         FluxkeeperClient client = FluxkeeperClient.builder()
                 .addresses(server.clientAddress().toString())
