@@ -21,6 +21,7 @@ import io.fluxkeeper.core.journal.Journal;
 import io.fluxkeeper.core.journal.JournalRecovery;
 import io.fluxkeeper.core.journal.JournalSettings;
 import io.fluxkeeper.core.journal.ValueFiles;
+import io.fluxkeeper.core.memory.MemoryBudgets;
 import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.store.DamagedStateException;
 import io.fluxkeeper.core.store.OtherVersionException;
@@ -46,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 public final class PeerRecovery {
     private static final String LOCK_FILE = "peer.lock";
     /** Folded and not committed while the journal is executed; beyond, a commit. */
-    private static final long UNCOMMITTED_BYTES_MAX = 16 << 20;
+    private static final long UNCOMMITTED_BYTES_MAX = MemoryBudgets.ofThisJvm().dirtyRows();
     /** Of the change log, once they are committed. */
     private static final long CHANGE_LOG_BYTES_KEPT = 4 << 20;
 

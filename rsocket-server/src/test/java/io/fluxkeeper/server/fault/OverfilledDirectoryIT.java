@@ -1,6 +1,7 @@
 package io.fluxkeeper.server.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -45,7 +46,7 @@ import reactor.core.publisher.Mono;
  * operator can clean it up.
  *
  * <p>By default, this program with its limits removed and a larger heap stands in for the release. With
- * {@code -Dupgrade.released=JAR}, the release itself is filled until it exits.
+ * {@code -Dupgrade.released=JAR}, the release itself is filled until it stops answering.
  */
 @Timeout(400)
 @Tag("slow")
@@ -76,6 +77,12 @@ class OverfilledDirectoryIT {
         edit(program, "SemanticsVersion", "return REPLY_EVICTION;", "return VALUES_IN_JOURNAL;");
         edit(program, "admission/PathLimits", "path.length() <= 2 * QUOTA_LEVELS_MAX", "true");
         edit(program, "admission/UnevictedReplies", "used + bytes <= bytesMax", "true");
+        // With the store's queue of a larger heap, it would leave more journal behind than the release can.
+        edit(
+                program,
+                "memory/MemoryBudgets",
+                "storeQueue() {\n        return Math.max(8 * MIB, heap / 32);",
+                "storeQueue() {\nreturn 8 * MIB;");
         program.compile();
         unlimited = program.command();
     }
@@ -119,17 +126,14 @@ class OverfilledDirectoryIT {
         return peer.status().map(ServerReply.Status::serving).orElse(false);
     }
 
-    /** @param killsTheRelease how many steps the release takes at most before it exits */
+    /** @param killsTheRelease how many steps the release takes at most before it stops answering */
     private void fill(int killsTheRelease, IntConsumer step) {
         if (RELEASED == null) {
             IntStream.range(0, killsTheRelease).forEach(step);
         } else {
-            try {
-                IntStream.range(0, 2 * killsTheRelease).forEach(step);
-            } catch (RuntimeException lostThePeer) {
-                assertThat(peer.exitCode()).as("after %s", lostThePeer).isEqualTo(70);
-            }
-            assertThat(peer.isAlive()).as("the release survived").isFalse();
+            assertThatThrownBy(() -> IntStream.range(0, 2 * killsTheRelease).forEach(step))
+                    .as("the release exits, or does nothing but collect garbage")
+                    .isInstanceOf(RuntimeException.class);
         }
         peer.kill();
         peer.runs(ServerProcess.PROGRAM);
