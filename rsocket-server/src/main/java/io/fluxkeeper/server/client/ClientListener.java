@@ -142,7 +142,7 @@ public final class ClientListener {
     }
 
     private static <T extends ServerTransport<T, ?>> T bounded(T server) {
-        T sliced = server.childOption(ChannelOption.RECVBUF_ALLOCATOR, new TimeSlicedReads());
+        T sliced = server.childOption(TimeSlicedReads.OPTION, new TimeSlicedReads());
         return LoopResources.hasNativeSupport() && Epoll.isAvailable()
                 ? sliced.childOption(EpollChannelOption.TCP_NOTSENT_LOWAT, NOT_SENT_BYTES_MAX)
                 : sliced.childOption(ChannelOption.SO_SNDBUF, SEND_BUFFER_BYTES);

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.ChannelConfig;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.util.UncheckedBooleanSupplier;
 import java.util.concurrent.TimeUnit;
@@ -14,6 +15,9 @@ import java.util.function.LongSupplier;
  * megabyte of tiny malformed requests takes seconds to refuse. So each read is sized by the cost per byte of the last one.
  */
 public final class TimeSlicedReads extends AdaptiveRecvByteBufAllocator {
+    @SuppressWarnings("deprecation") // Netty 4.1, which Spring Boot 3 brings, has only this name
+    public static final ChannelOption<RecvByteBufAllocator> OPTION = ChannelOption.RCVBUF_ALLOCATOR;
+
     static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     static final int READ_BYTES_MIN = 512;
 

@@ -52,7 +52,7 @@ public final class ZooKeeperListener {
                 .bindAddress(() -> address)
                 .runOn(loops)
                 .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
-                .childOption(ChannelOption.RECVBUF_ALLOCATOR, new TimeSlicedReads())
+                .childOption(TimeSlicedReads.OPTION, new TimeSlicedReads())
                 .doOnChannelInit((observer, channel, remote) -> services.front()
                         .tls()
                         .beginForZooKeeper(channel, services.front().limits().setupTimeout()))
