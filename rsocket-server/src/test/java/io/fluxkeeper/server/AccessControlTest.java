@@ -24,7 +24,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.LinkedTransferQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.zookeeper.KeeperException;
@@ -134,14 +134,18 @@ class AccessControlTest {
         anna.create("/a", null).block(SOON);
         anna.create("/a/secret", new byte[] {1}, CreateMode.PERSISTENT, MINE).block(SOON);
         anna.create("/a/open", null).block(SOON);
-        BlockingQueue<String> seen = new LinkedBlockingQueue<>();
-        client().observe(ObserveSpec.subtree("/a").includingData()).subscribe(event -> {
-            if (event instanceof TreeEvent.Present present) {
-                seen.add("present " + present.path());
-            } else if (event instanceof TreeEvent.Changed changed) {
-                seen.add(changed.type() + " " + changed.path() + " " + (changed.data() == null ? "" : "data"));
-            }
-        });
+        BlockingQueue<String> seen = new LinkedTransferQueue<>();
+        client().observe(ObserveSpec.subtree("/a").includingData())
+                .subscribe(
+                        event -> {
+                            if (event instanceof TreeEvent.Present present) {
+                                seen.add("present " + present.path());
+                            } else if (event instanceof TreeEvent.Changed changed) {
+                                seen.add(changed.type() + " " + changed.path() + " "
+                                        + (changed.data() == null ? "" : "data"));
+                            }
+                        },
+                        error -> seen.add(error.toString()));
         assertThat(next(seen)).isEqualTo("present /a");
         assertThat(next(seen)).isEqualTo("present /a/open");
         anna.set("/a/secret", new byte[] {2}).block(SOON);
@@ -163,7 +167,7 @@ class AccessControlTest {
 
     @Test
     void clientsOfZooKeeperHaveTheSameIdentities() throws Exception {
-        BlockingQueue<WatchedEvent> events = new LinkedBlockingQueue<>();
+        BlockingQueue<WatchedEvent> events = new LinkedTransferQueue<>();
         ZooKeeper anna = peer.zooKeeper(event -> {});
         anna.addAuthInfo("digest", "anna:secret".getBytes(StandardCharsets.UTF_8));
         anna.create("/zk", new byte[] {1}, ZooDefs.Ids.CREATOR_ALL_ACL, org.apache.zookeeper.CreateMode.PERSISTENT);

@@ -22,7 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.LinkedTransferQueue;
 import java.util.concurrent.TimeUnit;
 import org.apache.zookeeper.AddWatchMode;
 import org.apache.zookeeper.WatchedEvent;
@@ -37,7 +37,7 @@ class RichWritesTest {
     @TempDir
     private Path data;
 
-    private final BlockingQueue<WatchedEvent> events = new LinkedBlockingQueue<>();
+    private final BlockingQueue<WatchedEvent> events = new LinkedTransferQueue<>();
     private LonePeer peer;
     private FluxkeeperClient client;
 

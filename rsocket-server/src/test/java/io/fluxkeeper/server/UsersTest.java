@@ -26,7 +26,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.LinkedTransferQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.zookeeper.KeeperException;
@@ -142,8 +142,8 @@ class UsersTest {
         operator.users().add("anna", null).block(SOON);
         String token = operator.users().addToken("anna", "backup").block(SOON);
         String other = operator.users().addToken("anna", "report").block(SOON);
-        BlockingQueue<WatchedEvent> ended = new LinkedBlockingQueue<>();
-        BlockingQueue<WatchedEvent> goesOn = new LinkedBlockingQueue<>();
+        BlockingQueue<WatchedEvent> ended = new LinkedTransferQueue<>();
+        BlockingQueue<WatchedEvent> goesOn = new LinkedTransferQueue<>();
         ZooKeeper first = peer.zooKeeper(ended::add);
         first.addAuthInfo("user", ("anna:" + token).getBytes(StandardCharsets.UTF_8));
         ZooKeeper second = peer.zooKeeper(goesOn::add);
@@ -170,7 +170,7 @@ class UsersTest {
     @Test
     void aWrongPasswordEndsAConnectionOfZooKeepersClients() throws Exception {
         operator.users().add("anna", "secret").block(SOON);
-        BlockingQueue<WatchedEvent> events = new LinkedBlockingQueue<>();
+        BlockingQueue<WatchedEvent> events = new LinkedTransferQueue<>();
         peer.zooKeeper(events::add).addAuthInfo("user", "anna:wrong".getBytes(StandardCharsets.UTF_8));
         awaitState(events, Watcher.Event.KeeperState.AuthFailed);
     }
@@ -179,13 +179,13 @@ class UsersTest {
     void nothingOfUsersReachesAnybodyElse() throws Exception {
         for (long enforced : List.of(1L, 0L)) {
             operator.changeSettings(Map.of("enforceAcls", enforced)).block(SOON);
-            BlockingQueue<String> observed = new LinkedBlockingQueue<>();
+            BlockingQueue<String> observed = new LinkedTransferQueue<>();
             FluxkeeperClient other = peer.client();
             for (String path : List.of("/", "/zookeeper/users", "/zookeeper/users/bert")) {
                 other.observe(ObserveSpec.subtree(path).includingData())
                         .subscribe(event -> observed.add(path + " " + pathOf(event)));
             }
-            BlockingQueue<WatchedEvent> events = new LinkedBlockingQueue<>();
+            BlockingQueue<WatchedEvent> events = new LinkedTransferQueue<>();
             ZooKeeper watcher = peer.zooKeeper(event -> {});
             watcher.addWatch("/zookeeper/users", events::add, org.apache.zookeeper.AddWatchMode.PERSISTENT_RECURSIVE);
             operator.users().add("bert", null).block(SOON);

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.LinkedTransferQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -38,7 +38,7 @@ final class PacedWrites implements AutoCloseable {
     private final FluxkeeperClient client;
     private final SplittableRandom random;
     private final BitSet exists = new BitSet();
-    private final Queue<Done> done = new LinkedBlockingQueue<>();
+    private final Queue<Done> done = new LinkedTransferQueue<>();
     private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
     private final Semaphore room = new Semaphore(UNDER_WAY_MAX);
     private final Thread thread;

@@ -6,7 +6,7 @@ import io.fluxkeeper.core.znode.PasswordHash;
 import java.net.InetAddress;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.LinkedTransferQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
@@ -16,7 +16,7 @@ class PasswordChecksTest {
     private static final PasswordHash SECRET = PasswordHash.of("secret", 1_000, new byte[] {1, 2, 3});
 
     private final PasswordChecks checks = new PasswordChecks();
-    private final BlockingQueue<Boolean> checked = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Boolean> checked = new LinkedTransferQueue<>();
 
     private void submit(String user, PasswordHash hash, String password, BooleanSupplier wanted) {
         checks.check(

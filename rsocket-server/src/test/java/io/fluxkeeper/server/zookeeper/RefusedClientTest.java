@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.LinkedTransferQueue;
 import java.util.concurrent.TimeUnit;
 import javax.security.auth.login.AppConfigurationEntry;
 import javax.security.auth.login.AppConfigurationEntry.LoginModuleControlFlag;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 class RefusedClientTest {
     private static final Duration SOON = Duration.ofSeconds(30);
 
-    private final BlockingQueue<KeeperState> states = new LinkedBlockingQueue<>();
+    private final BlockingQueue<KeeperState> states = new LinkedTransferQueue<>();
     private FluxkeeperServer server;
     private String address;
 

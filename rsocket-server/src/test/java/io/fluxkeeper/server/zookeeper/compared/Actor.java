@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.LinkedTransferQueue;
 import java.util.concurrent.TimeUnit;
 import org.apache.zookeeper.AddWatchMode;
 import org.apache.zookeeper.CreateMode;
@@ -45,8 +45,8 @@ final class Actor implements AutoCloseable {
 
     private final History history;
     private final FaultyProxy way;
-    private final BlockingQueue<Told> told = new LinkedBlockingQueue<>();
-    private final BlockingQueue<KeeperState> states = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Told> told = new LinkedTransferQueue<>();
+    private final BlockingQueue<KeeperState> states = new LinkedTransferQueue<>();
     private @Nullable ZooKeeper client;
 
     /** Where its callbacks write down what they are told. */

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.LinkedTransferQueue;
 import java.util.concurrent.TimeUnit;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
@@ -65,7 +65,7 @@ final class SaslClients {
         if (sectionAndServer.length > 1) {
             config.setProperty(ZKClientConfig.ZOOKEEPER_SERVER_PRINCIPAL, sectionAndServer[1]);
         }
-        BlockingQueue<KeeperState> states = new LinkedBlockingQueue<>();
+        BlockingQueue<KeeperState> states = new LinkedTransferQueue<>();
         ZooKeeper client = new ZooKeeper(address, 30_000, event -> states.add(event.getState()), config);
         try {
             KeeperState state = states.poll(60, TimeUnit.SECONDS);

@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.LinkedTransferQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -56,7 +56,7 @@ class ApplicationsIT {
                 RunningApplication.start("spring-boot", List.of("--server.port=0", "--server.address=127.0.0.1"))) {
             String started = application.await(line -> line.contains("Netty started on port "), PATIENCE);
             URI service = URI.create("http://127.0.0.1:" + started.replaceAll(".*on port (\\d+).*", "$1"));
-            BlockingQueue<String> changes = new LinkedBlockingQueue<>();
+            BlockingQueue<String> changes = new LinkedTransferQueue<>();
             CompletableFuture<?> watching = http.sendAsync(
                             HttpRequest.newBuilder(service.resolve("/greeting/changes"))
                                     .build(),
