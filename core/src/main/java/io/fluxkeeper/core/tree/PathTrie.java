@@ -4,66 +4,125 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Values by path, other than the root. Finds those at and above a path in time linear in the path's length. */
-final class PathTrie<V> {
-    private final Node<V> root = new Node<>(null, "");
-
+/**
+ * A map from paths to values that finds the values at all ancestors of a path in one pass over it (a radix tree). A hash
+ * map would need a lookup for each level, which is quadratic in the length of a deep path.
+ */
+public final class PathTrie<V> {
     private static final class Node<V> {
-        final @Nullable Node<V> parent;
-        final String name;
-        final Map<String, Node<V>> children = new HashMap<>(2);
+        /** The characters between the parent node and this one. */
+        String label;
 
         @Nullable V value;
 
-        Node(@Nullable Node<V> parent, String name) {
-            this.parent = parent;
-            this.name = name;
+        /** By the first character of the label. */
+        Map<Character, Node<V>> children = Map.of();
+
+        Node(String label) {
+            this.label = label;
+        }
+
+        void link(Node<V> child) {
+            if (children.isEmpty()) {
+                children = new HashMap<>(2);
+            }
+            children.put(child.label.charAt(0), child);
+        }
+
+        /** The child whose whole label is in the path at that offset. */
+        @Nullable Node<V> child(String path, int offset) {
+            Node<V> child = offset < path.length() ? children.get(path.charAt(offset)) : null;
+            return child != null && path.startsWith(child.label, offset) ? child : null;
         }
     }
 
-    void put(String path, V value) {
-        nodeAt(path).value = value;
+    private final Node<V> root = new Node<>("");
+
+    public boolean isEmpty() {
+        return root.value == null && root.children.isEmpty();
     }
 
-    void remove(String path) {
-        Node<V> node = nodeAt(path);
+    public @Nullable V get(String path) {
+        Node<V> node = root;
+        int offset = 0;
+        while (node != null && offset + node.label.length() < path.length()) {
+            offset += node.label.length();
+            node = node.child(path, offset);
+        }
+        return node == null ? null : node.value;
+    }
+
+    public void put(String path, V value) {
+        Node<V> node = root;
+        for (int offset = 0; offset < path.length(); offset += node.label.length()) {
+            Node<V> next = node.children.get(path.charAt(offset));
+            if (next == null) {
+                next = new Node<>(path.substring(offset));
+                node.link(next);
+            } else if (!path.startsWith(next.label, offset)) {
+                next = split(next, path, offset);
+                node.link(next);
+            }
+            node = next;
+        }
+        node.value = value;
+    }
+
+    /** Returns a new parent for the node, labelled with what its label and the path have in common. */
+    private static <V> Node<V> split(Node<V> node, String path, int offset) {
+        int common = 1;
+        while (offset + common < path.length() && path.charAt(offset + common) == node.label.charAt(common)) {
+            common++;
+        }
+        Node<V> parent = new Node<>(node.label.substring(0, common));
+        node.label = node.label.substring(common);
+        parent.link(node);
+        return parent;
+    }
+
+    public void remove(String path) {
+        Node<V> parent = root;
+        Node<V> node = root;
+        for (int offset = 0; offset < path.length(); offset += node.label.length()) {
+            Node<V> next = node.child(path, offset);
+            if (next == null) {
+                return;
+            }
+            parent = node;
+            node = next;
+        }
         node.value = null;
-        while (node.parent != null && node.value == null && node.children.isEmpty()) {
-            node.parent.children.remove(node.name);
-            node = node.parent;
+        if (node != root && node.children.isEmpty()) {
+            parent.children.remove(node.label.charAt(0));
+            node = parent;
+        }
+        if (node != root && node.value == null && node.children.size() == 1) {
+            Node<V> only = node.children.values().iterator().next();
+            node.label += only.label;
+            node.value = only.value;
+            node.children = only.children;
         }
     }
 
-    /** The values at the path and above it, the topmost first. */
+    /** Visits the value and the path length of each entry at or above a valid path, from the root down. */
+    public void forEachAlong(String path, ObjIntConsumer<V> visitor) {
+        int end = 0;
+        for (Node<V> node = root.child(path, 0); node != null; node = node.child(path, end)) {
+            end += node.label.length();
+            V value = node.value;
+            if (value != null && (end == 1 || end == path.length() || path.charAt(end) == '/')) {
+                visitor.accept(value, end);
+            }
+        }
+    }
+
+    /** The values at and above a valid path, from the root down. */
     List<V> along(String path) {
         List<V> found = new ArrayList<>(1);
-        Node<V> node = root;
-        for (int start = 1; node != null && !node.children.isEmpty() && start < path.length(); ) {
-            int end = segmentEnd(path, start);
-            node = node.children.get(path.substring(start, end));
-            if (node != null && node.value != null) {
-                found.add(node.value);
-            }
-            start = end + 1;
-        }
+        forEachAlong(path, (value, pathLength) -> found.add(value));
         return found;
-    }
-
-    private Node<V> nodeAt(String path) {
-        Node<V> node = root;
-        for (int start = 1; start < path.length(); ) {
-            int end = segmentEnd(path, start);
-            Node<V> parent = node;
-            node = parent.children.computeIfAbsent(path.substring(start, end), name -> new Node<>(parent, name));
-            start = end + 1;
-        }
-        return node;
-    }
-
-    private static int segmentEnd(String path, int start) {
-        int slash = path.indexOf('/', start);
-        return slash < 0 ? path.length() : slash;
     }
 }

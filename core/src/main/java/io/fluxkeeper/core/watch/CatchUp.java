@@ -4,6 +4,7 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ApiCodec;
 import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.protocol.EventType;
+import io.fluxkeeper.core.protocol.ItemSize;
 import io.fluxkeeper.core.protocol.WatchItem;
 import io.fluxkeeper.core.tree.Ancestry;
 import io.fluxkeeper.core.tree.Change;

@@ -3,6 +3,7 @@ package io.fluxkeeper.core.watch;
 import io.fluxkeeper.core.protocol.WatchScope;
 import io.fluxkeeper.core.tree.Change;
 import io.fluxkeeper.core.tree.ChangeType;
+import io.fluxkeeper.core.tree.PathTrie;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

@@ -3,6 +3,7 @@ package io.fluxkeeper.core.watch;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.memory.WatchBudget;
 import io.fluxkeeper.core.tree.Change;
+import io.fluxkeeper.core.tree.PathTrie;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
 import io.fluxkeeper.core.znode.Acl;

@@ -1,6 +1,7 @@
 package io.fluxkeeper.core.watch;
 
 import io.fluxkeeper.core.memory.FairShare;
+import io.fluxkeeper.core.protocol.ItemSize;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

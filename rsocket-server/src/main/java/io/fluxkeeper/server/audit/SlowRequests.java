@@ -28,19 +28,11 @@ public final class SlowRequests {
     /** Lines in a minute; the others are counted. */
     static final int LINES_MAX = 10;
 
-    private static final long MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
-
     private final long slowNanos;
     private final LogThread thread;
     private final Delays delays;
-    private final LongSupplier nanoTime;
+    private final LogRateLimit limit;
     private final AtomicLong count = new AtomicLong();
-
-    /** Guarded by this object, as are the next two. */
-    private long minuteBeganNanos;
-
-    private int lines;
-    private int unsaid;
 
     /** Who asked. */
     public record Asker(String protocol, InetSocketAddress address, List<Identity> identities) {}
@@ -62,8 +54,7 @@ public final class SlowRequests {
         this.slowNanos = slowNanos;
         this.thread = thread;
         this.delays = delays;
-        this.nanoTime = nanoTime;
-        this.minuteBeganNanos = nanoTime.getAsLong();
+        this.limit = new LogRateLimit(LINES_MAX, nanoTime);
     }
 
     static SlowRequests of(Duration slowAfter, LogThread thread, Delays delays, PeerMeters meters) {
@@ -80,30 +71,13 @@ public final class SlowRequests {
     /** @param startNanos when it came in, by {@link System#nanoTime} */
     public void log(Asker asker, Request request, long startNanos, long tookNanos) {
         count.incrementAndGet();
-        int more = unsaidIfThereIsRoom();
-        if (more >= 0) {
+        long more = limit.admit();
+        if (more != LogRateLimit.SUPPRESSED) {
             thread.write(() -> LOG.warn("{}", line(asker, request, startNanos, tookNanos, more)));
         }
     }
 
-    /** @return how many were not logged since the last line; -1 if this is another one */
-    private synchronized int unsaidIfThereIsRoom() {
-        long now = nanoTime.getAsLong();
-        if (now - minuteBeganNanos >= MINUTE_NANOS) {
-            minuteBeganNanos = now;
-            lines = 0;
-        }
-        if (lines == LINES_MAX) {
-            unsaid++;
-            return -1;
-        }
-        lines++;
-        int before = unsaid;
-        unsaid = 0;
-        return before;
-    }
-
-    private String line(Asker asker, Request request, long start, long took, int more) {
+    private String line(Asker asker, Request request, long start, long took, long more) {
         long mailbox = delays.turns().within(start, start + took);
         long fsync = request.writes ? Math.min(took - mailbox, delays.appends().within(start, start + took)) : 0;
         StringBuilder out = new StringBuilder("slow request: operation=").append(request.route);

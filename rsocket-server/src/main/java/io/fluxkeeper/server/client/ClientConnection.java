@@ -1,10 +1,10 @@
 package io.fluxkeeper.server.client;
 
+import io.fluxkeeper.core.protocol.ItemSize;
 import io.fluxkeeper.core.protocol.MalformedRequestException;
 import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WatchItem;
-import io.fluxkeeper.core.replica.contract.AnswerSize;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.znode.Users;
 import io.fluxkeeper.server.audit.AuditTrail;
@@ -123,7 +123,7 @@ final class ClientConnection implements RSocket, FrontConnection {
 
     @Override
     public void dropped(List<WatchItem> items) {
-        connection.sentItems.track(AnswerSize.ofItems(items), () -> {});
+        connection.sentItems.track(ItemSize.of(items), () -> {});
     }
 
     void congested(boolean congested) {

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.client;
 
-import io.fluxkeeper.core.watch.ItemSize;
+import io.fluxkeeper.core.protocol.ItemSize;
 import io.fluxkeeper.server.front.Outbox;
 import io.netty.channel.Channel;
 import io.netty.util.concurrent.Future;

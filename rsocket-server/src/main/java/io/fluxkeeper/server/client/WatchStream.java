@@ -2,10 +2,10 @@ package io.fluxkeeper.server.client;
 
 import io.fluxkeeper.core.memory.WatchBudget;
 import io.fluxkeeper.core.protocol.ClientRequest;
+import io.fluxkeeper.core.protocol.ItemSize;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WatchItem;
 import io.fluxkeeper.core.protocol.WatchScope;
-import io.fluxkeeper.core.replica.contract.AnswerSize;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.server.front.FrontStream;
@@ -160,7 +160,7 @@ final class WatchStream implements FrontStream, ReplicaLane.Waiting {
         connection.unsent.emitted(bytes);
         connection.outbox.gather(() -> {
             try {
-                connection.sentItems.track(AnswerSize.ofItems(items), () -> send(items, bytes));
+                connection.sentItems.track(ItemSize.of(items), () -> send(items, bytes));
             } catch (RuntimeException | LinkageError defect) {
                 connection.cannotSend(defect);
             }

@@ -45,7 +45,7 @@ class StorageIT extends Installation {
         await().until(() -> peer.metric(COMMITS) > commits);
 
         peer.api().create("/last", 0);
-        Thread.sleep(QUIET.toMillis());
+        Thread.sleep(QUIET.toMillis()); // with the default of idleAfter, the commit would be recorded by now
         peer.kill();
         assertThat(fluxkeeper("server", "inspect", peer.data, "--journal", journal, "--path", "/last")
                         .output())

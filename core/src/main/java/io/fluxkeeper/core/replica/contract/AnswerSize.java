@@ -1,9 +1,6 @@
 package io.fluxkeeper.core.replica.contract;
 
 import io.fluxkeeper.core.protocol.ServerReply;
-import io.fluxkeeper.core.protocol.WatchItem;
-import io.fluxkeeper.core.watch.ItemSize;
-import java.util.List;
 
 /**
  * What answers to reads take until their clients have taken them, about. Replica and host count the same: the one when it
@@ -19,10 +16,5 @@ public final class AnswerSize {
     public static long counted(ServerReply reply) {
         long bytes = reply.readBytes();
         return bytes <= UNCOUNTED_BYTES_MAX ? 0 : bytes;
-    }
-
-    /** What watch items count until the host reports them with {@link ReplicaInput.ItemsSent}. */
-    public static long ofItems(List<WatchItem> items) {
-        return ItemSize.of(items);
     }
 }

@@ -176,7 +176,7 @@ public sealed interface ReplicaInput {
         }
     }
 
-    /** The socket has taken watch items of that {@link io.fluxkeeper.core.watch.ItemSize}; 0 for a part of a large one. */
+    /** The socket has taken watch items of that {@link io.fluxkeeper.core.protocol.ItemSize}; 0 for a part of a large one. */
     record ItemsSent(long connection, long bytes) implements ReplicaInput {
         @Override
         public void handledBy(Handler handler) {

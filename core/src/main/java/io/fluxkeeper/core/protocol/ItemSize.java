@@ -1,13 +1,12 @@
-package io.fluxkeeper.core.watch;
+package io.fluxkeeper.core.protocol;
 
-import io.fluxkeeper.core.protocol.WatchItem;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** What an unsent watch item is charged. The replica charges these amounts, and its host reports the same ones as sent. */
 public final class ItemSize {
     /** An item without path and data: its other fields, and the objects and buffers that carry it. */
-    static final int BASE_BYTES = 512;
+    public static final int BASE_BYTES = 512;
 
     /** The unsent items that any connection may have, even when the budget is used up. */
     public static final int ALLOWANCE_BYTES = 4 << 10;
@@ -17,7 +16,7 @@ public final class ItemSize {
     private ItemSize() {}
 
     /** JSON has data in base64. */
-    static long of(int pathLength, int dataLength) {
+    public static long of(int pathLength, int dataLength) {
         return BASE_BYTES + (long) UTF8_BYTES_MAX * pathLength + dataLength + dataLength / 3;
     }
 

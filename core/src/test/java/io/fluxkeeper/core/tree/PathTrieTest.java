@@ -1,4 +1,4 @@
-package io.fluxkeeper.core.watch;
+package io.fluxkeeper.core.tree;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
