@@ -98,6 +98,29 @@ tests:
         exp_alerts:
           - exp_labels: {job: a, instance: full, severity: critical}
             exp_annotations: {summary: "full has found peers with different data."}
+  - interval: 1m
+    input_series:
+      - {series: 'fluxkeeper_values_repaired_total{job="a", instance="1"}', values: '0x4 2x5'}
+      - {series: 'fluxkeeper_store_damaged{job="a", instance="2"}', values: '0x4 1x5'}
+      - {series: 'fluxkeeper_journal_damaged{job="a", instance="3"}', values: '0x4 1x5'}
+      - {series: 'fluxkeeper_values_lost{job="a", instance="1"}', values: '0x4 3x5'}
+    alert_rule_test:
+      - {eval_time: 3m, alertname: FluxkeeperDiskDamage, exp_alerts: []}
+      - {eval_time: 3m, alertname: FluxkeeperValuesLost, exp_alerts: []}
+      - eval_time: 8m
+        alertname: FluxkeeperDiskDamage
+        exp_alerts:
+          - exp_labels: {job: a, instance: "1", severity: warning}
+            exp_annotations: {summary: "1 has found damage on its disk."}
+          - exp_labels: {job: a, instance: "2", severity: warning}
+            exp_annotations: {summary: "2 has found damage on its disk."}
+          - exp_labels: {job: a, instance: "3", severity: warning}
+            exp_annotations: {summary: "3 has found damage on its disk."}
+      - eval_time: 8m
+        alertname: FluxkeeperValuesLost
+        exp_alerts:
+          - exp_labels: {job: a, instance: "1", severity: critical}
+            exp_annotations: {summary: "1 has 3 damaged values that no reachable peer can replace."}
   - interval: 1h
     input_series:
       - {series: 'fluxkeeper_certificate_expiry_timestamp_seconds{job="a", instance="1", file="certificate"}', values: '1216800x30'}

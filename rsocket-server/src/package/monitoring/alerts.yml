@@ -75,6 +75,18 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: No backup of {{ $labels.job }} has been taken.
+      - alert: FluxkeeperDiskDamage
+        expr: >
+          fluxkeeper_store_damaged > 0 or fluxkeeper_journal_damaged > 0
+          or increase(fluxkeeper_values_repaired_total[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has found damage on its disk."
+      - alert: FluxkeeperValuesLost
+        expr: fluxkeeper_values_lost > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has {{ $value }} damaged values that no reachable peer can replace."
       - alert: FluxkeeperClocksApart
         expr: >
           max by (job) (fluxkeeper_clock_seconds - timestamp(fluxkeeper_clock_seconds))

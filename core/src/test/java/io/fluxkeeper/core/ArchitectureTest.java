@@ -133,6 +133,7 @@ class ArchitectureTest {
                 "watch",
                 "valuestore",
                 "state",
+                "scrub",
                 "backup",
                 "admission",
                 "replica");

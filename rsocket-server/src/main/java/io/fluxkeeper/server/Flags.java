@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
             "Runs one peer of a Fluxkeeper ensemble.",
             "Without options, it is a single peer to play with: clients at 127.0.0.1:7400, data in ./fluxkeeper-data.",
             "`restore FILE` before the options fills the data directory from a backup instead.",
-            "Other commands, each with its own --help: extract, import-zookeeper, inspect.",
+            "Other commands, each with its own --help: extract, import-zookeeper, inspect, verify.",
             ""
         },
         footer = {

@@ -6,10 +6,8 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.MalformedBytesException;
 import io.fluxkeeper.core.consensus.EnsembleMemory;
 import io.fluxkeeper.core.consensus.Members;
-import io.fluxkeeper.core.journal.DiskFiles;
 import io.fluxkeeper.core.journal.EnsembleFile;
 import io.fluxkeeper.core.journal.FileSystemPort;
-import io.fluxkeeper.core.journal.JournalApart;
 import io.fluxkeeper.core.journal.JournalRecovery;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.StrangersText;
@@ -20,11 +18,7 @@ import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.IdentityFormat;
 import io.fluxkeeper.server.Outcomes.Outcome;
-import io.fluxkeeper.server.migration.Tool;
-import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -36,7 +30,6 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code fluxkeeper server inspect DIR}: who wrote what and when, as the journal of a stopped peer has it. Changes nothing. */
 @Command(
@@ -48,18 +41,11 @@ import picocli.CommandLine.Parameters;
             "and the last transactions in its journal: zxid, time, peer, who asked for what, and the outcome; never the data.",
             ""
         })
-final class InspectCommand extends Tool {
+final class InspectCommand extends StoppedPeerTool {
     static final String NAME = "inspect";
 
-    private static final String LOCK = "peer.lock";
     private static final int TEXT_MAX = 200;
     private static final int CHANGES_MAX = 10;
-
-    @Parameters(index = "0", paramLabel = "DIR", description = "The data directory.")
-    private Path directory = Path.of("");
-
-    @Option(names = "--journal", paramLabel = "DIR", description = "Where journal.directory is, if it is elsewhere.")
-    private @Nullable Path journalDirectory;
 
     @Option(names = "--last", paramLabel = "N", description = "How many transactions. Default: ${DEFAULT-VALUE}")
     private int last = 100;
@@ -68,36 +54,16 @@ final class InspectCommand extends Tool {
     private @Nullable String path;
 
     @Override
-    public void run(TerminalOutput out) throws IOException {
-        if (!Files.isDirectory(directory)) {
-            throw new IOException("there is no directory " + directory);
-        }
-        if (journalDirectory != null && !Files.isDirectory(journalDirectory)) {
-            throw new IOException("there is no directory " + journalDirectory);
-        }
-        DiskFiles data = new DiskFiles(directory);
-        FileSystemPort files = JournalApart.of(data, journalDirectory);
-        PeerId peer = JournalRecovery.writerOf(files);
-        if (peer == null) {
-            throw new IOException(directory + " is no data directory of a peer: it has no journal."
-                    + " If that is elsewhere, name it with --journal");
-        }
-        try (Closeable lock =
-                Files.exists(data.path(LOCK)) ? data.tryLock(LOCK) : () -> {}) { // a peer would have made it
-            if (lock == null) {
-                throw new IOException("a peer runs on " + directory + ": stop it, or copy the directory");
-            }
-            JournalRecovery journal = JournalRecovery.read(files, peer, false, false);
-            out.println("peer " + peer + " of ensemble " + Long.toHexString(journal.ensembleId()) + ", "
-                    + journal.membership());
-            out.println("members: " + members(files));
-            out.println(
-                    "journal: " + (journal.entries().size() + journal.accepted().size()) + " transactions behind "
-                            + journal.base() + ", committed up to " + journal.committed());
-            List<String> lines = lines(journal, outcomes(new MvStateStores(files, peer), journal, out));
-            lines.subList(Math.max(0, lines.size() - Math.max(0, last)), lines.size())
-                    .forEach(out::println);
-        }
+    void run(FileSystemPort files, PeerId peer, TerminalOutput out) throws IOException {
+        JournalRecovery journal = JournalRecovery.read(files, peer, false, false);
+        out.println("peer " + peer + " of ensemble " + Long.toHexString(journal.ensembleId()) + ", "
+                + journal.membership());
+        out.println("members: " + members(files));
+        out.println("journal: " + (journal.entries().size() + journal.accepted().size()) + " transactions behind "
+                + journal.base() + ", committed up to " + journal.committed());
+        List<String> lines = lines(journal, outcomes(new MvStateStores(files, peer), journal, out));
+        lines.subList(Math.max(0, lines.size() - Math.max(0, last)), lines.size())
+                .forEach(out::println);
     }
 
     /** Null if the state is of no use, which is said. */

@@ -352,6 +352,7 @@ final class PeerAssembly implements PeerParts {
                 frames(config.consensus()),
                 host.mailbox(),
                 host.store(),
+                host.values(),
                 lastChange -> StateMachine.loader(EnsembleSettings.DEFAULT, lastChange),
                 loops,
                 host.meters());

@@ -19,6 +19,7 @@ import io.fluxkeeper.server.loop.ReplicaExecutor;
 import io.fluxkeeper.server.loop.ReplicaSteps;
 import io.fluxkeeper.server.loop.StateSize;
 import io.fluxkeeper.server.loop.StoreTasks;
+import io.fluxkeeper.server.loop.ValueTasks;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -82,6 +83,7 @@ interface PeerParts {
             Opened opened,
             Mailbox mailbox,
             StoreTasks store,
+            ValueTasks values,
             LongSupplier ensembleId,
             PeerMeters meters,
             Oversight oversight,

@@ -19,6 +19,7 @@ import io.fluxkeeper.server.loop.ReplicaExecutor;
 import io.fluxkeeper.server.loop.ReplicaListener;
 import io.fluxkeeper.server.loop.ReplicaLoop;
 import io.fluxkeeper.server.loop.ReplicaMailbox;
+import io.fluxkeeper.server.loop.ScrubSchedule;
 import io.fluxkeeper.server.loop.StateSize;
 import io.fluxkeeper.server.loop.StoreThread;
 import io.fluxkeeper.server.loop.ValueThread;
@@ -173,6 +174,7 @@ final class RunningPeer implements ReplicaListener {
         ValueThread values = new ValueThread(opened.values(), inputs, meters, this::failed);
         values.start();
         closeLater(crash -> values.stop());
+        new ScrubSchedule(store, opened.values(), config.store().scrub(), meters).start();
         replicaThread.start();
         closeLater(crash -> {
             loop.stop();
@@ -183,8 +185,8 @@ final class RunningPeer implements ReplicaListener {
                 Oversight.of(config.audit(), new Delays(loop.longTurns(), journal.longAppends()), meters, observations);
         closeLater(crash -> told.stop());
         oversight = told;
-        PeerParts.Host host =
-                new PeerParts.Host(config, opened, inputs, store, journal::ensembleId, meters, told, this::failed);
+        PeerParts.Host host = new PeerParts.Host(
+                config, opened, inputs, store, values, journal::ensembleId, meters, told, this::failed);
         PeerParts.Peers peers = parts.peers(host);
         closeLater(crash -> peers.close().toFuture());
         PeerParts.Clients clients = parts.clients(host);

@@ -23,7 +23,9 @@ final class Tools {
             ImportCommand.NAME,
             ImportCommand::new,
             InspectCommand.NAME,
-            InspectCommand::new);
+            InspectCommand::new,
+            VerifyCommand.NAME,
+            VerifyCommand::new);
 
     private final PrintStream out;
 

@@ -66,6 +66,9 @@ public interface AtomicBroadcast {
     /** From now on it may forget large payloads that it has delivered, and get them from there when another peer lacks them. */
     default void leaveLargeEntriesIn(ValueSource journal) {}
 
+    /** The payload of that entry cannot be read any more: peers that lack it must get a snapshot instead. */
+    default void entryLost(Zxid zxid) {}
+
     /** It will not ask the journal for any payload up to there. */
     default Zxid lastForgotten() {
         return lastCommitted();

@@ -25,6 +25,9 @@ public final class HistoryRetention {
 
     private Zxid stateCommitted;
 
+    /** The newest entry whose payload cannot be read. */
+    private Zxid lostEntry = Zxid.ZERO;
+
     /**
      * @param after history is kept from there on
      * @param slowsWrites whether writes may have to wait for it: not for an observer
@@ -98,7 +101,15 @@ public final class HistoryRetention {
     }
 
     private void trim() {
-        history.trim(needs().map(Need::after).reduce(stateCommitted, Zxid::min), entriesKept, bytesKept);
+        Zxid unneeded = needs().map(Need::after).reduce(stateCommitted, Zxid::min);
+        boolean keeps = !lostEntry.isAfter(history.base());
+        history.trim(unneeded, keeps ? entriesKept : 0, keeps ? bytesKept : 0);
+    }
+
+    /** Drops the history up to that entry as soon as the state store covers it. */
+    void entryLost(Zxid zxid) {
+        lostEntry = Zxid.max(lostEntry, zxid);
+        trim();
     }
 
     /** The state is another one, and durable. */

@@ -237,6 +237,11 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     }
 
     @Override
+    public final void entryLost(Zxid zxid) {
+        log.retention().entryLost(zxid);
+    }
+
+    @Override
     public final Zxid lastForgotten() {
         return log.retention().history().base();
     }

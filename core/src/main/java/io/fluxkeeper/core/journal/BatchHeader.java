@@ -38,7 +38,7 @@ record BatchHeader(
         int crc) {
     static final int BYTES = 64;
     private static final int MAGIC = 0x464b4a42;
-    private static final int FORMAT_AND_PEER_AT = 4;
+
     private static final int CRC_AT = 60;
 
     /** Of a batch whose body is still to be written: {@link #encode} completes it. */
@@ -79,11 +79,6 @@ record BatchHeader(
                 .writeInt(crcOfBody)
                 .writeInt(previousCrc);
         return out.writeInt(crc(out.array(), 0, CRC_AT)).array();
-    }
-
-    /** Whose journal it is, if these bytes are a header at all. */
-    static int peerIn(byte[] encoded) {
-        return (int) BigEndian.INT.get(encoded, FORMAT_AND_PEER_AT) & 0xffff;
     }
 
     static int crcOf(byte[] encoded) {

@@ -40,9 +40,9 @@ final class BatchOutput {
         this.segment = segment;
     }
 
-    /** Whether a batch of that length still fits the segment. */
+    /** Whether a batch of that length still fits the segment. A damaged segment takes none, so that it can be trimmed. */
     boolean hasRoom(long bytes) {
-        return segment.hasRoom(piece.size() + bytes);
+        return segment.hasRoom(piece.size() + bytes) && !values.isDamagedSegment();
     }
 
     /**
@@ -81,6 +81,7 @@ final class BatchOutput {
         writeOut();
         segment.force();
         values.grew(end(), unforced);
+        values.batchesEndAt(end());
     }
 
     private long end() {

@@ -33,6 +33,9 @@ public final class FileJournal implements Journal {
     private long lastNumber;
     private int lastCrc;
     private long durable;
+    /** The highest slot that Multi-Paxos has accepted; it may be beyond the last entry. */
+    private Zxid highestAccepted = Zxid.ZERO;
+
     private boolean hardStateChanged;
     private boolean failed;
 
@@ -50,16 +53,19 @@ public final class FileJournal implements Journal {
         this.lastNumber = found.highestNumber();
         this.lastCrc = contents.lastCrc();
         this.durable = contents.lastNumber();
+        found.accepted().forEach(vote -> highestAccepted = Zxid.max(highestAccepted, vote.slot()));
+        segments.forEach(segment -> values.named(segment.name()).batchesEndAt(segment.readBytes()));
         makeDurable(contents);
         SegmentStart start = new SegmentStart(contents.lastNumber(), found.reset(), state);
         this.writer = newSegment();
-        this.output = new BatchOutput(settings.pieceBytes(), writer, values.begun(Segment.nameOf(lastNumber + 1)));
+        this.output = new BatchOutput(settings.pieceBytes(), writer, values.begun(nextSegmentName()));
         add(start, List.of());
         forceBatches();
         this.sidecar = Sidecar.open(files, found.self(), found.newestSlot());
-        sidecar.write(durable, state);
+        writeSidecar();
         sidecar.force();
-        clean(contents, found.reset());
+        clean(contents, found.reset() || found.damageFound() != null);
+        renameFilesOnce();
     }
 
     /**
@@ -87,12 +93,30 @@ public final class FileJournal implements Journal {
             add(batch.ofJournal());
         }
         forceBatches();
-        sidecar.write(durable, state);
+        writeSidecar();
         if (hardStateChanged) {
             sidecar.force();
             hardStateChanged = false;
         }
+        renameFilesOnce();
         failed = false;
+    }
+
+    private void writeSidecar() throws IOException {
+        sidecar.write(durable, state, Zxid.max(state.last(), highestAccepted), format);
+    }
+
+    /** The sidecar is durable first: it makes older programs refuse the directory, in which they would find no journal. */
+    private void renameFilesOnce() throws IOException {
+        if (format >= SemanticsVersion.DATA_SUFFIX && !values.suffix().equals(DataFileNames.SUFFIX)) {
+            sidecar.force();
+            values.dropOldSuffix();
+            files.syncDirectory();
+        }
+    }
+
+    private String nextSegmentName() {
+        return Segment.nameOf(lastNumber + 1, values.suffix());
     }
 
     /** Before the batches, which may rest on it. */
@@ -113,7 +137,7 @@ public final class FileJournal implements Journal {
         begin();
         if (committed.isAfter(state.committed())) {
             state = state.withCommitted(committed);
-            sidecar.write(durable, state);
+            writeSidecar();
         }
         sidecar.forceAside(files);
         writer.prepare();
@@ -174,7 +198,7 @@ public final class FileJournal implements Journal {
             forceBatches();
             writer.close();
             writer = newSegment();
-            output = new BatchOutput(settings.pieceBytes(), writer, values.begun(Segment.nameOf(lastNumber + 1)));
+            output = new BatchOutput(settings.pieceBytes(), writer, values.begun(nextSegmentName()));
             add(new SegmentStart(lastNumber, false, state), batch.records());
         }
     }
@@ -187,7 +211,7 @@ public final class FileJournal implements Journal {
     }
 
     private SegmentWriter newSegment() throws IOException {
-        Segment segment = new Segment(Segment.nameOf(lastNumber + 1), state);
+        Segment segment = new Segment(nextSegmentName(), state);
         SegmentWriter created = SegmentWriter.create(files, segment.name(), settings, zeros, buffer);
         segments.add(segment);
         return created;
@@ -199,6 +223,9 @@ public final class FileJournal implements Journal {
         for (DurableRecord record : records) {
             check(record);
             segment.note(record);
+            if (record instanceof DurableRecord.Accepted vote) {
+                highestAccepted = Zxid.max(highestAccepted, vote.slot());
+            }
             hardStateChanged |= record instanceof DurableRecord.Epochs
                     || record instanceof DurableRecord.Promised
                     || record instanceof DurableRecord.MembershipMark
@@ -260,9 +287,9 @@ public final class FileJournal implements Journal {
         values.retire(segment);
     }
 
-    /** @param reset then a state may have values behind the last readable batch */
-    private void clean(JournalContents contents, boolean reset) throws IOException {
-        if (!contents.segments().isEmpty() && !reset) {
+    /** @param keepsTail whether this or another peer may need values that lie behind the last readable batch */
+    private void clean(JournalContents contents, boolean keepsTail) throws IOException {
+        if (!contents.segments().isEmpty() && !keepsTail) {
             Segment last = contents.segments().get(contents.segments().size() - 1);
             try (FileSystemPort.OpenFile file = files.open(last.name())) {
                 if (file.size() > contents.lastSegmentBytes()) {

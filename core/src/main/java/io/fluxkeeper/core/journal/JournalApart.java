@@ -53,7 +53,7 @@ public final class JournalApart implements FileSystemPort {
         if (data.list().stream().anyMatch(JournalApart::isOfJournal)) {
             throw new DataDirectoryException("The data directory " + data.location()
                     + " has a journal, but journal.directory is " + journal + ": move the files "
-                    + Segment.PREFIX + "*" + Segment.SUFFIX + " and " + ValueFiles.PREFIX + "*" + Segment.SUFFIX
+                    + Segment.PREFIX + "* and " + ValueFiles.PREFIX + "*"
                     + " there, unless it has newer ones.");
         }
         if (Files.notExists(journal) && Sidecar.exists(data)) {

@@ -24,6 +24,7 @@ import java.util.TreeMap;
  * @param lastCrc its CRC
  * @param durable the last batch that some readable header, also behind {@code lastNumber}, calls fsynced
  * @param highestNumber no batch and no file has a higher number
+ * @param lastHeader the last batch whose header is readable, whether or not it counts
  * @param segments those that count, in order
  * @param voidFiles segment files that hold nothing that counts
  * @param lastSegmentBytes where the last of {@code segments} ends; what follows is void
@@ -41,6 +42,7 @@ record JournalContents(
         int lastCrc,
         long durable,
         long highestNumber,
+        long lastHeader,
         List<Segment> segments,
         List<String> voidFiles,
         long lastSegmentBytes) {

@@ -38,6 +38,7 @@ final class JournalReader {
     private int lastCrc;
     private long durable;
     private long highestNumber;
+    private long lastHeader;
     private int end;
     /** The first segment that was read is the rest of a trim that a crash cut short: it goes on from one that is gone. */
     private boolean severed;
@@ -102,6 +103,7 @@ final class JournalReader {
                 lastCrc,
                 durable,
                 highestNumber,
+                Math.max(lastNumber, lastHeader),
                 segments,
                 voidFiles,
                 end);
@@ -159,6 +161,7 @@ final class JournalReader {
             lastCrc = header.crc();
             durable = Math.max(durable, header.durable());
             at += header.batchBytes();
+            segment.readUpTo(at);
         }
         end = at;
     }
@@ -268,6 +271,7 @@ final class JournalReader {
             BatchHeader header = BatchHeader.read(bytes, at);
             if (header != null && header.peer() == self.value() && header.number() > header.durable()) {
                 durable = Math.max(durable, header.durable());
+                lastHeader = Math.max(lastHeader, header.number());
             }
         }
     }

@@ -35,7 +35,18 @@ public final class JournalRecovery {
     private HardState state;
     private int format;
     private boolean reset;
+    private @Nullable String damageFound;
     private String note = "";
+
+    /** A state file, and the chain at the zxid that it has applied. */
+    public record Checkpoint(String file, long chain) {}
+
+    /** The state files of the directory. */
+    @FunctionalInterface
+    public interface Checkpoints {
+        /** One that has applied exactly that zxid; null if there is none. */
+        @Nullable Checkpoint at(Zxid applied) throws IOException;
+    }
 
     private JournalRecovery(FileSystemPort files, PeerId self, boolean alone, boolean acceptLoss, int formatMax)
             throws IOException {
@@ -54,21 +65,28 @@ public final class JournalRecovery {
     }
 
     /**
-     * Whose journal a data directory has, as its oldest file says; null if it has none.
+     * Whose journal a data directory has, as its first readable header says; null if it has none.
      *
-     * @throws IOException also if that file does not begin as a journal
+     * @throws IOException also if no file says it
      */
     public static @Nullable PeerId writerOf(FileSystemPort files) throws IOException {
-        for (String name : files.list()) {
-            if (Segment.isName(name)) {
-                try (FileSystemPort.OpenFile file = files.open(name)) {
-                    return new PeerId(BatchHeader.peerIn(file.read(0, BatchHeader.BYTES)));
-                } catch (IllegalArgumentException | IndexOutOfBoundsException noHeader) {
-                    throw new IOException(name + " does not begin as a journal", noHeader);
+        List<String> segments = files.list().stream().filter(Segment::isName).toList();
+        for (String name : segments) {
+            try (FileSystemPort.OpenFile file = files.open(name)) {
+                BatchHeader header = BatchHeader.read(file.read(0, BatchHeader.BYTES), 0);
+                if (header != null) {
+                    return new PeerId(header.peer());
                 }
             }
         }
-        return null;
+        if (segments.isEmpty()) {
+            return null;
+        }
+        PeerId ofSidecar = Sidecar.writerOf(files);
+        if (ofSidecar == null) {
+            throw new IOException(segments.get(0) + " does not begin as a journal");
+        }
+        return ofSidecar;
     }
 
     /**
@@ -92,6 +110,18 @@ public final class JournalRecovery {
      */
     public static JournalRecovery read(
             FileSystemPort files, PeerId self, boolean alone, boolean acceptLoss, int formatMax) throws IOException {
+        return read(files, self, alone, acceptLoss, formatMax, applied -> null);
+    }
+
+    /** Like the other one, but damage costs no vote if a checkpoint has everything that the journal held. */
+    public static JournalRecovery read(
+            FileSystemPort files,
+            PeerId self,
+            boolean alone,
+            boolean acceptLoss,
+            int formatMax,
+            Checkpoints checkpoints)
+            throws IOException {
         JournalRecovery recovery = new JournalRecovery(files, self, alone, acceptLoss, formatMax);
         if (!acceptLoss) {
             recovery.refuseMissingPart();
@@ -100,12 +130,20 @@ public final class JournalRecovery {
         recovery.addCommittedOfSlots();
         recovery.decideUpTo(recovery.state.committed());
         String damage = recovery.damage();
+        recovery.damageFound = damage;
         if (damage != null) {
-            recovery.judge(damage);
+            if (!recovery.restartAtCheckpoint(damage, checkpoints)) {
+                recovery.judge(damage);
+            }
         } else if (acceptLoss && recovery.membership() == Membership.LEARNER) {
             recovery.loseVote("This peer had lost its vote");
         }
         return recovery;
+    }
+
+    /** Which acknowledged batches are unreadable, as a clause; null if none are. */
+    public @Nullable String damageFound() {
+        return damageFound;
     }
 
     /** Whether nothing was there at all. */
@@ -310,7 +348,7 @@ public final class JournalRecovery {
         boolean foundedBySlot = slots.stream().anyMatch(slot -> slot.state().membership() == Membership.FOUNDED);
         if (contents.isEmpty() && foundedBySlot) {
             throw missing(
-                    "the journal (" + Segment.PREFIX + "*" + Segment.SUFFIX + ")",
+                    "the journal (" + Segment.PREFIX + "*)",
                     isJournalApart()
                             ? "check that journal.directory is right and its disk is mounted"
                             : "if it has a directory of its own, set journal.directory");
@@ -389,6 +427,33 @@ public final class JournalRecovery {
                 || slot.accepted() != journal.accepted()
                 || slot.current() != journal.current()
                 || slot.membership() != journal.membership();
+    }
+
+    /**
+     * The sidecar has the promises, and says how far the journal went. If a checkpoint goes as far, nothing acknowledged is lost.
+     * A slot is not fsynced after each batch, so it counts only if the last header in the files is that of its batch.
+     */
+    private boolean restartAtCheckpoint(String damage, Checkpoints checkpoints) throws IOException {
+        Sidecar.Slot slot = newestSlot();
+        Zxid highest = slot == null ? null : slot.highest();
+        if (slot == null
+                || highest == null
+                || slot.state().membership() != Membership.FOUNDED
+                || slot.lastBatch() <= contents.lastNumber()
+                || slot.lastBatch() != contents.lastHeader()
+                || slot.lastBatch() < contents.highestNumber()) {
+            return false;
+        }
+        Checkpoint checkpoint = checkpoints.at(highest);
+        HardState known = slot.state();
+        if (checkpoint == null
+                || known.last().equals(highest) && !(known.chainKnown() && known.chain() == checkpoint.chain())) {
+            return false;
+        }
+        state = known.withCommitted(highest);
+        restartAt(checkpoint.file(), highest, checkpoint.chain());
+        note(damage + ": the state file has all their transactions.");
+        return true;
     }
 
     private void judge(String damage) throws DataDirectoryException {

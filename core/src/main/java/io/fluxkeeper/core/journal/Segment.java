@@ -7,12 +7,14 @@ import org.jspecify.annotations.Nullable;
 /** What trimming must know of a segment file. Changes only while it is read or is the one written to. */
 final class Segment {
     static final String PREFIX = "journal-";
-    static final String SUFFIX = ".log";
 
     private final String name;
     private final HardState start;
     private Zxid highest = Zxid.ZERO;
     private @Nullable Zxid truncatedTo;
+
+    /** Where its last readable batch ended when it was read. */
+    private int readBytes;
 
     /** @param start in force at its beginning */
     Segment(String name, HardState start) {
@@ -21,17 +23,17 @@ final class Segment {
     }
 
     /** Sorted by name, segments are in the order of their batches. */
-    static String nameOf(long firstNumber) {
-        return String.format("%s%016x%s", PREFIX, firstNumber, SUFFIX);
+    static String nameOf(long firstNumber, String suffix) {
+        return String.format("%s%016x%s", PREFIX, firstNumber, suffix);
     }
 
     static boolean isName(String name) {
-        return name.startsWith(PREFIX) && name.endsWith(SUFFIX);
+        return name.startsWith(PREFIX) && DataFileNames.hasSuffix(name);
     }
 
     /** The number of the first batch; 0 when the name is none that {@link #nameOf} gives. */
     static long firstNumber(String name) {
-        String hex = name.substring(PREFIX.length(), name.length() - SUFFIX.length());
+        String hex = DataFileNames.stemOf(name).substring(PREFIX.length());
         try {
             return hex.length() == 16 ? Math.max(0, Long.parseLong(hex, 16)) : 0;
         } catch (NumberFormatException notOurs) {
@@ -49,6 +51,14 @@ final class Segment {
         } else if (record instanceof DurableRecord.TruncateAfter truncate) {
             truncatedTo = truncatedTo == null ? truncate.last() : Zxid.min(truncatedTo, truncate.last());
         }
+    }
+
+    void readUpTo(int end) {
+        readBytes = end;
+    }
+
+    int readBytes() {
+        return readBytes;
     }
 
     String name() {

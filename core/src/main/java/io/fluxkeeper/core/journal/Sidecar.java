@@ -1,6 +1,7 @@
 package io.fluxkeeper.core.journal;
 
 import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.BinaryWriter;
@@ -20,17 +21,23 @@ import org.jspecify.annotations.Nullable;
  */
 final class Sidecar implements AutoCloseable {
     static final String NAME = "journal.state";
-    static final int FORMAT = 1;
+    /** Older programs must refuse a directory whose journal has the new suffix, rather than take the journal for lost. */
+    static final int FORMAT = 2;
+
+    private static final int FIRST_FORMAT = 1;
     /** One slot a disk block. */
     static final int SLOT_STRIDE = 4096;
 
     private static final int MAGIC = 0x464b4a53;
     private static final int SLOT_BYTES = 80;
 
+    /** Of format 2: the highest zxid, and a checksum over it and the slot. */
+    private static final int EXTENDED_BYTES = SLOT_BYTES + Long.BYTES + Integer.BYTES;
+
     private final FileSystemPort.OpenFile file;
     private final PeerId self;
-    private final BinaryWriter encoded = new BinaryWriter(SLOT_BYTES);
-    private final ByteBuffer buffer = ByteBuffer.allocateDirect(SLOT_BYTES);
+    private final BinaryWriter encoded = new BinaryWriter(EXTENDED_BYTES);
+    private final ByteBuffer buffer = ByteBuffer.allocateDirect(EXTENDED_BYTES);
     /** Held during an fsync: of two at once, only one might learn of a failure. */
     private final Object forcing = new Object();
 
@@ -50,8 +57,14 @@ final class Sidecar implements AutoCloseable {
      * @param sequence a higher one is newer
      * @param lastBatch fsynced
      * @param state in force after it; without a state file
+     * @param highest no entry, and no vote of Multi-Paxos, up to that batch has a higher zxid; null if the slot does not say
      */
-    record Slot(int index, long sequence, long lastBatch, HardState state) {}
+    record Slot(
+            int index,
+            long sequence,
+            long lastBatch,
+            HardState state,
+            @Nullable Zxid highest) {}
 
     private Sidecar(FileSystemPort.OpenFile file, PeerId self, @Nullable Slot newest) {
         this.file = file;
@@ -74,7 +87,7 @@ final class Sidecar implements AutoCloseable {
         if (exists(files)) {
             try (FileSystemPort.OpenFile file = files.open(NAME)) {
                 for (int index = 0; index < 2; index++) {
-                    byte[] bytes = file.read((long) index * SLOT_STRIDE, SLOT_BYTES);
+                    byte[] bytes = file.read((long) index * SLOT_STRIDE, EXTENDED_BYTES);
                     Slot slot = decode(files, self, index, bytes);
                     if (slot != null) {
                         slots.add(slot);
@@ -84,6 +97,26 @@ final class Sidecar implements AutoCloseable {
         }
         slots.sort(Comparator.comparingLong(Slot::sequence).reversed());
         return slots;
+    }
+
+    /** Whose it is; null if no slot is readable. */
+    static @Nullable PeerId writerOf(FileSystemPort files) throws IOException {
+        if (!exists(files)) {
+            return null;
+        }
+        try (FileSystemPort.OpenFile file = files.open(NAME)) {
+            for (int index = 0; index < 2; index++) {
+                byte[] bytes = file.read((long) index * SLOT_STRIDE, SLOT_BYTES);
+                if (isSlot(bytes)) {
+                    return new PeerId(new BinaryReader(bytes, Integer.BYTES, Integer.BYTES).readInt() & 0xffff);
+                }
+            }
+        }
+        return null;
+    }
+
+    private static boolean isSlot(byte[] bytes) {
+        return bytes.length >= SLOT_BYTES && new BinaryReader(bytes).readInt() == MAGIC && crcOf(bytes) == crc(bytes);
     }
 
     /** Opens it for writing, or makes it. @param newest of {@link #read}; null for none */
@@ -96,13 +129,14 @@ final class Sidecar implements AutoCloseable {
         return sidecar;
     }
 
-    /** Durable with the next {@link #force}. */
-    synchronized void write(long lastBatch, HardState state) throws IOException {
+    /** Durable with the next {@link #force}. @param journalFormat the semantics version that the journal needs */
+    synchronized void write(long lastBatch, HardState state, Zxid highest, int journalFormat) throws IOException {
+        boolean extended = journalFormat >= SemanticsVersion.DATA_SUFFIX;
         throwFailure();
         sequence++;
         encoded.clear();
         encoded.writeInt(MAGIC)
-                .writeInt(FORMAT << 16 | self.value())
+                .writeInt((extended ? FORMAT : FIRST_FORMAT) << 16 | self.value())
                 .writeLong(sequence)
                 .writeLong(state.ensembleId())
                 .writeLong(lastBatch)
@@ -113,7 +147,11 @@ final class Sidecar implements AutoCloseable {
                 .writeLong(state.committed().value())
                 .writeInt(MembershipCode.of(state.membership()) << 1 | (state.chainKnown() ? 1 : 0));
         encoded.writeInt(crc(encoded.array()));
-        buffer.clear().put(encoded.array(), 0, SLOT_BYTES).flip();
+        if (extended) {
+            encoded.writeLong(highest.value());
+            encoded.writeInt(extensionCrc(encoded.array()));
+        }
+        buffer.clear().put(encoded.array(), 0, encoded.size()).flip();
         file.write((long) slotToWrite * SLOT_STRIDE, buffer);
         dirty = true;
     }
@@ -181,13 +219,10 @@ final class Sidecar implements AutoCloseable {
 
     private static @Nullable Slot decode(FileSystemPort files, PeerId self, int index, byte[] bytes)
             throws IOException {
-        if (bytes.length < SLOT_BYTES) {
+        if (!isSlot(bytes)) {
             return null;
         }
-        BinaryReader in = new BinaryReader(bytes);
-        if (in.readInt() != MAGIC || crcOf(bytes) != crc(bytes)) {
-            return null;
-        }
+        BinaryReader in = new BinaryReader(bytes, Integer.BYTES, SLOT_BYTES - Integer.BYTES);
         int formatAndPeer = in.readInt();
         if (formatAndPeer >>> 16 > FORMAT) {
             throw new DataDirectoryException(NAME + " in " + files.location() + " has format " + (formatAndPeer >>> 16)
@@ -198,10 +233,26 @@ final class Sidecar implements AutoCloseable {
                     + (formatAndPeer & 0xffff) + ", and this is peer " + self
                     + ": correct the peer id or the data directory.");
         }
-        return decodeState(index, in);
+        return decodeState(index, in, highestIn(bytes));
     }
 
-    private static Slot decodeState(int index, BinaryReader in) {
+    private static @Nullable Zxid highestIn(byte[] slot) {
+        if (slot.length < EXTENDED_BYTES) {
+            return null;
+        }
+        BinaryReader in = new BinaryReader(slot, SLOT_BYTES, EXTENDED_BYTES - SLOT_BYTES);
+        long highest = in.readLong();
+        return in.readInt() == extensionCrc(slot) && highest >= 0 ? new Zxid(highest) : null;
+    }
+
+    private static int extensionCrc(byte[] slot) {
+        CRC32C crc = new CRC32C();
+        crc.update(slot, 0, SLOT_BYTES - 4);
+        crc.update(slot, SLOT_BYTES, Long.BYTES);
+        return (int) crc.getValue();
+    }
+
+    private static Slot decodeState(int index, BinaryReader in, @Nullable Zxid highest) {
         long sequence = in.readLong();
         long ensembleId = in.readLong();
         long lastBatch = in.readLong();
@@ -214,7 +265,8 @@ final class Sidecar implements AutoCloseable {
         Membership membership = MembershipCode.membership(flags >> 1);
         HardState state =
                 new HardState(membership, ensembleId, accepted, current, last, chain, (flags & 1) == 1, committed, "");
-        return new Slot(index, sequence, lastBatch, state);
+        boolean isZab = current > 0; // it has no votes beyond its last entry
+        return new Slot(index, sequence, lastBatch, state, isZab ? last : highest);
     }
 
     private static int crcOf(byte[] slot) {

@@ -2,6 +2,7 @@ package io.fluxkeeper.core.journal;
 
 import io.fluxkeeper.core.value.ValueName;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.Function;
@@ -24,14 +25,54 @@ public final class ValueFile {
     private boolean deleted;
     private volatile long bytes;
 
+    /** Of a segment: where its last durable batch ends. */
+    private volatile long batchesEnd;
+
+    /** Whether somebody else has deleted it. It stays known, so that the values which it had are missed. */
+    private volatile boolean vanished;
+
+    private volatile boolean hasDamagedBatch;
+
     ValueFile(FileSystemPort files, String name) {
         this.files = files;
         this.name = name;
         this.wasSegment = Segment.isName(name);
     }
 
-    String name() {
+    public String name() {
         return name;
+    }
+
+    long batchesEnd() {
+        return batchesEnd;
+    }
+
+    void batchesEndAt(long position) {
+        batchesEnd = position;
+    }
+
+    /** Of a segment: whether a start could not read all its batches. */
+    public boolean isDamagedSegment() {
+        return vanished || hasDamagedBatch;
+    }
+
+    void foundDamagedBatch() {
+        hasDamagedBatch = true;
+    }
+
+    /** Whether it has been deleted, by the peer or by somebody else. */
+    synchronized boolean isGone() {
+        return deleted || vanished;
+    }
+
+    /** Looks under the lock, because the peer itself may be renaming or deleting the file. */
+    synchronized boolean hasJustVanished() throws IOException {
+        if (isGone() || files.list().contains(name)) {
+            return false;
+        }
+        vanished = true;
+        close();
+        return true;
     }
 
     /** What it takes on the disk. */
@@ -58,21 +99,38 @@ public final class ValueFile {
         }
     }
 
-    /** @return false if it ends before, or is gone */
-    synchronized boolean read(long offset, byte[] into) throws IOException {
-        if (deleted) {
+    /** @return false if it ends before, is gone, or the disk reports an error */
+    synchronized boolean read(long offset, byte[] into) {
+        if (isGone()) {
             return false;
         }
-        if (open == null) {
-            open = files.open(name);
+        try {
+            if (open == null) {
+                open = files.open(name);
+            }
+            return open.readInto(offset, into);
+        } catch (IOException unreadable) {
+            return false; // a bad sector or a deleted file is damage like a wrong checksum, and is repaired the same
+            // way
         }
-        return open.readInto(offset, into);
     }
 
     synchronized void rename(String to) throws IOException {
         close();
-        files.rename(name, to);
+        try {
+            if (!isGone()) {
+                files.rename(name, to);
+            }
+        } catch (NoSuchFileException deletedByOthers) {
+            // The next search for vanished files reports it.
+        }
         name = to;
+    }
+
+    synchronized void dropOldSuffix() throws IOException {
+        if (name.endsWith(DataFileNames.OLD_SUFFIX)) {
+            rename(DataFileNames.stemOf(name) + DataFileNames.SUFFIX);
+        }
     }
 
     synchronized void delete() throws IOException {

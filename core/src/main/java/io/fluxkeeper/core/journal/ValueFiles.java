@@ -3,6 +3,7 @@ package io.fluxkeeper.core.journal;
 import io.fluxkeeper.core.value.ValueName;
 import java.io.Closeable;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -20,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 public final class ValueFiles implements Closeable {
     static final String PREFIX = "values-";
 
-    private static final Pattern NAME = Pattern.compile(PREFIX + "([0-7][0-9a-f]{15})" + Pattern.quote(Segment.SUFFIX));
+    private static final Pattern NAME = Pattern.compile(PREFIX + "([0-7][0-9a-f]{15})(?:"
+            + Pattern.quote(DataFileNames.SUFFIX) + "|" + Pattern.quote(DataFileNames.OLD_SUFFIX) + ")");
 
     /** Files that are kept open for reading. */
     private static final int OPEN_MAX = 128;
@@ -37,6 +39,7 @@ public final class ValueFiles implements Closeable {
     private final FileSystemPort files;
     private final long fileBytes;
     private final ValueHolds holds = new ValueHolds();
+    private final DamagedValues damage = new DamagedValues();
 
     /** Newest first. Replaced as a whole, with this object as the lock; which also guards the next three. */
     private volatile List<ValueFile> all = List.of();
@@ -49,6 +52,8 @@ public final class ValueFiles implements Closeable {
 
     /** Until a state or a history may name values, trimmed segments are deleted, as older programs expect. */
     private volatile boolean inUse;
+
+    private volatile String suffix = DataFileNames.OLD_SUFFIX;
 
     private ValueFiles(FileSystemPort files, long fileBytes) {
         this.files = files;
@@ -98,6 +103,16 @@ public final class ValueFiles implements Closeable {
 
     public ValueHolds holds() {
         return holds;
+    }
+
+    public DamagedValues damage() {
+        return damage;
+    }
+
+    /** Whether some file should have the value. If none should, the cleaner has deleted it or it never was here. */
+    public boolean shouldHave(ValueName name) {
+        return all.stream()
+                .anyMatch(file -> !file.ask(extents -> extents.offsetsOf(name)).isEmpty());
     }
 
     /** Newest first. */
@@ -175,6 +190,52 @@ public final class ValueFiles implements Closeable {
         return idle;
     }
 
+    /** Of new files. */
+    String suffix() {
+        return suffix;
+    }
+
+    /** Gives all files, and those to come, the current suffix. Durable with the directory. */
+    void dropOldSuffix() throws IOException {
+        suffix = DataFileNames.SUFFIX;
+        for (ValueFile file : all) {
+            file.dropOldSuffix();
+        }
+    }
+
+    /** Adds a complete file, which may have been begun before the suffix changed. */
+    void publish(ValueFile file) throws IOException {
+        add(file);
+        if (suffix.equals(DataFileNames.SUFFIX)) {
+            file.dropOldSuffix();
+        }
+    }
+
+    /** @return the names of the files that have vanished from the directory since the last call */
+    public List<String> findVanished() throws IOException {
+        Set<String> present = Set.copyOf(files.list());
+        List<String> vanished = new ArrayList<>();
+        for (ValueFile file : all) {
+            if (!present.contains(file.name()) && file.hasJustVanished()) {
+                vanished.add(file.name());
+            }
+        }
+        return vanished;
+    }
+
+    /** The files that are part of the journal, newest first. */
+    public List<ValueFile> segments() {
+        return all.stream().filter(file -> Segment.isName(file.name())).toList();
+    }
+
+    ValueFile named(String name) {
+        String stem = DataFileNames.stemOf(name);
+        return all.stream()
+                .filter(each -> DataFileNames.stemOf(each.name()).equals(stem))
+                .findFirst()
+                .orElseThrow();
+    }
+
     /** The journal has begun that segment. */
     ValueFile begun(String segment) {
         ValueFile file = new ValueFile(files, segment);
@@ -184,10 +245,7 @@ public final class ValueFiles implements Closeable {
 
     /** The journal is through with that segment: it is deleted, or stays for its values. Durable with the directory. */
     void retire(String segment) throws IOException {
-        ValueFile file = all.stream()
-                .filter(each -> each.name().equals(segment))
-                .findFirst()
-                .orElseThrow();
+        ValueFile file = named(segment);
         if (inUse && !file.ask(Extents::isEmpty)) {
             file.rename(freeName());
         } else {
@@ -209,12 +267,12 @@ public final class ValueFiles implements Closeable {
         return deletions;
     }
 
-    synchronized void add(ValueFile file) {
+    private synchronized void add(ValueFile file) {
         all = Stream.concat(Stream.of(file), all.stream()).toList();
     }
 
     synchronized String freeName() {
-        return PREFIX + HexFormat.of().toHexDigits(++lastNumber) + Segment.SUFFIX;
+        return PREFIX + HexFormat.of().toHexDigits(++lastNumber) + suffix;
     }
 
     @Override

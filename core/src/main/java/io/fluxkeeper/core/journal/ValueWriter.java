@@ -1,13 +1,16 @@
 package io.fluxkeeper.core.journal;
 
 import io.fluxkeeper.core.binary.BinaryWriter;
+import io.fluxkeeper.core.value.ValueCondition;
 import io.fluxkeeper.core.value.ValueName;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 
-/** Writes values into files of their own: those that the cleaner moves, and those of a state that comes from elsewhere. */
+/** Writes values into files of their own: those that the cleaner moves, and those that come from another peer. */
 public final class ValueWriter implements Closeable {
     private static final int PIECE_BYTES = 256 << 10;
     private static final byte[] PADDING = new byte[8];
@@ -35,6 +38,12 @@ public final class ValueWriter implements Closeable {
 
     private boolean unpublished;
 
+    /** Unpublished values that replace damaged ones. */
+    private final List<ValueName> repairs = new ArrayList<>();
+
+    /** Unpublished notes of lost values. */
+    private final List<ValueName> losses = new ArrayList<>();
+
     ValueWriter(FileSystemPort files, ValueFiles values) {
         this.files = files;
         this.values = values;
@@ -54,6 +63,11 @@ public final class ValueWriter implements Closeable {
         }
         piece.writeRaw(PADDING, 0, BatchHeader.padded(value.length) - value.length);
         unpublished = true;
+        if (header.lost()) {
+            losses.add(name);
+        } else if (values.damage().conditionOf(name) != ValueCondition.INTACT) {
+            repairs.add(name);
+        }
     }
 
     /** Makes everything durable that was added, and only then lets it be found. */
@@ -67,12 +81,24 @@ public final class ValueWriter implements Closeable {
         for (Begun each : begun) {
             each.file.grew(each.written, each.extents);
             if (!each.published) {
-                values.add(each.file);
+                values.publish(each.file);
                 each.published = true;
             }
         }
         begun.removeIf(each -> each != last);
         unpublished = false;
+        updateDamage();
+    }
+
+    private void updateDamage() throws IOException {
+        repairs.forEach(values.damage()::repaired);
+        for (ValueName name : losses) {
+            if (values.read(name, new byte[name.length()]) != ValueFiles.Found.WHOLE) {
+                values.damage().lost(name);
+            }
+        }
+        repairs.clear();
+        losses.clear();
     }
 
     /** Deletes the files of which nothing was published. */

@@ -75,6 +75,19 @@ final class DurabilityGate {
         releaseAll();
     }
 
+    /** That read has failed: closes the links with a message that may contain its unfilled array. */
+    void failed(long read, List<ReplicaEffect> effects) {
+        new TreeMap<>(links).forEach((peer, queues) -> {
+            if (queues.lanes.values().stream()
+                    .flatMap(lane -> lane.waiting.stream())
+                    .anyMatch(waiting -> waiting.read() >= read)) {
+                links.remove(peer);
+                effects.add(new ReplicaEffect.Disconnect(
+                        peer, queues.link, "an entry that the peer lacks is damaged on this disk"));
+            }
+        });
+    }
+
     private void releaseAll() {
         for (LinkQueues link : links.values()) {
             link.lanes.values().forEach(this::release);

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 
 /** Effects that wait for values from the disk, and those behind them: each receiver gets its own in order, and waits for nobody else's. */
 final class HeldEffects {
@@ -32,6 +33,22 @@ final class HeldEffects {
     int countOf(long receiver) {
         ArrayDeque<Held> held = byReceiver.isEmpty() ? null : byReceiver.get(receiver);
         return held == null ? 0 : held.size();
+    }
+
+    /**
+     * That read has failed. Drops everything for the receivers of an effect that may contain its unfilled array.
+     *
+     * @return the first dropped effect of each such receiver
+     */
+    Map<Long, ReplicaEffect> failed(long read, LongPredicate spared) {
+        Map<Long, ReplicaEffect> dropped = new LinkedHashMap<>();
+        byReceiver.forEach((receiver, held) -> {
+            if (!spared.test(receiver) && held.stream().anyMatch(each -> each.read >= read)) {
+                dropped.put(receiver, held.getFirst().effect);
+            }
+        });
+        byReceiver.keySet().removeAll(dropped.keySet());
+        return dropped;
     }
 
     /** That read has ended, and all before it. @return the receivers for which nothing waits any more */

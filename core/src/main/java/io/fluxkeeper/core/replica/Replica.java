@@ -49,6 +49,7 @@ public final class Replica {
     private final LeaderDesk leaderDesk;
     private final WriteDesk writes;
     private final ValueDesk values;
+    private final ValueRepair repair;
     private final AnswerRoom room;
     private final ReadDesk reads;
     private final SessionDesk sessions;
@@ -105,6 +106,7 @@ public final class Replica {
         ForwardDesk forwards = new ForwardDesk(context, leaderDesk);
         writes = new WriteDesk(context, attachments, leaderDesk, versions);
         values = new ValueDesk(context, effect -> effects.add(effect));
+        repair = new ValueRepair(context, effect -> effects.add(effect));
         room = new AnswerRoom(context, values);
         reads = new ReadDesk(context, room);
         sessions = new SessionDesk(context, attachments, leaderDesk, reads);
@@ -141,6 +143,7 @@ public final class Replica {
         mail = new PeerMail(context, forwards, writes, reads, sessions, digests);
         desks = List.of(
                 values,
+                repair,
                 sessions,
                 forwards,
                 writes,
@@ -300,9 +303,11 @@ public final class Replica {
                 return;
             }
             gate.linkUp(up.peer(), up.link());
+            repair.linkUp(up);
         } else if (input instanceof Input.LinkDown down) {
             versions.linkDown(down.peer(), down.link());
             gate.linkDown(down.peer(), down.link());
+            repair.linkDown(down);
         } else if (input instanceof Input.StateCommitted committed) {
             trimmable = stored;
             stored = committed.zxid();
@@ -507,9 +512,31 @@ public final class Replica {
 
         @Override
         public void onValuesRead(ReplicaInput.ValuesRead input) {
-            values.filled(input.number()).forEach(watches::valuesSent);
-            gate.filled(input.number());
+            readEnded(input.number());
+        }
+
+        @Override
+        public void onReadFailed(ReplicaInput.ReadFailed input) {
+            values.failed(input.number(), watches::cancel);
+            gate.failed(input.number(), effects);
+            context.broadcast.entryLost(new Zxid(input.name().zxid()));
+            readEnded(input.number());
+        }
+
+        private void readEnded(long number) {
+            values.filled(number).forEach(watches::valuesSent);
+            gate.filled(number);
             room.letIn();
+        }
+
+        @Override
+        public void onValueChecked(ReplicaInput.ValueChecked input) {
+            repair.checked(input.name(), input.condition());
+        }
+
+        @Override
+        public void onFetchEnded(ReplicaInput.FetchEnded input) {
+            repair.fetchEnded();
         }
 
         @Override

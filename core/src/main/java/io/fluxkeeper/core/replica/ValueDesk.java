@@ -2,12 +2,17 @@ package io.fluxkeeper.core.replica;
 
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.PeerMessage;
+import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.tree.Change;
 import io.fluxkeeper.core.value.ValueCache;
 import io.fluxkeeper.core.value.ValueName;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +29,8 @@ final class ValueDesk implements Desk {
 
     /** No connection has this number. */
     private static final long ANYBODY = -1;
+
+    private static final String READ_FAILED = "A value is damaged, and no reachable peer has a copy; try again";
 
     private final ReplicaContext context;
     private final Consumer<ReplicaEffect> out;
@@ -121,6 +128,27 @@ final class ValueDesk implements Desk {
     /** The read that a message has to wait for which was just made for a peer; 0 for none. */
     long awaitedBy(PeerMessage message) {
         return message.lane() == PeerMessage.Lane.LOG ? forPeers.takeAwaited() : 0;
+    }
+
+    /**
+     * That read has failed. Answers that were made with its array cannot be taken back singly, so their connections are closed;
+     * a client that asks again is refused in words.
+     *
+     * @param cancel takes the subscriptions that have ended
+     */
+    void failed(long read, LongConsumer cancel) {
+        cache.failed(read);
+        Set<Long> closed = new TreeSet<>(
+                connections.failed(read, connection -> connection == ANYBODY).keySet());
+        subscriptions.failed(read, subscription -> false).forEach((subscription, first) -> {
+            if (first instanceof ReplicaEffect.Emit emit) {
+                closed.add(emit.connection());
+            }
+            cancel.accept(subscription);
+            out.accept(new ReplicaEffect.EndSubscription(
+                    subscription, ServerReply.Refused.of(context.state.applied(), ErrorCode.NOT_SERVING, READ_FAILED)));
+        });
+        closed.forEach(connection -> out.accept(new ReplicaEffect.CloseConnection(connection, READ_FAILED)));
     }
 
     /** That read has ended, and all before it. @return the subscriptions that may go on */

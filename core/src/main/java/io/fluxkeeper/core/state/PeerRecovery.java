@@ -58,6 +58,8 @@ public final class PeerRecovery {
     private @Nullable StateStore store;
     private final EnsembleSettings founding;
     private final boolean acceptLoss;
+    private final boolean alone;
+    private final Algorithm consensus;
     private final int knows;
     private StateMachine state;
 
@@ -150,6 +152,8 @@ public final class PeerRecovery {
         this.journal = journal;
         this.founding = options.founding();
         this.acceptLoss = acceptLoss;
+        this.alone = options.alone();
+        this.consensus = options.consensus();
         this.knows = options.knows();
         this.state = emptyStateMachine();
     }
@@ -168,8 +172,13 @@ public final class PeerRecovery {
         PeerRecovery recovery = null;
         try {
             boolean acceptLoss = options.acceptLoss() && !EnsembleFile.saysLossWasAccepted(files);
-            JournalRecovery journal =
-                    JournalRecovery.read(files, options.self(), options.alone(), acceptLoss, options.knows());
+            JournalRecovery journal = JournalRecovery.read(
+                    files,
+                    options.self(),
+                    options.alone(),
+                    acceptLoss,
+                    options.knows(),
+                    applied -> checkpointAt(applied, stores));
             AlgorithmFile.require(files, options.consensus(), journal);
             recovery = new PeerRecovery(files, stores, journal, acceptLoss, options);
             return recovery.finish(options, lock);
@@ -243,6 +252,9 @@ public final class PeerRecovery {
         StateStore opened = valued.with(chooseState());
         boolean replaced = !opened.fileName().equals(before);
         store = opened;
+        if (journal.membership() == Membership.LEARNER) {
+            valued.keepAllUntilInService();
+        }
         journal.raiseFormat(state.semanticsVersion());
         FileJournal written = FileJournal.start(files, options.journal(), journal, values);
         try {
@@ -285,6 +297,21 @@ public final class PeerRecovery {
         }
     }
 
+    /** Only its description is read here. If its rows turn out damaged, the peer loses its vote then. */
+    private static JournalRecovery.@Nullable Checkpoint checkpointAt(Zxid applied, StateDirectory stores)
+            throws IOException {
+        for (String name : stores.names()) {
+            try (StateStore candidate = stores.open(name)) {
+                if (candidate.meta().applied().equals(applied)) {
+                    return new JournalRecovery.Checkpoint(name, candidate.meta().chain());
+                }
+            } catch (DamagedStateException unusable) {
+                // It is no checkpoint; loading the state says what is wrong with it.
+            }
+        }
+        return null;
+    }
+
     /** The state is whole: what was damaged before is not needed to heal. @param rebuilt and not committed yet */
     private void forgetDamaged(StateStore sound, boolean rebuilt) throws IOException {
         if (rebuilt) {
@@ -304,7 +331,7 @@ public final class PeerRecovery {
         }
         String file = journal.stateFile();
         if (file.isEmpty()) {
-            return beginAgain("The journal's beginning is lost, and with it which state file counts");
+            return beginAgain("The journal's beginning is lost, and with it which state file counts", true);
         }
         if (!stores.exists(file)) {
             journal.refuseMissingStateFile();
@@ -322,10 +349,7 @@ public final class PeerRecovery {
     private StateStore load(StateStore opened) throws IOException {
         StateMeta meta = opened.meta();
         state = read(opened);
-        ValueCheck check = checkValues();
-        if (!check.isPassed() && !acceptLoss) {
-            return beginAgain(check.inWords());
-        }
+        checkValues();
         if (meta.applied().isAfter(journal.last()) && !journal.decide(meta.applied(), meta.chain())) {
             journal.loseVote("The journal ends at " + journal.last() + ", before the state at " + meta.applied());
             journal.restartAt(opened.fileName(), meta.applied(), meta.chain());
@@ -333,7 +357,8 @@ public final class PeerRecovery {
         }
         journal.reachBack(meta.applied(), meta.chain());
         if (journal.base().isAfter(meta.applied())) {
-            return beginAgain("The journal begins at " + journal.base() + ", after the state at " + meta.applied());
+            return beginAgain(
+                    "The journal begins at " + journal.base() + ", after the state at " + meta.applied(), true);
         }
         Long chain = chainAt(meta.applied());
         if (chain == null || chain != meta.chain()) {
@@ -364,14 +389,19 @@ public final class PeerRecovery {
         }
     }
 
-    /** Of the state that was just read. Where loss is accepted, it goes on without the values that cannot be read. */
-    private ValueCheck checkValues() throws IOException {
+    /** Checks the values of the state that was just read. Unreadable ones cost neither the state nor the vote. */
+    private void checkValues() throws IOException {
         ValueCheck check = ValueCheck.of(values, named, state.tree());
-        if (!check.isPassed() && acceptLoss) {
-            journal.loseVote(check.inWords());
-            check.giveUp();
+        if (check.isPassed()) {
+            return;
         }
-        return check;
+        if (alone) {
+            journal.loseVote(check.inWords()); // refuses to start unless the loss is accepted
+            check.giveUp();
+        } else {
+            journal.note(check.inWords() + ": fetching them from the other peers.");
+            check.requestRepair();
+        }
     }
 
     /** Null when the journal has no such place. */
@@ -397,14 +427,18 @@ public final class PeerRecovery {
         return stores.open(journal.stateFile());
     }
 
-    /**
-     * With nothing: the others have it all. Where loss is accepted perhaps nobody has, and then history begins at the
-     * newest state that is sound, whatever the journal says.
-     */
     private StateStore beginAgain(String why) throws IOException {
+        return beginAgain(why, false);
+    }
+
+    /**
+     * Gives up the journal's entries. History begins at the newest intact state, if only the journal is at fault or loss is accepted:
+     * perhaps nobody else has that much. Otherwise it begins with nothing.
+     */
+    private StateStore beginAgain(String why, boolean journalAtFault) throws IOException {
         closeStore();
         journal.loseVote(why);
-        String left = acceptLoss ? newestSoundState() : null;
+        String left = acceptLoss || journalAtFault ? newestSoundState() : null;
         if (left != null) {
             StateStore opened = stores.open(left);
             store = opened;
@@ -430,7 +464,7 @@ public final class PeerRecovery {
         Zxid applied = Zxid.ZERO;
         for (String name : stores.names()) {
             try (StateStore candidate = stores.open(name)) {
-                if (candidate.meta().applied().isAfter(applied)) {
+                if (candidate.meta().applied().isAfter(applied) && (acceptLoss || fitsEpochs(candidate.meta()))) {
                     state = read(candidate);
                     newest = name;
                     applied = candidate.meta().applied();
@@ -440,6 +474,12 @@ public final class PeerRecovery {
             }
         }
         return newest;
+    }
+
+    /** Under Zab, a snapshot that was received and never installed may be of an epoch that this peer has not joined. */
+    private boolean fitsEpochs(StateMeta meta) {
+        return journal.ensembleId() != 0
+                && (consensus != Algorithm.ZAB || meta.applied().epoch() <= journal.currentEpoch());
     }
 
     private void closeStore() throws IOException {

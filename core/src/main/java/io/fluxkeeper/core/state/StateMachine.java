@@ -530,7 +530,7 @@ public final class StateMachine {
                     ErrorCode.SYSTEM_ERROR,
                     path,
                     "the data of " + path
-                            + " were damaged on the disk and given up with --accept-loss: set or delete it");
+                            + " are damaged, and no reachable peer has a copy: start the peers that are down, or set or delete it");
         }
         int size = znode.dataLength();
         Integer offset = request.offset();

@@ -42,6 +42,7 @@ final class MvStateStore implements StateStore {
     static final String META_MAP = "meta";
     static final String META_KEY = "meta";
 
+    private final FileSystemPort files;
     private final StateFile file;
     private final MVStore store;
     private final Closeable lock;
@@ -54,7 +55,8 @@ final class MvStateStore implements StateStore {
     private StateMeta meta = new StateMeta(Zxid.ZERO, 0, 0);
     private int pins;
 
-    private MvStateStore(StateFile file, Closeable lock, String fileName, PeerId peer) {
+    private MvStateStore(FileSystemPort files, StateFile file, Closeable lock, String fileName, PeerId peer) {
+        this.files = files;
         this.file = file;
         this.store = mvStore(file);
         this.lock = lock;
@@ -99,10 +101,17 @@ final class MvStateStore implements StateStore {
         if (lock == null) {
             throw new DataDirectoryException(path(files, name) + " is in use by another process: stop that one first.");
         }
+        return start(files, name, peer, lock, null);
+    }
+
+    /** @param shared the file, if it is open already */
+    private static MvStateStore start(
+            FileSystemPort files, String name, PeerId peer, Closeable lock, FileSystemPort.@Nullable OpenFile shared)
+            throws IOException {
         StateFile file = null;
         try {
-            file = new StateFile(name, files.open(name));
-            return new MvStateStore(file, lock, name, peer);
+            file = new StateFile(name, shared == null ? files.open(name) : shared);
+            return new MvStateStore(files, file, lock, name, peer);
         } catch (IOException | RuntimeException | AssertionError | OutOfMemoryError unreadable) {
             // Little is read here: running out of memory means that MVStore believed a damaged length. What it throws
             // otherwise depends on which bit was flipped.
@@ -253,7 +262,31 @@ final class MvStateStore implements StateStore {
 
     @Override
     public Pin pin() {
-        return new VersionPin();
+        return new VersionPin(() -> {});
+    }
+
+    /** Opens a second MVStore, as a start would. The pin on this one keeps the version from being overwritten. */
+    @Override
+    public Pin pinOnDisk() throws IOException {
+        if (!files.list().contains(fileName)) {
+            throw new DamagedStateException(fileName + " has been deleted");
+        }
+        Pin held = pin();
+        MvStateStore second = start(files, fileName, peer, held::close, file.readOnly());
+        try {
+            second.meta = second.readMeta(Integer.MAX_VALUE);
+            if (!second.meta.equals(meta)) {
+                throw new DamagedStateException(
+                        fileName + " opens at " + second.meta.applied() + ", not at " + meta.applied());
+            }
+            return second.new VersionPin(() -> {
+                second.store.closeImmediately();
+                held.close();
+            });
+        } catch (IOException | RuntimeException unreadable) {
+            second.close();
+            throw readError(fileName, unreadable);
+        }
     }
 
     @Override
@@ -354,9 +387,11 @@ final class MvStateStore implements StateStore {
         private final StateMeta pinned = meta;
         private final MVStore.TxCounter usage = store.registerVersionUsage();
         private final Map<StateTable, MVMap<String, byte[]>> versions = new EnumMap<>(StateTable.class);
+        private final Runnable afterClose;
         private boolean closed;
 
-        VersionPin() {
+        VersionPin(Runnable afterClose) {
+            this.afterClose = afterClose;
             pins++;
             long version = store.getCurrentVersion();
             for (StateTable table : StateTable.STORED) {
@@ -388,6 +423,7 @@ final class MvStateStore implements StateStore {
                 if (!store.isClosed()) {
                     store.deregisterVersionUsage(usage);
                 }
+                afterClose.run();
             }
         }
     }

@@ -62,9 +62,14 @@ final class StateFile extends RandomAccessStore {
         this.file = file;
         init(name, false);
         setSize(file.size());
-        if (size() > SMALL_BYTES_MAX) {
+        if (size() > SMALL_BYTES_MAX && !(file instanceof ReadOnlyFile)) {
             kept = largestBuffer(); // before what is read fills the heap
         }
+    }
+
+    /** For a second store on the same file. */
+    FileSystemPort.OpenFile readOnly() {
+        return new ReadOnlyFile(file);
     }
 
     @Override

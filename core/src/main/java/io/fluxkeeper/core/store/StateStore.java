@@ -54,6 +54,15 @@ public interface StateStore extends AutoCloseable {
     /** Holds the last durable version against being overwritten, until it is closed. */
     Pin pin() throws IOException;
 
+    /**
+     * Pins the rows of the last durable version, without large values, and reads them from the file rather than from any cache.
+     *
+     * @throws DamagedStateException if the file is gone, or a start would not find that version in it
+     */
+    default Pin pinOnDisk() throws IOException {
+        return pin();
+    }
+
     /** Name of the state file in the data directory. */
     String fileName();
 

@@ -36,4 +36,15 @@ public interface StateStores {
         /** Closes and deletes it. */
         void abort();
     }
+
+    /**
+     * The peer serves, so nothing has to be kept for healing any more.
+     *
+     * @param follows whether a leader has confirmed its data; a leader may have gone on without the damaged state
+     */
+    default void inService(boolean follows) throws IOException {
+        if (follows) {
+            deleteDamaged();
+        }
+    }
 }

@@ -1,15 +1,23 @@
 package io.fluxkeeper.core.tree;
 
+import io.fluxkeeper.core.protocol.StrangersText;
 import io.fluxkeeper.core.value.ValueName;
 import io.fluxkeeper.core.value.ValueSource;
+import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The data of znodes for answers to clients, wherever they are. Arrays may be filled later: see {@link ValueSource}. */
 public final class TreeValues {
-    /** Those that an operator has given up, with {@code --accept-loss}. */
+    private static final int DESCRIBED_PATHS_MAX = 20;
+    private static final int PATH_CHARACTERS_MAX = 200;
+
+    /** Those that neither this peer nor any reachable one can read. */
     private final Set<ValueName> lost = new HashSet<>();
 
     private ValueSource source = ValueSource.NONE;
@@ -20,6 +28,34 @@ public final class TreeValues {
 
     public void lose(ValueName name) {
         lost.add(name);
+    }
+
+    /** The value is readable again. */
+    public void restore(ValueName name) {
+        lost.remove(name);
+    }
+
+    /** Replaces the set of lost values. */
+    public void loseOnly(Set<ValueName> names) {
+        lost.clear();
+        lost.addAll(names);
+    }
+
+    /** Says for an operator whose data these values are. Visits the whole tree. */
+    public static String describe(ZnodeTree tree, Set<ValueName> names) {
+        List<String> paths = new ArrayList<>();
+        int count = 0;
+        String root = ZnodePath.ROOT.value();
+        for (String path = root; path != null; path = tree.next(root, path, Integer.MAX_VALUE)) {
+            ValueName name = Objects.requireNonNull(tree.get(path)).valueName();
+            if (name != null && names.contains(name) && ++count <= DESCRIBED_PATHS_MAX) {
+                paths.add(StrangersText.safe(path, PATH_CHARACTERS_MAX));
+            }
+        }
+        return paths.isEmpty()
+                ? "earlier data, which only watches and lagging peers ask for"
+                : "the data of " + String.join(", ", paths)
+                        + (count > paths.size() ? " and " + (count - paths.size()) + " more znodes" : "");
     }
 
     public boolean areLost(Znode znode) {

@@ -65,6 +65,17 @@ public final class ValueCache {
         return bytesUnderWay;
     }
 
+    /** That read has left its array unfilled, which must not be cached. */
+    public void failed(long number) {
+        underWay.values().stream()
+                .filter(read -> read.number == number)
+                .findFirst()
+                .ifPresent(read -> {
+                    underWay.remove(read.name);
+                    bytesUnderWay -= read.bytes.length;
+                });
+    }
+
     /** That read has ended, and all before it. */
     public void filled(long number) {
         for (Iterator<Read> reads = underWay.values().iterator(); reads.hasNext(); ) {

@@ -55,8 +55,8 @@ public final class NamedValues implements StateVisitor {
         return sortedSoFar();
     }
 
-    /** Likewise, of the rows that made sense. */
-    List<ValueName> sortedSoFar() {
+    /** Like {@link #sorted}, of the rows that made sense. */
+    public List<ValueName> sortedSoFar() {
         Collections.sort(names);
         int distinct = 0;
         for (int i = 0; i < names.size(); i++) {

@@ -82,23 +82,34 @@ final class Sweep implements Closeable {
             return;
         }
         BitSet here = use.file().mayHave(needed);
+        boolean saved = true;
         for (int i = here.nextSetBit(0); i >= 0; i = here.nextSetBit(i + 1)) {
-            save(needed.get(i));
+            saved &= save(needed.get(i));
         }
         writer.publish();
-        values.delete(use.file());
+        if (saved) {
+            values.delete(use.file());
+        } else {
+            going.remove(use.file());
+        }
     }
 
-    /** Copies a value, unless a file that stays has it unharmed. */
-    private void save(ValueName name) throws IOException {
+    /**
+     * Copies a value, unless a file that stays has it unharmed.
+     *
+     * @return false if it is damaged: its file stays until it has been repaired or is no longer needed
+     */
+    private boolean save(ValueName name) throws IOException {
         byte[] bytes = new byte[name.length()];
         ValueFiles.Found elsewhere = values.read(name, bytes, going);
         ValueFiles.Found best = elsewhere == ValueFiles.Found.WHOLE ? elsewhere : values.read(name, bytes);
         if (best != elsewhere) {
             writer.add(name, best == ValueFiles.Found.WHOLE ? bytes : new byte[0]);
         } else if (best == ValueFiles.Found.NOTHING && marking.isInUse(name)) {
-            throw new UnreadableValueException(name);
+            values.damage().unreadable(name);
+            return false;
         }
+        return true;
     }
 
     /** What it has read to mark. */

@@ -3,13 +3,11 @@ package io.fluxkeeper.core.valuestore;
 import io.fluxkeeper.core.value.ValueName;
 import java.io.IOException;
 
-/** A running peer has found that a value is not on its disk as it was written. It stops; its next start finds the same. */
+/** A copy of the state has failed because a value is damaged on this disk and has not been repaired yet. */
 public final class UnreadableValueException extends IOException {
     private static final long serialVersionUID = 1L;
 
     public UnreadableValueException(ValueName name) {
-        super(
-                name
-                        + " are damaged or missing on the disk; start this peer again, and it copies the state from the others");
+        super(name + " are damaged on this peer's disk and are being repaired; try again in a moment");
     }
 }

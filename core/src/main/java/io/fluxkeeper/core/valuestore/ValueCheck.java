@@ -2,20 +2,15 @@ package io.fluxkeeper.core.valuestore;
 
 import io.fluxkeeper.core.journal.ValueFiles;
 import io.fluxkeeper.core.journal.ValueWriter;
+import io.fluxkeeper.core.tree.TreeValues;
 import io.fluxkeeper.core.tree.ZnodeTree;
 import io.fluxkeeper.core.value.ValueName;
-import io.fluxkeeper.core.znode.ZnodePath;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
 /** At a start: reads every value that a state names, and keeps none. */
 public final class ValueCheck {
-    /** Paths that the operator is told. */
-    private static final int PATHS_MAX = 20;
 
     private final ValueFiles values;
     private final ZnodeTree tree;
@@ -35,6 +30,7 @@ public final class ValueCheck {
             ValueFiles.Found found = values.read(name, bytes);
             if (found == ValueFiles.Found.LOST) {
                 tree.values().lose(name);
+                values.damage().lost(name);
             } else if (found == ValueFiles.Found.NOTHING) {
                 check.unreadable.add(name);
             }
@@ -48,19 +44,12 @@ public final class ValueCheck {
 
     /** What is wrong, as a clause without a full stop. */
     public String inWords() {
-        List<String> paths = new ArrayList<>();
-        String root = ZnodePath.ROOT.value();
-        for (String path = root; path != null; path = tree.next(root, path, Integer.MAX_VALUE)) {
-            ValueName name = Objects.requireNonNull(tree.get(path)).valueName();
-            if (name != null && unreadable.contains(name)) {
-                paths.add(path);
-            }
-        }
-        String whose = paths.isEmpty()
-                ? "earlier data, which only watches ask for"
-                : "the data of " + String.join(", ", paths.subList(0, Math.min(PATHS_MAX, paths.size())))
-                        + (paths.size() > PATHS_MAX ? " and " + (paths.size() - PATHS_MAX) + " more znodes" : "");
-        return "The files values-*.log and journal-*.log are damaged or incomplete: they lack " + whose;
+        return "Data files are damaged or incomplete: they lack " + TreeValues.describe(tree, unreadable);
+    }
+
+    /** Leaves the unreadable values to be fetched from other peers. */
+    public void requestRepair() {
+        unreadable.forEach(values.damage()::unreadable);
     }
 
     /** Notes durably that what cannot be read is lost. All else stays, the znodes of those values too. */

@@ -5,6 +5,7 @@ import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.core.store.StateTable;
+import io.fluxkeeper.core.value.ValueCondition;
 import io.fluxkeeper.core.value.ValueName;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -12,22 +13,20 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A version of the state: its rows, then the values that they name. The cleaner leaves those alone meanwhile. */
 final class ValuedPin implements StateStore.Pin {
     private final StateStore.Pin rows;
     private final ValueFiles values;
-    private final Consumer<IOException> damage;
+
     private final long hold;
     private boolean released;
 
-    /** @param damage told if a value cannot be read */
-    ValuedPin(StateStore.Pin rows, ValueFiles values, Consumer<IOException> damage) {
+    ValuedPin(StateStore.Pin rows, ValueFiles values) {
         this.rows = rows;
         this.values = values;
-        this.damage = damage;
+
         this.hold = values.holds().hold(rows.meta().applied().value());
     }
 
@@ -65,6 +64,9 @@ final class ValuedPin implements StateStore.Pin {
         /** Null while there are rows. */
         private @Nullable Iterator<ValueName> left;
 
+        /** A value that awaits repair. The copy fails only at its end, so that one attempt finds all the damage. */
+        private @Nullable ValueName damaged;
+
         Chunks(int chunkBytes) {
             this.chunkBytes = chunkBytes;
             this.ofRows = rows.chunks(chunkBytes);
@@ -75,7 +77,7 @@ final class ValuedPin implements StateStore.Pin {
             if (left == null && !ofRows.hasNext()) {
                 left = named.sortedSoFar().iterator();
             }
-            return left == null || left.hasNext();
+            return left == null || left.hasNext() || damaged != null;
         }
 
         @Override
@@ -91,12 +93,15 @@ final class ValuedPin implements StateStore.Pin {
             try {
                 return nextValues(left);
             } catch (IOException unreadable) {
-                damage.accept(unreadable);
+
                 throw new UncheckedIOException(unreadable);
             }
         }
 
         private StateChunk nextValues(Iterator<ValueName> names) throws IOException {
+            if (damaged != null && !names.hasNext()) {
+                throw new UnreadableValueException(damaged);
+            }
             List<String> keys = new ArrayList<>();
             List<byte[]> read = new ArrayList<>();
             long bytes = 0;
@@ -104,8 +109,8 @@ final class ValuedPin implements StateStore.Pin {
                 ValueName name = names.next();
                 byte[] value = new byte[name.length()];
                 ValueFiles.Found found = values.read(name, value);
-                if (found == ValueFiles.Found.NOTHING) {
-                    throw new UnreadableValueException(name);
+                if (found == ValueFiles.Found.NOTHING && values.damage().unreadable(name) == ValueCondition.DAMAGED) {
+                    damaged = name;
                 }
                 keys.add(name.key());
                 read.add(found == ValueFiles.Found.WHOLE ? value : new byte[0]);

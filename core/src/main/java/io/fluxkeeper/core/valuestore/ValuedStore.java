@@ -29,9 +29,6 @@ final class ValuedStore implements StateStore {
     private long sweepAtBytes;
     private boolean folded;
 
-    /** Found by a reader of a pin, whose failures are those of a transfer. This one is the peer's. */
-    private @Nullable IOException damage;
-
     ValuedStore(StateStore rows, ValuedStores stores) {
         this.rows = rows;
         this.stores = stores;
@@ -40,9 +37,7 @@ final class ValuedStore implements StateStore {
 
     @Override
     public boolean clean(boolean anyway) throws IOException {
-        if (damage != null) {
-            throw damage;
-        }
+
         Sweep running = sweep;
         if (running == null) {
             sweep = isSweepDue(anyway) ? new Sweep(rows, stores, this::commitAgain) : null;
@@ -82,10 +77,15 @@ final class ValuedStore implements StateStore {
 
     @Override
     public Pin pin() throws IOException {
-        ValuedPin pin = new ValuedPin(rows.pin(), values, found -> damage = found);
+        ValuedPin pin = new ValuedPin(rows.pin(), values);
         pins.removeIf(ValuedPin::isReleased);
         pins.add(pin);
         return pin;
+    }
+
+    @Override
+    public Pin pinOnDisk() throws IOException {
+        return rows.pinOnDisk();
     }
 
     @Override

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class ValuedStores implements StateStores {
     final StateDirectory states;
     final ValueFiles values;
+    private volatile boolean healing;
 
     public ValuedStores(StateDirectory states, ValueFiles values) {
         this.states = states;
@@ -40,7 +41,7 @@ public final class ValuedStores implements StateStores {
 
     /** Whether all that needs values can be asked which: no state is about to be installed, and none is damaged. */
     boolean areSettled() throws IOException {
-        return states.names().size() == 1 && !states.hasDamaged();
+        return !healing && states.names().size() == 1 && !states.hasDamaged();
     }
 
     @Override
@@ -61,5 +62,16 @@ public final class ValuedStores implements StateStores {
     @Override
     public void deleteDamaged() throws IOException {
         states.deleteDamaged();
+    }
+
+    /** Stops the cleaner: this peer's state may lack znodes of whose values it has the only intact copy. */
+    public void keepAllUntilInService() {
+        healing = true;
+    }
+
+    @Override
+    public void inService(boolean follows) throws IOException {
+        healing = false;
+        states.inService(follows);
     }
 }

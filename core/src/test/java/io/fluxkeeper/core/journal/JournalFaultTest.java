@@ -303,7 +303,7 @@ class JournalFaultTest {
         assertThatThrownBy(() -> TestJournal.read(other))
                 .isInstanceOf(DataDirectoryException.class)
                 .hasMessageContaining(
-                        "lacks the journal (journal-*.log): if it has a directory of its own, set journal.directory."
+                        "lacks the journal (journal-*): if it has a directory of its own, set journal.directory."
                                 + " Only if it is lost: restore it");
     }
 

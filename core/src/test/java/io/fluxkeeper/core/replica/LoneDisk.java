@@ -136,6 +136,8 @@ final class LoneDisk {
             recovered.values().holds().entriesForgotten(forgotten.upTo());
         } else if (effect instanceof ReplicaEffect.ReadValue read) {
             unread.add(read);
+        } else if (effect instanceof ReplicaEffect.GiveUpValues lost) {
+            lost.names().forEach(recovered.values().damage()::giveUp);
         } else {
             told.add(effect);
         }

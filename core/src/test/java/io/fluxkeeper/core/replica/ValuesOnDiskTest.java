@@ -3,17 +3,25 @@ package io.fluxkeeper.core.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.consensus.DurableRecord;
+import io.fluxkeeper.core.journal.DamagedValues;
 import io.fluxkeeper.core.journal.DataDirectoryException;
 import io.fluxkeeper.core.journal.FaultyFiles;
 import io.fluxkeeper.core.journal.FileJournal;
 import io.fluxkeeper.core.journal.JournalBatch;
+import io.fluxkeeper.core.journal.JournalRecovery;
+import io.fluxkeeper.core.journal.ValueFile;
+import io.fluxkeeper.core.journal.ValueWriter;
 import io.fluxkeeper.core.protocol.ClientRequest;
+import io.fluxkeeper.core.scrub.Scrubber;
 import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.core.store.StateStores;
+import io.fluxkeeper.core.value.ValueCondition;
+import io.fluxkeeper.core.value.ValueName;
 import io.fluxkeeper.core.valuestore.UnreadableValueException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -297,12 +305,150 @@ class ValuesOnDiskTest {
     }
 
     @Test
-    void aDamagedValueIsNotHandedOnAndStopsThePeer() throws IOException {
+    void aCopyOfTheStateFailsUntilItsDamagedValuesAreRepairedOrGivenUp() throws IOException {
         flipABitOf("/kept-3");
+        flipABitOf("/kept-20");
+        DamagedValues damage = peer.recovered.values().damage();
         StateStore.Pin pin = peer.recovered.store().pin();
-
         assertThatThrownBy(() -> copyOf(pin)).hasCauseInstanceOf(UnreadableValueException.class);
-        assertThatThrownBy(() -> peer.recovered.store().clean(false)).isInstanceOf(UnreadableValueException.class);
+        assertThat(damage.count(ValueCondition.DAMAGED))
+                .as("one attempt finds both")
+                .isEqualTo(2);
+
+        damage.giveUp(nameOf("/kept-3"));
+        try (ValueWriter repair = peer.recovered.values().writer()) {
+            repair.add(nameOf("/kept-20"), written.get("/kept-20"));
+            repair.publish();
+        }
+        LoneDisk copy = copyOf(peer.recovered.store().pin());
+        assertThat(copy.ask(LoneDisk.getData("/kept-3"))).asString().contains("SYSTEM_ERROR");
+        assertThat(copy.get("/kept-20")).isEqualTo(written.get("/kept-20"));
+    }
+
+    private ValueName nameOf(String path) {
+        return peer.recovered.state().tree().get(path).valueName();
+    }
+
+    @Test
+    void theCleanerKeepsAFileWithADamagedValueAndGoesOn() throws IOException {
+        List<String> damaged = new ArrayList<>();
+        for (int i = 0; i < KEPT / 3; i++) {
+            damaged.add(filesWith(written.get("/kept-" + i)).get(0));
+            flipABitOf("/kept-" + i);
+        }
+        long before = retiredBytes();
+        files.setFreeBytes(20 * LoneDisk.SEGMENT_BYTES); // so that most files are moved
+        peer.clean();
+        assertThat(files.list()).containsAll(damaged);
+        assertThat(retiredBytes()).isLessThan(before);
+        assertThat(peer.recovered.values().damage().count(ValueCondition.DAMAGED))
+                .isPositive();
+    }
+
+    @Test
+    void theScrubberFindsDamagedValuesAndForgetsThoseThatAreOverwritten() throws IOException {
+        assertThat(scrub()).isEmpty();
+        DamagedValues damage = peer.recovered.values().damage();
+        assertThat(damage.count(ValueCondition.DAMAGED)).isZero();
+        flipABitOf("/kept-3");
+        scrub();
+        assertThat(damage.conditionOf(nameOf("/kept-3"))).isEqualTo(ValueCondition.DAMAGED);
+        overwriteAll();
+        scrub();
+        assertThat(damage.count(ValueCondition.DAMAGED)).isZero();
+    }
+
+    private List<String> scrub() throws IOException {
+        List<String> findings = new ArrayList<>();
+        Scrubber scrubber = new Scrubber(peer.recovered.values(), findings::add);
+        scrubber.findVanishedFiles();
+        do {
+            scrubber.step(peer.recovered.store());
+        } while (scrubber.isInPass());
+        return findings;
+    }
+
+    @Test
+    void theScrubberReadsTheStateFromTheDiskAndChangesNothing() throws IOException {
+        String state = peer.recovered.store().fileName();
+        byte[] before = files.bytes(state);
+        assertThat(scrub()).isEmpty();
+        assertThat(files.bytes(state)).isEqualTo(before);
+        String content = new String(before, StandardCharsets.ISO_8859_1);
+        for (int at = content.indexOf("kept-17"); at >= 0; at = content.indexOf("kept-17", at + 1)) {
+            files.flipBit(state, at + 1L, 0);
+        }
+        assertThat(scrub()).singleElement().asString().contains(state + " is damaged");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aDamagedSegmentIsReplacedByCheckpoints(boolean deleted) throws IOException {
+        peer.put("/small", new byte[] {1});
+        String segment = peer.recovered.values().segments().get(0).name();
+        if (deleted) {
+            files.delete(segment);
+        } else {
+            files.flipBit(segment, 70, 1);
+        }
+        assertThat(scrub()).singleElement().asString().contains(segment);
+        for (int i = 2; i < 5; i++) {
+            peer.put("/small", new byte[] {(byte) i});
+            peer.commit();
+        }
+        assertThat(peer.recovered.values().segments()).noneMatch(ValueFile::isDamagedSegment);
+        peer.put("/small", new byte[] {5});
+        assertThat(JournalRecovery.read(files, new PeerId(1), true, false).damageFound())
+                .isNull();
+    }
+
+    @Test
+    void damageToTheJournalCostsNothingIfTheStateHasAllOfIt() throws IOException {
+        peer.put("/small", new byte[] {1});
+        peer.commit();
+        String segment = peer.recovered.values().segments().get(0).name();
+        FaultyFiles covered = files.copy();
+        covered.flipBit(segment, 70, 1);
+        LoneDisk again = new LoneDisk(covered, false);
+        assertThat(again.recovered.log().note()).contains("the state file has all their transactions");
+        assertHas(again, written);
+
+        peer.put("/small", new byte[] {2});
+        FaultyFiles uncovered = files.copy();
+        uncovered.flipBit(segment, 70, 1);
+        assertThatThrownBy(() -> new LoneDisk(uncovered, false)).hasMessageContaining("--accept-loss");
+    }
+
+    @Test
+    void fromVersionSixOnNoFileLooksLikeALog() throws IOException {
+        int older = SemanticsVersion.DATA_SUFFIX - 1;
+        FaultyFiles disk = new FaultyFiles();
+        peer = new LoneDisk(disk, false, older, 0);
+        overwriteAll();
+        disk.die();
+        peer = new LoneDisk(disk, false);
+        assertThat(disk.list()).noneMatch(name -> name.endsWith(".dat"));
+        FaultyFiles before = disk.copy();
+
+        ClientRequest raise = new ClientRequest.ChangeSettings(Map.of(SemanticsVersion.SETTING, older + 1L));
+        peer.ask(raise);
+        assertThat(disk.list()).noneMatch(name -> name.endsWith(".log"));
+        overwriteAll();
+        assertThat(disk.list()).noneMatch(name -> name.endsWith(".log"));
+        assertHas(new LoneDisk(disk.copy(), false), written);
+
+        Map<String, byte[]> then = new TreeMap<>();
+        LoneDisk original = new LoneDisk(before.copy(), false);
+        for (String path : written.keySet()) {
+            then.put(path, original.get(path));
+        }
+        for (int seed = 1; seed < 12; seed++) {
+            LoneDisk raising = new LoneDisk(before.copy(), false);
+            raising.files.failForce(1 + seed % 2);
+            assertThatThrownBy(() -> raising.ask(raise)).isInstanceOf(IOException.class);
+            raising.files.crash(new SplittableRandom(seed));
+            assertHas(new LoneDisk(raising.files, false), then);
+        }
     }
 
     @Test

@@ -85,6 +85,11 @@ final class ObservedBroadcast implements AtomicBroadcast {
     }
 
     @Override
+    public void entryLost(Zxid zxid) {
+        observed.entryLost(zxid);
+    }
+
+    @Override
     public void leaveLargeEntriesIn(ValueSource journal) {
         observed.leaveLargeEntriesIn(journal);
     }

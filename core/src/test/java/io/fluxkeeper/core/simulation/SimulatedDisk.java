@@ -310,7 +310,7 @@ final class SimulatedDisk implements Disk {
             return states.damage(file, way, random) ? new Damage(kindOf(way), file + ": " + way) : Damage.SPARED;
         }
         String name = names.get(random.nextInt(names.size()));
-        if (losesFiles && kind == 5 && name.endsWith(".log")) {
+        if (losesFiles && kind == 5 && (name.startsWith("journal-") || name.startsWith("values-"))) {
             files.delete(name);
             files.syncDirectory();
             return new Damage(Kind.CUT, name + " is lost");

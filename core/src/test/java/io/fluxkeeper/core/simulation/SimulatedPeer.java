@@ -9,6 +9,7 @@ import io.fluxkeeper.core.consensus.Ensemble;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.PeerMessage;
+import io.fluxkeeper.core.consensus.Role;
 import io.fluxkeeper.core.journal.DataDirectoryException;
 import io.fluxkeeper.core.journal.JournalBatch;
 import io.fluxkeeper.core.replica.Replica;
@@ -22,7 +23,6 @@ import io.fluxkeeper.core.simulation.check.Violation;
 import io.fluxkeeper.core.state.PeerRecovery.Recovered;
 import io.fluxkeeper.core.state.Transaction;
 import io.fluxkeeper.core.state.TransactionCodec;
-import io.fluxkeeper.core.valuestore.UnreadableValueException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
@@ -157,6 +157,10 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         return transfers;
     }
 
+    ValueReads values() {
+        return values;
+    }
+
     /** Whether its disk lost something that is not healed yet. */
     boolean isDamaged() {
         return damaged;
@@ -165,6 +169,11 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
     /** Whether a cursor here may be waiting for changes that the store has, or for values. */
     boolean waitsForChanges() {
         return changeReads > 0 || values.areUnderWay();
+    }
+
+    /** Whether it has made durable and applied all that it has logged. */
+    boolean isQuiet() {
+        return unsynced.isEmpty() && mailbox.isEmpty() && view().lastLogged().equals(applied());
     }
 
     boolean isPaused() {
@@ -208,7 +217,7 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         }
         struck = null;
         transfers = new StateTransfers(simulation, this, random.split(), recovered);
-        values = new ValueReads(this, recovered.values(), random);
+        values = new ValueReads(simulation, this, recovered.values(), random);
         event(
                 recovered.log().last().value(),
                 () -> "starts at " + recovered.log().last() + " committed "
@@ -325,11 +334,19 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
             return;
         }
         Effect.Status status = view().status();
-        if (damaged && status.serving() && disk.membership() == Membership.FOUNDED) {
+        if (damaged && status.serving() && disk.membership() == Membership.FOUNDED && isIntact()) {
             damaged = false;
             event(7, () -> "is healed");
         }
         input(new Input.Tick());
+    }
+
+    /** Only the scrubber finds out that a lost value is no longer needed. */
+    private boolean isIntact() {
+        if (!values.areIntact()) {
+            trying(transfers::scrub);
+        }
+        return values.areIntact();
     }
 
     void input(Input input) {
@@ -418,8 +435,7 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
     private void trying(Action action) {
         try {
             action.run();
-        } catch (UnreadableValueException e) { // disks are damaged only between two processes
-            throw new Violation("values are kept", "%s: %s", id, e.getMessage());
+
         } catch (IOException e) {
             event(8, () -> "fails: " + e.getMessage());
             simulation.faults().crash(id, random.nextBoolean());
@@ -451,6 +467,10 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
             });
         } else if (effect instanceof ReplicaEffect.ReadValue read) {
             values.read(read);
+        } else if (effect instanceof ReplicaEffect.FetchValues fetch) {
+            values.fetch(fetch);
+        } else if (effect instanceof ReplicaEffect.GiveUpValues lost) {
+            values.giveUp(lost);
         } else if (effect instanceof ReplicaEffect.EntriesForgotten forgotten) {
             values.entriesForgotten(forgotten.upTo());
         } else if (effect instanceof ReplicaEffect.TrimJournal trim) {
@@ -475,6 +495,9 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
             simulation
                     .checkers()
                     .statusChanged(id, changed.status(), replica.view().lastLogged());
+            if (changed.status().serving()) {
+                transfers.inService(changed.status().role() == Role.FOLLOWING);
+            }
         } else if (effect instanceof ReplicaEffect.Synchronized how) {
             event(how.how().entryCount(), () -> how.how().toString());
         } else if (effect instanceof ReplicaEffect.Defect defect) {

@@ -84,6 +84,7 @@ final class Simulation {
     private final WrittenMembers writtenMembers;
     private final AcceptedLoss acceptedLoss;
     private final Permissions permissions;
+    private final Corruption corruption;
     private final TreeMap<PeerId, SimulatedPeer> peers = new TreeMap<>();
     private final TreeMap<PeerId, SimulatedDisk> disks = new TreeMap<>();
     private final List<SimulatedClient> clients = new ArrayList<>();
@@ -155,6 +156,7 @@ final class Simulation {
         mistakes = new Mistakes(this, seed);
         writtenMembers = new WrittenMembers(this, seed);
         acceptedLoss = new AcceptedLoss(this, seed);
+        corruption = new Corruption(this, seed);
         for (int i = 1; i <= options.peers(); i++) {
             PeerId id = new PeerId(i);
             SimulatedPeer peer = new SimulatedPeer(this, id, random.split());
@@ -244,6 +246,11 @@ final class Simulation {
                 trace.event("phase", 6, () -> "clients of a service come that was emptied, or restored from a copy");
                 survivors.comeFrom(otherHistory());
             }
+            if (large) {
+                trace.event("phase", 8, () -> "values are damaged at several peers at once");
+                corruption.run();
+                runUntilDone("after damage at several peers", List.of());
+            }
             peers.values().forEach(this::readEverything);
             checkers.ended();
             peers.values().forEach(SimulatedPeer::audit);
@@ -304,6 +311,10 @@ final class Simulation {
         tick++;
         network.tick();
         peers.values().forEach(SimulatedPeer::tick);
+        if (corruption.needsQuiet()) {
+            events.runUntil(tick * TICK);
+            return;
+        }
         if (!acceptedLoss.isParted()) {
             clients.forEach(SimulatedClient::tick);
             clientsInLine.forEach(LineClient::tick);
@@ -562,6 +573,10 @@ final class Simulation {
     /** Whether what is there without that peer decides, and will. */
     boolean canSpare(PeerId peer) {
         return mistakes.canSpare(peer) && writtenMembers.canSpare(peer);
+    }
+
+    Corruption corruption() {
+        return corruption;
     }
 
     Mistakes mistakes() {

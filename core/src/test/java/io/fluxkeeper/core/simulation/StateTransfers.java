@@ -5,6 +5,7 @@ import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.core.scrub.Scrubber;
 import io.fluxkeeper.core.state.PeerRecovery;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.store.StateChunk;
@@ -12,9 +13,13 @@ import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.core.store.StateStores;
 import io.fluxkeeper.core.store.StateTable;
+import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.valuestore.NamedValues;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -60,6 +65,41 @@ final class StateTransfers {
             committing = true;
             peer.later(1, this::commit);
         }
+    }
+
+    void inService(boolean follows) throws IOException {
+        stores.inService(follows);
+    }
+
+    /** Of the committed state. */
+    List<ValueName> namesOfZnodes() {
+        NamedValues named = new NamedValues();
+        try {
+            store.read(StateTable.ZNODES, "", Integer.MAX_VALUE).showTo(named);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return named.sortedSoFar();
+    }
+
+    /** A whole pass. */
+    void scrub() throws IOException {
+        Scrubber scrubber = new Scrubber(peer.values().files(), finding -> peer.event(12, () -> finding));
+        scrubber.findVanishedFiles();
+        do {
+            scrubber.step(store);
+        } while (scrubber.isInPass());
+    }
+
+    /** As an orderly stop does. */
+    void commitNow() throws IOException {
+        store.commit();
+        peer.disk().states().synced();
+    }
+
+    /** The last transaction in the committed state. */
+    Zxid committed() {
+        return store.meta().applied();
     }
 
     /** What a fold does to a store. */
@@ -147,8 +187,14 @@ final class StateTransfers {
             return;
         }
         StateStores.StateReceiver receiver = stores.receive();
-        for (Iterator<StateChunk> chunks = pin.chunks(CHUNK_BYTES); chunks.hasNext(); ) {
-            receiver.accept(chunks.next());
+        try {
+            for (Iterator<StateChunk> chunks = pin.chunks(CHUNK_BYTES); chunks.hasNext(); ) {
+                receiver.accept(chunks.next());
+            }
+        } catch (UncheckedIOException atTheSender) {
+            receiver.abort();
+            peer.input(new Input.StateFetchFailed(fetch.transfer(), atTheSender.getMessage()));
+            return;
         }
         StateMeta meta = pin.meta();
         String file = receiver.finish(meta);

@@ -2,53 +2,103 @@ package io.fluxkeeper.core.simulation;
 
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.journal.ValueFiles;
+import io.fluxkeeper.core.journal.ValueWriter;
+import io.fluxkeeper.core.replica.ValueReader;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
-import io.fluxkeeper.core.valuestore.UnreadableValueException;
-import java.util.ArrayDeque;
+import io.fluxkeeper.core.simulation.check.Violation;
+import io.fluxkeeper.core.value.ValueCondition;
+import io.fluxkeeper.core.value.ValueName;
+import java.io.IOException;
 import java.util.SplittableRandom;
 
-/** The reader of large values of one process: one after the other, each in its own time. */
+/** The value thread of one process: reads and repairs large values, each in its own time. */
 final class ValueReads {
-    private record Asked(ReplicaEffect.ReadValue read, long hold) {}
-
+    private final Simulation simulation;
     private final SimulatedPeer peer;
     private final ValueFiles values;
     private final SplittableRandom random;
-    private final ArrayDeque<Asked> asked = new ArrayDeque<>();
+    private final ValueReader reader;
+    private boolean scheduled;
 
-    ValueReads(SimulatedPeer peer, ValueFiles values, SplittableRandom random) {
+    ValueReads(Simulation simulation, SimulatedPeer peer, ValueFiles values, SplittableRandom random) {
+        this.simulation = simulation;
         this.peer = peer;
         this.values = values;
         this.random = random;
+        this.reader = new ValueReader(values, this::report, this::schedule);
+    }
+
+    ValueFiles files() {
+        return values;
     }
 
     boolean areUnderWay() {
-        return !asked.isEmpty();
+        return !reader.isIdle();
+    }
+
+    boolean areIntact() {
+        return values.damage().count(ValueCondition.DAMAGED) + values.damage().count(ValueCondition.LOST) == 0;
+    }
+
+    private void report(ReplicaInput input) {
+        if (input instanceof ReplicaInput.ValueChecked checked) {
+            peer.event(checked.name().zxid(), checked::toString);
+            if (checked.condition() != ValueCondition.INTACT
+                    && !peer.isDamaged()
+                    && !simulation.corruption().isUnderWay()) {
+                throw new Violation("values are kept", "%s has a sound disk and reports %s", peer.id, checked);
+            }
+        }
+        peer.take(input);
     }
 
     void read(ReplicaEffect.ReadValue read) {
-        asked.add(new Asked(read, values.holds().hold(read.name().zxid())));
-        if (asked.size() == 1) {
-            goOn();
-        }
+        reader.add(read);
+        schedule();
     }
 
     void entriesForgotten(Zxid upTo) {
         values.holds().entriesForgotten(upTo);
     }
 
-    private void goOn() {
+    private void schedule() {
+        if (scheduled || reader == null || reader.isIdle()) {
+            return;
+        }
+        scheduled = true;
         peer.later(random.nextInt(random.nextInt(100) == 0 ? 100 : 2), () -> {
-            Asked first = asked.remove();
-            if (values.read(first.read.name(), first.read.into()) != ValueFiles.Found.WHOLE) {
-                throw new UnreadableValueException(first.read.name());
-            }
-            values.holds().release(first.hold);
-            peer.take(new ReplicaInput.ValuesRead(first.read.number()));
-            if (areUnderWay()) {
-                goOn();
+            boolean hasRead = reader.readNext();
+            scheduled = false;
+            if (hasRead) {
+                schedule();
             }
         });
+    }
+
+    void fetch(ReplicaEffect.FetchValues fetch) {
+        peer.later(1 + random.nextInt(20), () -> {
+            if (simulation.network().isUp(peer.id, fetch.from(), fetch.link())
+                    && simulation.peer(fetch.from()).isUp()) {
+                copy(fetch, simulation.peer(fetch.from()).values().reader);
+            }
+            peer.take(new ReplicaInput.FetchEnded());
+        });
+    }
+
+    private void copy(ReplicaEffect.FetchValues fetch, ValueReader from) throws IOException {
+        try (ValueWriter writer = values.writer()) {
+            for (ValueName name : fetch.names()) {
+                byte[] value = from.readForPeer(name);
+                if (value != null) {
+                    writer.add(name, value);
+                }
+            }
+            writer.publish();
+        }
+    }
+
+    void giveUp(ReplicaEffect.GiveUpValues lost) {
+        peer.later(random.nextInt(2), () -> lost.names().forEach(values.damage()::giveUp));
     }
 }

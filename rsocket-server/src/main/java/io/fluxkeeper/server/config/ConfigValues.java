@@ -109,6 +109,12 @@ final class ConfigValues {
         return amount << shift;
     }
 
+    static long rate(String text) {
+        long bytes = bytes(text);
+        require(bytes >= 1 << 10);
+        return bytes;
+    }
+
     static HostPort hostPort(String text) {
         int colon = text.lastIndexOf(':');
         require(colon > 0);

@@ -10,6 +10,7 @@ import io.fluxkeeper.server.audit.AuditSettings;
 import io.fluxkeeper.server.front.AccessSettings;
 import io.fluxkeeper.server.loop.JournalThread;
 import io.fluxkeeper.server.loop.MailboxBounds;
+import io.fluxkeeper.server.loop.ScrubSchedule;
 import io.fluxkeeper.server.loop.StoreThread;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -315,7 +316,9 @@ public record ServerConfig(
                 text.get(ConfigKey.COMMIT_BYTES),
                 text.get(ConfigKey.COMMIT_INTERVAL),
                 text.get(ConfigKey.CHANGES_MAX),
-                StoreThread.Settings.DEFAULT.bytesMax());
+                StoreThread.Settings.DEFAULT.bytesMax(),
+                new ScrubSchedule.Settings(
+                        text.get(ConfigKey.SCRUB_INTERVAL), text.get(ConfigKey.SCRUB_BYTES_PER_SECOND)));
     }
 
     private static void requireFounders(PeerId id, SortedMap<PeerId, PeerAddress> ensemble, SortedSet<PeerId> found) {

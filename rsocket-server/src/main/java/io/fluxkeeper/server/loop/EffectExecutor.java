@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.loop;
 
+import io.fluxkeeper.core.consensus.Role;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import java.util.List;
 import java.util.function.Consumer;
@@ -89,6 +90,16 @@ public final class EffectExecutor implements Consumer<List<ReplicaEffect>> {
         }
 
         @Override
+        public void onFetchValues(ReplicaEffect.FetchValues effect) {
+            peers.fetchValues(effect);
+        }
+
+        @Override
+        public void onGiveUpValues(ReplicaEffect.GiveUpValues effect) {
+            values.giveUp(effect);
+        }
+
+        @Override
         public void onEntriesForgotten(ReplicaEffect.EntriesForgotten effect) {
             values.entriesForgotten(effect.upTo());
         }
@@ -127,6 +138,10 @@ public final class EffectExecutor implements Consumer<List<ReplicaEffect>> {
         @Override
         public void onStatusChanged(ReplicaEffect.StatusChanged effect) {
             listener.statusChanged(effect.status());
+            if (effect.status().serving()) {
+                boolean follows = effect.status().role() == Role.FOLLOWING;
+                store.execute((inUse, files) -> files.inService(follows));
+            }
         }
 
         @Override

@@ -19,4 +19,7 @@ public interface PeerPort {
 
     /** OfferState, ReleaseState, FetchState, DiscardState or InstallState. */
     void stateTransfer(ReplicaEffect.StateTransfer effect);
+
+    /** Fetches damaged values from a linked peer; a port without links is never asked to. */
+    default void fetchValues(ReplicaEffect.FetchValues effect) {}
 }

@@ -291,11 +291,16 @@ public final class StoreThread implements StoreTasks, PlainThread.Work {
      * @param changesMax changes that may wait to be folded; there the replica is told to hold back
      * @param bytesMax bytes of their values, likewise; the default is a share of the heap
      */
-    public record Settings(long commitBytes, Duration commitInterval, int changesMax, long bytesMax) {
+    public record Settings(
+            long commitBytes, Duration commitInterval, int changesMax, long bytesMax, ScrubSchedule.Settings scrub) {
         public static final Settings DEFAULT = new Settings(
                 MemoryBudgets.ofThisJvm().storeCommit(),
                 Duration.ofSeconds(10),
                 200_000,
                 MemoryBudgets.ofThisJvm().storeQueue());
+
+        public Settings(long commitBytes, Duration commitInterval, int changesMax, long bytesMax) {
+            this(commitBytes, commitInterval, changesMax, bytesMax, ScrubSchedule.Settings.DEFAULT);
+        }
     }
 }

@@ -1,40 +1,56 @@
 package io.fluxkeeper.server.loop;
 
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.journal.DamagedValues;
 import io.fluxkeeper.core.journal.ValueFiles;
+import io.fluxkeeper.core.journal.ValueWriter;
+import io.fluxkeeper.core.replica.ValueReader;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
-import io.fluxkeeper.core.replica.contract.ReplicaInput;
-import io.fluxkeeper.core.valuestore.UnreadableValueException;
+import io.fluxkeeper.core.value.ValueCondition;
+import io.fluxkeeper.core.value.ValueName;
 import io.micrometer.core.instrument.Timer;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/**
- * Reads large values from the disk for the replica, in the order in which it asked. One that cannot be read ends this thread,
- * and with it the peer. Its queue has no bound of its own: the replica bounds what it has under way.
- */
-public final class ValueThread implements PlainThread.Work {
-    private record Asked(ReplicaEffect.ReadValue read, long hold) {}
+/** Reads large values from the disk for the replica and for other peers, and stores repaired ones. */
+public final class ValueThread implements ValueTasks, PlainThread.Work {
+    private static final Logger LOG = LoggerFactory.getLogger(ValueThread.class);
 
     private final ValueFiles values;
-    private final Mailbox mailbox;
+    private final ValueReader reader;
     private final Timer reads;
     private final PlainThread thread;
 
-    /** Put by the replica's thread, taken by this one. */
-    private final ConcurrentLinkedQueue<Asked> queue = new ConcurrentLinkedQueue<>();
+    /** Bounded by the demand of one fetch per link, in each direction. */
+    private final ConcurrentLinkedQueue<Runnable> tasks = new ConcurrentLinkedQueue<>();
 
     public ValueThread(ValueFiles values, Mailbox mailbox, PeerMeters meters, PeerFailure failure) {
         this.values = values;
-        this.mailbox = mailbox;
         this.reads = meters.timer("fluxkeeper.values.read", "Reading a large value that was not in the cache");
         meters.gauge(
                 "fluxkeeper.values.bytes",
                 "What the files of large values take beside the journal",
                 values::retiredBytes);
+        DamagedValues damage = values.damage();
+        meters.gauge(
+                "fluxkeeper.values.damaged",
+                "Large values that are being fetched from other peers",
+                () -> damage.count(ValueCondition.DAMAGED));
+        meters.gauge(
+                "fluxkeeper.values.lost",
+                "Damaged large values that no reachable peer has",
+                () -> damage.count(ValueCondition.LOST));
+        meters.counter(
+                "fluxkeeper.values.repaired",
+                "Damaged large values that were replaced by a copy",
+                damage::repairedCount);
         thread = new PlainThread("fluxkeeper-values", this, failure);
+        reader = new ValueReader(values, mailbox::internal, thread::wake);
     }
 
     public void start() {
@@ -43,13 +59,40 @@ public final class ValueThread implements PlainThread.Work {
 
     /** Called on the replica's thread; never blocks. */
     void read(ReplicaEffect.ReadValue read) {
-        queue.add(new Asked(read, values.holds().hold(read.name().zxid())));
+        reader.add(read);
         thread.wake();
     }
 
-    /** Likewise. */
+    /** Called on the replica's thread; never blocks. */
     void entriesForgotten(Zxid upTo) {
         values.holds().entriesForgotten(upTo);
+    }
+
+    /** Called on the replica's thread; never blocks. */
+    void giveUp(ReplicaEffect.GiveUpValues lost) {
+        execute(() -> {
+            lost.names().forEach(values.damage()::giveUp);
+            LOG.error(
+                    "No reachable peer has an intact copy of {}. Start the peers that are down; otherwise set or delete"
+                            + " these znodes, or recover them from a backup",
+                    lost.description());
+        });
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        tasks.add(task);
+        thread.wake();
+    }
+
+    @Override
+    public byte @Nullable [] readForPeer(ValueName name) throws IOException {
+        return reader.readForPeer(name);
+    }
+
+    @Override
+    public ValueWriter writer() {
+        return values.writer();
     }
 
     /** What waits is not read any more. */
@@ -60,17 +103,15 @@ public final class ValueThread implements PlainThread.Work {
 
     @Override
     public long turn() throws IOException {
-        Asked asked = queue.poll();
-        if (asked == null) {
-            return PlainThread.UNTIL_WOKEN;
+        Runnable task = tasks.poll();
+        if (task != null) {
+            task.run();
         }
         long start = System.nanoTime();
-        if (values.read(asked.read.name(), asked.read.into()) != ValueFiles.Found.WHOLE) {
-            throw new UnreadableValueException(asked.read.name());
+        boolean hasRead = reader.readNext();
+        if (hasRead) {
+            reads.record(System.nanoTime() - start, TimeUnit.NANOSECONDS);
         }
-        values.holds().release(asked.hold);
-        reads.record(System.nanoTime() - start, TimeUnit.NANOSECONDS);
-        mailbox.internal(new ReplicaInput.ValuesRead(asked.read.number()));
-        return 0;
+        return hasRead || task != null ? 0 : PlainThread.UNTIL_WOKEN;
     }
 }

@@ -47,6 +47,7 @@ final class PeerLink implements LiveConnection.Listener {
             Mailbox mailbox,
             PeerLinksConfig.Bounds bounds,
             StateGiver giver,
+            ValueTransfer values,
             VersionCheck versions) {}
 
     private final Shared shared;
@@ -370,8 +371,9 @@ final class PeerLink implements LiveConnection.Listener {
             @Override
             public Flux<Payload> requestStream(Payload payload) {
                 BinaryReader request = reader(payload);
+                boolean ofValues = ValueTransfer.isRequest(payload);
                 payload.release();
-                return shared.giver.fetch(number, request);
+                return ofValues ? shared.values.send(request) : shared.giver.fetch(number, request);
             }
 
             @Override

@@ -12,6 +12,7 @@ import io.fluxkeeper.server.loop.Mailbox;
 import io.fluxkeeper.server.loop.PeerMeters;
 import io.fluxkeeper.server.loop.PeerPort;
 import io.fluxkeeper.server.loop.StoreTasks;
+import io.fluxkeeper.server.loop.ValueTasks;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -40,6 +41,7 @@ public final class PeerLinks implements PeerPort {
     private final Partners partners;
     private final PeerListener listener;
     private final StateGiver giver;
+    private final ValueTransfer values;
     private final VersionCheck versions;
     private final StateFetch.Shared fetching;
     private final Names names;
@@ -58,6 +60,7 @@ public final class PeerLinks implements PeerPort {
             PeerFrameCodec codec,
             Mailbox mailbox,
             StoreTasks storeThread,
+            ValueTasks valueThread,
             Function<Zxid, StateMachine.Loader> loaders,
             LoopResources loops,
             PeerMeters meters) {
@@ -72,8 +75,9 @@ public final class PeerLinks implements PeerPort {
                 (peer, link) -> link(peer, link) != null);
         this.fetching = new StateFetch.Shared(
                 storeThread, mailbox, loaders, config.timing().stateTransferMax());
+        this.values = new ValueTransfer(valueThread, mailbox);
         this.versions = new VersionCheck(config.self());
-        PeerLink.Shared shared = new PeerLink.Shared(codec, mailbox, config.bounds(), giver, versions);
+        PeerLink.Shared shared = new PeerLink.Shared(codec, mailbox, config.bounds(), giver, values, versions);
         this.names = Names.of(config.hosts(), loops);
         this.partners = new Partners(config, foreign, shared, loops, names, meters);
         this.listener = new PeerListener(config, foreign, partners, shared);
@@ -128,6 +132,11 @@ public final class PeerLinks implements PeerPort {
     @Override
     public void linkWith(SortedMap<PeerId, String> peers) {
         partners.set(peers);
+    }
+
+    @Override
+    public void fetchValues(ReplicaEffect.FetchValues wanted) {
+        values.fetch(wanted, link(wanted.from(), wanted.link()));
     }
 
     @Override

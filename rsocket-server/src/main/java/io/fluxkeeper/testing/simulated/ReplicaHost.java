@@ -136,6 +136,16 @@ final class ReplicaHost implements ReplicaEffect.Handler {
     }
 
     @Override
+    public void onFetchValues(ReplicaEffect.FetchValues effect) {
+        throw new IllegalStateException("Files in memory are never damaged: " + effect);
+    }
+
+    @Override
+    public void onGiveUpValues(ReplicaEffect.GiveUpValues effect) {
+        throw new IllegalStateException("Files in memory are never damaged: " + effect);
+    }
+
+    @Override
     public void onEntriesForgotten(ReplicaEffect.EntriesForgotten effect) {
         storage.entriesForgotten(effect.upTo());
     }

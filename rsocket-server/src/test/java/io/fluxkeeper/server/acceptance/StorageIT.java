@@ -7,9 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.jdi.ThreadReference;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class StorageIT extends Installation {
@@ -26,10 +28,8 @@ class StorageIT extends Installation {
                 .set("store.commitInterval", "1h")
                 .start();
 
-        assertThat(peer.data)
-                .isDirectoryContaining("glob:**/state-*.mv")
-                .isDirectoryNotContaining("glob:**/journal-*.log");
-        assertThat(journal).isDirectoryContaining("glob:**/journal-*.log");
+        assertThat(peer.data).isDirectoryContaining("glob:**/state-*.mv").isDirectoryNotContaining("glob:**/journal-*");
+        assertThat(journal).isDirectoryContaining("glob:**/journal-*");
 
         Set<Double> freeBytes = new HashSet<>();
         await().until(() -> {
@@ -50,6 +50,40 @@ class StorageIT extends Installation {
         assertThat(fluxkeeper("server", "inspect", peer.data, "--journal", journal, "--path", "/last")
                         .output())
                 .contains("/last (if it was committed)");
+    }
+
+    @Test
+    @ChecksKeys({"scrub.interval", "scrub.bytesPerSecond"})
+    void theScrubberKeepsItsPaceAndVerifyFindsDamage() throws Exception {
+        LaunchedPeer peer = peer().set("scrub.interval", "10ms")
+                .set("store.commitInterval", "50ms")
+                .start();
+        for (int i = 0; i < 4; i++) {
+            peer.api().create("/n-" + i, 300_000);
+        }
+        await().until(() -> peer.metric("fluxkeeper_scrub_bytes_total") > 4_000_000);
+        peer.stop();
+
+        peer.set("scrub.bytesPerSecond", "1KiB").start();
+        await().until(() -> peer.metric("fluxkeeper_scrub_bytes_total") > 0);
+        await().during(QUIET.multipliedBy(2)).until(() -> peer.metric("fluxkeeper_scrub_bytes_total") < 600_000);
+        assertThat(fluxkeeper("server", "verify", peer.data).output()).contains("a peer runs on");
+        peer.stop();
+
+        Result intact = fluxkeeper("server", "verify", peer.data);
+        assertThat(intact.output()).contains("journal: ok", "state: ok", "values: ok: 4 large values");
+        assertThat(intact.code()).isZero();
+        try (Stream<Path> files = Files.list(peer.data)) {
+            Path largest = files.max(
+                            Comparator.comparingLong(file -> file.toFile().length()))
+                    .orElseThrow();
+            byte[] bytes = Files.readAllBytes(largest);
+            bytes[150_000] ^= 1;
+            Files.write(largest, bytes);
+        }
+        Result damaged = fluxkeeper("server", "verify", peer.data);
+        assertThat(damaged.output()).contains("values: DAMAGED", "the data of /n-0");
+        assertThat(damaged.code()).isOne();
     }
 
     @Test

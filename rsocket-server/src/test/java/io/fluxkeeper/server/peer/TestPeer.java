@@ -5,13 +5,16 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Ensemble;
 import io.fluxkeeper.core.consensus.PeerMessage;
+import io.fluxkeeper.core.journal.ValueWriter;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.store.DamagedStateException;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateTable;
+import io.fluxkeeper.core.value.ValueName;
 import io.fluxkeeper.link.HostsFile;
 import io.fluxkeeper.server.loop.PeerMeters;
+import io.fluxkeeper.server.loop.ValueTasks;
 import io.fluxkeeper.server.tls.PeerTls;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.net.InetSocketAddress;
@@ -101,6 +104,7 @@ final class TestPeer implements AutoCloseable {
                 TestMessage.codec(),
                 mailbox,
                 stores,
+                new NoValues(),
                 lastChange -> new TestLoader(),
                 loops,
                 new PeerMeters(registry, id));
@@ -157,6 +161,24 @@ final class TestPeer implements AutoCloseable {
                 throw new DamagedStateException("the digest is another");
             }
             return new StateMachine();
+        }
+    }
+
+    /** These peers have no large values. */
+    private static final class NoValues implements ValueTasks {
+        @Override
+        public void execute(Runnable task) {
+            task.run();
+        }
+
+        @Override
+        public byte[] readForPeer(ValueName name) {
+            return null;
+        }
+
+        @Override
+        public ValueWriter writer() {
+            throw new UnsupportedOperationException("nothing is damaged here");
         }
     }
 }

@@ -14,6 +14,7 @@ import io.fluxkeeper.core.value.ValueName;
 import io.fluxkeeper.core.watch.EventBatch;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -43,6 +44,10 @@ public sealed interface ReplicaEffect {
         void onReadChanges(ReadChanges effect);
 
         void onReadValue(ReadValue effect);
+
+        void onFetchValues(FetchValues effect);
+
+        void onGiveUpValues(GiveUpValues effect);
 
         void onEntriesForgotten(EntriesForgotten effect);
 
@@ -164,12 +169,28 @@ public sealed interface ReplicaEffect {
 
     /**
      * Hold the value at once, so that the cleaner leaves it; fill the array with it, behind those asked for before; and say
-     * {@code ValuesRead}. If it cannot be read, end the peer.
+     * {@code ValuesRead}. If it is damaged, wait for its repair; if it is lost, say {@code ReadFailed}.
      */
     record ReadValue(long number, ValueName name, byte[] into) implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
             handler.onReadValue(this);
+        }
+    }
+
+    /** Ask that peer for these values, make those that it has durable, and say {@code FetchEnded} in any case. */
+    record FetchValues(PeerId from, long link, List<ValueName> names) implements ReplicaEffect {
+        @Override
+        public void handledBy(Handler handler) {
+            handler.onFetchValues(this);
+        }
+    }
+
+    /** No reachable peer has these values: reads must stop waiting for them. @param description whose data they are */
+    record GiveUpValues(Set<ValueName> names, String description) implements ReplicaEffect {
+        @Override
+        public void handledBy(Handler handler) {
+            handler.onGiveUpValues(this);
         }
     }
 

@@ -8,6 +8,8 @@ import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.WriteStamp;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.store.StateChunk;
+import io.fluxkeeper.core.value.ValueCondition;
+import io.fluxkeeper.core.value.ValueName;
 import io.fluxkeeper.core.znode.Identity;
 import java.util.HashMap;
 import java.util.List;
@@ -49,6 +51,12 @@ public sealed interface ReplicaInput {
         void onStoredAhead(StoredAhead input);
 
         void onValuesRead(ValuesRead input);
+
+        void onReadFailed(ReadFailed input);
+
+        void onValueChecked(ValueChecked input);
+
+        void onFetchEnded(FetchEnded input);
 
         void onStateFetched(StateFetched input);
 
@@ -221,6 +229,30 @@ public sealed interface ReplicaInput {
         @Override
         public void handledBy(Handler handler) {
             handler.onValuesRead(this);
+        }
+    }
+
+    /** The value of that {@code ReadValue} is lost, so its array stays empty. All reads before it have ended. */
+    record ReadFailed(long number, ValueName name) implements ReplicaInput {
+        @Override
+        public void handledBy(Handler handler) {
+            handler.onReadFailed(this);
+        }
+    }
+
+    /** A large value on this peer's disk is in that condition now. */
+    record ValueChecked(ValueName name, ValueCondition condition) implements ReplicaInput {
+        @Override
+        public void handledBy(Handler handler) {
+            handler.onValueChecked(this);
+        }
+    }
+
+    /** The {@code FetchValues} is over, and every value that it has repaired has been reported. */
+    record FetchEnded() implements ReplicaInput {
+        @Override
+        public void handledBy(Handler handler) {
+            handler.onFetchEnded(this);
         }
     }
 

@@ -6,6 +6,7 @@ import java.util.stream.Stream;
 /** Broken rules of the values that stay in the journal. */
 final class ValueMutants {
     private static final String LOST = "values are kept, durable is kept";
+    private static final String HEALS = "damage heals";
 
     static final List<Mutant> ALL = Stream.of(
                     Mutant.of(
@@ -44,6 +45,54 @@ final class ValueMutants {
                             "replica/HeldEffects",
                             "read <= filled &&",
                             ""),
+                    Mutant.of(
+                            "a damaged value is not fetched",
+                            HEALS,
+                            "replica/ValueRepair",
+                            "source.unasked.addFirst(name)",
+                            "source.unasked.size()"),
+                    Mutant.of(
+                            "a peer that returns is not asked for lost values",
+                            HEALS,
+                            "replica/ValueRepair",
+                            "source.unasked.addAll(lost);\n            sources.put(up.peer(), source);",
+                            "if (lost.isEmpty()) { sources.put(up.peer(), source); }"),
+                    Mutant.of(
+                            "a value is never given up",
+                            HEALS,
+                            "replica/ValueRepair",
+                            "!damaged.isEmpty() && hasAskedEnoughPeers()",
+                            "false"),
+                    Mutant.of(
+                            "a repaired value stays lost",
+                            HEALS,
+                            "replica/ValueRepair",
+                            "context.state.tree().values().restore(name);",
+                            ""),
+                    Mutant.of(
+                            "the answer to a failed read leaves",
+                            HEALS,
+                            "replica/Replica",
+                            "values.failed(input.number(), watches::cancel);",
+                            ""),
+                    Mutant.of(
+                            "the scrubber reports nothing",
+                            HEALS,
+                            "scrub/Scrubber",
+                            "values.damage().unreadable(name);",
+                            ""),
+                    Mutant.of(
+                            "damage behind a checkpoint costs the vote",
+                            LOST,
+                            "journal/JournalRecovery",
+                            "!recovery.restartAtCheckpoint(damage, checkpoints)",
+                            "true"),
+                    Mutant.of(
+                            "an older checkpoint excuses damage to the journal",
+                            LOST + ", defect",
+                            "state/PeerRecovery",
+                            "candidate.meta().applied().equals(applied)",
+                            "true"),
                     Mutant.of(
                             "an answer overtakes one that waits for its value",
                             "replies in order, one-shot watches",

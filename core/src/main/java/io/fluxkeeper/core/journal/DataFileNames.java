@@ -1,0 +1,18 @@
+package io.fluxkeeper.core.journal;
+
+/** The suffix of journal segments and value files. It depends on the semantics version; a reader accepts both. */
+final class DataFileNames {
+    static final String SUFFIX = ".dat";
+    static final String OLD_SUFFIX = ".log";
+
+    private DataFileNames() {}
+
+    static boolean hasSuffix(String name) {
+        return name.endsWith(SUFFIX) || name.endsWith(OLD_SUFFIX);
+    }
+
+    /** The name without its suffix, which identifies a file while it is being renamed. */
+    static String stemOf(String name) {
+        return name.substring(0, name.lastIndexOf('.'));
+    }
+}

@@ -1,0 +1,106 @@
+package io.fluxkeeper.core.scrub;
+
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.journal.DataDirectoryException;
+import io.fluxkeeper.core.journal.EnsembleFile;
+import io.fluxkeeper.core.journal.FileSystemPort;
+import io.fluxkeeper.core.journal.JournalRecovery;
+import io.fluxkeeper.core.journal.JournalSettings;
+import io.fluxkeeper.core.journal.ValueFiles;
+import io.fluxkeeper.core.session.EnsembleSettings;
+import io.fluxkeeper.core.state.StateMachine;
+import io.fluxkeeper.core.store.DamagedStateException;
+import io.fluxkeeper.core.store.OtherVersionException;
+import io.fluxkeeper.core.store.StateDirectory;
+import io.fluxkeeper.core.store.StateStore;
+import io.fluxkeeper.core.tree.ZnodeTree;
+import io.fluxkeeper.core.value.ValueCondition;
+import io.fluxkeeper.core.valuestore.NamedValues;
+import io.fluxkeeper.core.valuestore.ValueCheck;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Verifies the data directory of a stopped peer, with the checks of a start. Changes nothing. */
+public final class DirectoryCheck {
+    /** @param detail what was read, or what is wrong */
+    public record Result(String part, boolean intact, String detail) {}
+
+    private final FileSystemPort files;
+    private final StateDirectory states;
+    private final List<Result> results = new ArrayList<>();
+
+    private DirectoryCheck(FileSystemPort files, StateDirectory states) {
+        this.files = files;
+        this.states = states;
+    }
+
+    /** @throws DataDirectoryException if the directory is another peer's, of a newer version, or lacks its journal */
+    public static List<Result> run(FileSystemPort files, StateDirectory states, PeerId peer) throws IOException {
+        DirectoryCheck check = new DirectoryCheck(files, states);
+        JournalRecovery journal = JournalRecovery.read(files, peer, false, false);
+        check.journal(journal);
+        check.members();
+        for (String name : journal.stateFile().isEmpty() ? states.names() : List.of(journal.stateFile())) {
+            check.state(name, journal);
+        }
+        return check.results;
+    }
+
+    private void journal(JournalRecovery journal) {
+        String damage = journal.damageFound();
+        int count = journal.entries().size() + journal.accepted().size();
+        results.add(new Result(
+                "journal", damage == null, damage == null ? count + " transactions after " + journal.base() : damage));
+    }
+
+    private void members() throws IOException {
+        try {
+            EnsembleFile.read(files);
+        } catch (EnsembleFile.Damaged damaged) {
+            results.add(new Result("members", false, String.valueOf(damaged.getMessage())));
+        }
+    }
+
+    private void state(String name, JournalRecovery journal) throws IOException {
+        try (StateStore store = states.open(name)) {
+            Zxid applied = store.meta().applied();
+            if (applied.equals(Zxid.ZERO)) {
+                results.add(reach(name + ", empty", store, journal));
+                return;
+            }
+            StateMachine.Loader loader = StateMachine.loader(EnsembleSettings.DEFAULT);
+            NamedValues named = new NamedValues();
+            store.load((table, key, row) -> {
+                loader.accept(table, key, row);
+                named.accept(table, key, row);
+            });
+            StateMachine state = loader.finish(store.meta());
+            results.add(reach(name + ", " + state.znodeCount() + " znodes at " + applied, store, journal));
+            values(named, state.tree());
+        } catch (DamagedStateException damaged) {
+            results.add(new Result("state", false, String.valueOf(damaged.getMessage())));
+        } catch (OtherVersionException newer) {
+            throw new DataDirectoryException(
+                    "The state file " + name + " " + newer.getMessage() + ": use a newer version.");
+        }
+    }
+
+    /** An intact state is of no use without the transactions that follow it. */
+    private static Result reach(String detail, StateStore store, JournalRecovery journal) {
+        journal.reachBack(store.meta().applied(), store.meta().chain());
+        boolean gap = journal.base().isAfter(store.meta().applied());
+        return new Result("state", !gap, gap ? detail + ", but the journal begins only at " + journal.base() : detail);
+    }
+
+    private void values(NamedValues named, ZnodeTree tree) throws IOException {
+        try (ValueFiles values = ValueFiles.open(files, JournalSettings.DEFAULT)) {
+            ValueCheck check = ValueCheck.of(values, named, tree);
+            long givenUp = values.damage().count(ValueCondition.LOST);
+            String read = named.sorted().size() + " large values"
+                    + (givenUp == 0 ? "" : ", of which " + givenUp + " were given up earlier");
+            results.add(new Result("values", check.isPassed(), check.isPassed() ? read : check.inWords()));
+        }
+    }
+}

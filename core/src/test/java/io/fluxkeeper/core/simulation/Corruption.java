@@ -1,0 +1,252 @@
+package io.fluxkeeper.core.simulation;
+
+import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.consensus.Membership;
+import io.fluxkeeper.core.journal.FaultyFiles;
+import io.fluxkeeper.core.protocol.ClientRequest;
+import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.ReadStamp;
+import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.core.simulation.check.Model;
+import io.fluxkeeper.core.simulation.check.Violation;
+import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.znode.Identity;
+import io.fluxkeeper.core.znode.ZnodePath;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Damages the large values of a healed ensemble at all peers at once, leaving one intact copy of each. Without any operator, every
+ * peer must serve every value again, and keep its vote.
+ */
+final class Corruption {
+    private static final String CHECKER = "damage heals";
+    private static final int TICKS_MAX = 3_000;
+    private static final int VALUES_MAX = 12;
+
+    /** Far above those of simulated clients. */
+    private static final long FIRST_CONNECTION = 1L << 40;
+
+    private final Simulation simulation;
+    private final SplittableRandom random;
+    private final Map<String, byte[]> values = new TreeMap<>();
+    private long connection = FIRST_CONNECTION;
+    private boolean underWay;
+    private boolean quiet;
+
+    Corruption(Simulation simulation, long seed) {
+        this.simulation = simulation;
+        this.random = new SplittableRandom(~seed * 53);
+    }
+
+    boolean isUnderWay() {
+        return underWay;
+    }
+
+    /** Whether clients and operators must pause, because their checkers allow no lost value and a stop needs a checkpoint. */
+    boolean needsQuiet() {
+        return quiet;
+    }
+
+    void run() {
+        if (simulation.peers().stream()
+                .anyMatch(peer -> peer.knows() < SemanticsVersion.VALUE_REPAIR
+                        || peer.disk().membership() != Membership.FOUNDED)) {
+            return;
+        }
+        quiet = true;
+        awaitCheckpoints();
+        findValues();
+        int scenario = random.nextInt(4);
+        quiet = scenario >= 2;
+        underWay = true;
+        try {
+            switch (scenario) {
+                case 0 -> damageAllButOneCopy(); // clients' reads find it
+                case 1 -> scrubbed();
+                case 2 -> whileStopped();
+                default -> whileTheLastCopyIsDown();
+            }
+            requireHealed();
+            quiet = false;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void awaitCheckpoints() {
+        await(
+                "a quiet moment",
+                () -> simulation.peers().stream()
+                        .allMatch(peer -> checkpoint(peer)
+                                && peer.isQuiet()
+                                && peer.applied().equals(simulation.model().last())));
+    }
+
+    /** Only those that are stored by name: one that was written before that version is in its row too. */
+    private void findValues() {
+        List<ValueName> names = simulation.peers().get(0).transfers().namesOfZnodes();
+        Model model = simulation.model();
+        for (String path : model.paths()) {
+            Model.Node node = model.node(path, model.last());
+            if (node != null && node.data() != null && names.stream().anyMatch(name -> name.names(node.data()))) {
+                values.put(path, node.data());
+            }
+            if (values.size() == VALUES_MAX) {
+                return;
+            }
+        }
+    }
+
+    /** Nobody reads the values until all copies are intact again. */
+    private void scrubbed() throws IOException {
+        damageAllButOneCopy();
+        for (SimulatedPeer peer : simulation.peers()) {
+
+            peer.transfers().scrub();
+        }
+        await(
+                "the scrubbed values are repaired",
+                () -> simulation.peers().stream().allMatch(peer -> peer.values().areIntact()));
+        for (SimulatedPeer peer : simulation.peers()) {
+            String all = String.join("", filesOf(peer).values());
+            values.forEach((path, value) -> {
+                if (isCurrent(path) && !all.contains(text(value))) {
+                    throw new Violation(CHECKER, "%s has scrubbed and still lacks %s", peer.id, path);
+                }
+            });
+        }
+    }
+
+    /** The values may be in the journal, whose damage the checkpoint of an orderly stop covers. */
+    private void whileStopped() {
+
+        simulation.peers().forEach(peer -> simulation.faults().crash(peer.id, false));
+        damageAllButOneCopy();
+        simulation.faults().bringBack(); // a peer that loses its vote on a disk not known as damaged is a violation
+    }
+
+    private boolean checkpoint(SimulatedPeer peer) {
+        try {
+            peer.transfers().commitNow();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return peer.transfers().committed().equals(peer.applied());
+    }
+
+    /** All others must refuse the value alike, and have it again when that peer returns. */
+    private void whileTheLastCopyIsDown() {
+        SimulatedPeer absent = anyPeer();
+        if (values.isEmpty() || !simulation.canSpare(absent.id)) {
+            return;
+        }
+        String path = new ArrayList<>(values.keySet()).get(random.nextInt(values.size()));
+        simulation.faults().crash(absent.id, false);
+        simulation.peersUp().forEach(peer -> damage(values.get(path), peer, filesOf(peer)));
+        for (SimulatedPeer peer : simulation.peersUp()) {
+            await(peer.id + " answers for " + path, () -> {
+                ServerReply reply = get(peer, path); // the value may still be in its cache
+                return isRight(path, reply)
+                        || reply instanceof ServerReply.Refused refused && refused.code() == ErrorCode.SYSTEM_ERROR;
+            });
+        }
+        simulation.faults().bringBack();
+    }
+
+    private void damageAllButOneCopy() {
+        List<SimulatedPeer> peers = simulation.peers();
+        for (SimulatedPeer peer : peers) {
+            Map<String, String> files = filesOf(peer);
+            for (byte[] value : values.values()) {
+                if (peer != peers.get(Math.floorMod(Arrays.hashCode(value), peers.size())) && random.nextInt(4) > 0) {
+                    damage(value, peer, files);
+                }
+            }
+        }
+    }
+
+    private void damage(byte[] value, SimulatedPeer peer, Map<String, String> files) {
+        String wanted = text(value);
+        files.forEach((file, content) -> {
+            for (int at = content.indexOf(wanted); at >= 0; at = content.indexOf(wanted, at + 1)) {
+                long position = at + random.nextLong(value.length);
+                peer.event(position, () -> "'s disk: " + file + " has a bit flipped at " + position);
+                peer.disk().files().flipBit(file, position, random.nextInt(8));
+            }
+        });
+    }
+
+    private static Map<String, String> filesOf(SimulatedPeer peer) {
+        FaultyFiles files = peer.disk().files();
+        Map<String, String> contents = new TreeMap<>();
+        files.list().forEach(file -> contents.put(file, text(files.bytes(file))));
+        return contents;
+    }
+
+    private static String text(byte[] bytes) {
+        return new String(bytes, StandardCharsets.ISO_8859_1);
+    }
+
+    private void requireHealed() {
+        for (SimulatedPeer peer : simulation.peers()) {
+            values.keySet().forEach(path -> await(peer.id + " serves " + path, () -> isRight(path, get(peer, path))));
+            if (peer.disk().membership() != Membership.FOUNDED) {
+                throw new Violation(CHECKER, "%s has lost its vote", peer.id);
+            }
+        }
+    }
+
+    /** Znodes may still change or expire. */
+    private boolean isCurrent(String path) {
+        Model.Node node = simulation.model().node(path, simulation.model().last());
+        return node != null && Arrays.equals(node.data(), values.get(path));
+    }
+
+    /** Wrong data is never right, however briefly it is served. */
+    private boolean isRight(String path, ServerReply reply) {
+        if (reply instanceof ServerReply.Data data
+                && !Arrays.equals(
+                        data.data(), simulation.model().node(path, data.zxid()).data())) {
+            throw new Violation(CHECKER, "%s was served with damaged data", path);
+        }
+        return reply instanceof ServerReply.Data || !isCurrent(path);
+    }
+
+    /** @return null if the peer closes the connection instead, or is silent */
+    private ServerReply get(SimulatedPeer peer, String path) {
+        ServerReply[] reply = new ServerReply[1];
+        ClientRequest request = new ClientRequest.GetData(
+                ZnodePath.of(path), new ReadStamp(null, 0, simulation.model().last()));
+        peer.take(new ReplicaInput.Requested(
+                ++connection, (answer, applied) -> reply[0] = answer, request, new byte[0], List.of(Identity.SUPER)));
+
+        for (int i = 0; i < 20 && reply[0] == null; i++) {
+            simulation.oneTick();
+        }
+        return reply[0];
+    }
+
+    private void await(String what, BooleanSupplier condition) {
+        long deadline = simulation.tick() + TICKS_MAX;
+        while (!condition.getAsBoolean()) {
+            if (simulation.tick() > deadline) {
+                throw new Violation(CHECKER, "not within %s ticks: %s", TICKS_MAX, what);
+            }
+            simulation.oneTick();
+        }
+    }
+
+    private SimulatedPeer anyPeer() {
+        return simulation.peers().get(random.nextInt(simulation.peers().size()));
+    }
+}

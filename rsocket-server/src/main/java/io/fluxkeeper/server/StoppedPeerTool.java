@@ -1,0 +1,53 @@
+package io.fluxkeeper.server;
+
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.TerminalOutput;
+import io.fluxkeeper.core.journal.DiskFiles;
+import io.fluxkeeper.core.journal.FileSystemPort;
+import io.fluxkeeper.core.journal.JournalApart;
+import io.fluxkeeper.core.journal.JournalRecovery;
+import io.fluxkeeper.server.migration.Tool;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** A command that reads the data directory of a stopped peer, and keeps a peer from starting on it meanwhile. */
+abstract class StoppedPeerTool extends Tool {
+    private static final String LOCK = "peer.lock";
+
+    @Parameters(index = "0", paramLabel = "DIR", description = "The data directory.")
+    private Path directory = Path.of("");
+
+    @Option(names = "--journal", paramLabel = "DIR", description = "Where journal.directory is, if it is elsewhere.")
+    private @Nullable Path journalDirectory;
+
+    abstract void run(FileSystemPort files, PeerId peer, TerminalOutput out) throws IOException;
+
+    @Override
+    public final void run(TerminalOutput out) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            throw new IOException("there is no directory " + directory);
+        }
+        if (journalDirectory != null && !Files.isDirectory(journalDirectory)) {
+            throw new IOException("there is no directory " + journalDirectory);
+        }
+        DiskFiles data = new DiskFiles(directory);
+        FileSystemPort files = JournalApart.of(data, journalDirectory);
+        PeerId peer = JournalRecovery.writerOf(files);
+        if (peer == null) {
+            throw new IOException(directory + " is no data directory of a peer: it has no journal."
+                    + " If that is elsewhere, name it with --journal");
+        }
+        try (Closeable lock =
+                Files.exists(data.path(LOCK)) ? data.tryLock(LOCK) : () -> {}) { // a peer would have made it
+            if (lock == null) {
+                throw new IOException("a peer runs on " + directory + ": stop it, or copy the directory");
+            }
+            run(files, peer, out);
+        }
+    }
+}

@@ -1,0 +1,104 @@
+package io.fluxkeeper.server.loop;
+
+import io.fluxkeeper.core.journal.ValueFile;
+import io.fluxkeeper.core.journal.ValueFiles;
+import io.fluxkeeper.core.scrub.Scrubber;
+import io.fluxkeeper.core.store.StateStore;
+import io.micrometer.core.instrument.Timer;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Paces the {@link Scrubber} on the store's thread, and ends with that thread. */
+public final class ScrubSchedule {
+    private static final Logger LOG = LoggerFactory.getLogger(ScrubSchedule.class);
+
+    /** The scrubber rests for at least this many times as long as it has worked. */
+    static final int REST_PER_WORK = 100;
+
+    private static final long FILE_CHECK_NANOS = Duration.ofSeconds(5).toNanos();
+
+    /**
+     * @param interval from the start of the peer or the end of a pass to the next pass; zero for no scrubbing
+     * @param bytesPerSecond read at most
+     */
+    public record Settings(Duration interval, long bytesPerSecond) {
+        public static final Settings DEFAULT = new Settings(Duration.ofMinutes(1), 8 << 20);
+    }
+
+    private final StoreTasks store;
+    private final Scrubber scrubber;
+    private final Settings settings;
+    private final Timer steps;
+    private final LongAdder bytes = new LongAdder();
+    private final LongAdder passes = new LongAdder();
+
+    private long stepAtNanos;
+    private long fileCheckAtNanos;
+
+    /** Whether a file has vanished since the last pass began. */
+    private boolean passDue;
+
+    public ScrubSchedule(StoreTasks store, ValueFiles values, Settings settings, PeerMeters meters) {
+        this.store = store;
+        this.settings = settings;
+        this.scrubber = new Scrubber(values, finding -> LOG.error("{}", finding));
+        this.steps = meters.timer("fluxkeeper.scrub.step", "One step of the scrubber");
+        meters.counter("fluxkeeper.scrub.bytes", "Bytes that the scrubber has verified", bytes::sum);
+        meters.counter("fluxkeeper.scrub.passes", "Complete passes of the scrubber", passes::sum);
+        meters.gauge(
+                "fluxkeeper.store.damaged", "1 if the state file is damaged", () -> scrubber.isStateDamaged() ? 1 : 0);
+        meters.gauge(
+                "fluxkeeper.journal.damaged",
+                "Damaged journal segments that are not trimmed yet",
+                () -> values.segments().stream()
+                        .filter(ValueFile::isDamagedSegment)
+                        .count());
+    }
+
+    public void start() {
+        if (!settings.interval().isZero()) {
+            fileCheckAtNanos = System.nanoTime() + FILE_CHECK_NANOS;
+            stepAtNanos = System.nanoTime() + settings.interval().toNanos(); // the start has just read everything
+            scheduleTurn();
+        }
+    }
+
+    private void scheduleTurn() {
+        long now = System.nanoTime();
+        long delay = Math.min(stepAtNanos - now, fileCheckAtNanos - now);
+        CompletableFuture.delayedExecutor(delay, TimeUnit.NANOSECONDS, Runnable::run)
+                .execute(() -> store.execute((inUse, files) -> turn(inUse)));
+    }
+
+    private void turn(StateStore inUse) throws IOException {
+        long now = System.nanoTime();
+        if (now - fileCheckAtNanos >= 0) {
+            fileCheckAtNanos = now + FILE_CHECK_NANOS;
+            passDue |= scrubber.findVanishedFiles();
+        }
+        if (now - stepAtNanos >= 0 || passDue && !scrubber.isInPass()) {
+            passDue &= scrubber.isInPass();
+            step(inUse);
+        }
+        scheduleTurn();
+    }
+
+    private void step(StateStore inUse) throws IOException {
+        long start = System.nanoTime();
+        long read = scrubber.step(inUse);
+        long end = System.nanoTime();
+        steps.record(end - start, TimeUnit.NANOSECONDS);
+        bytes.add(read);
+        long rest = Math.max(REST_PER_WORK * (end - start), TimeUnit.SECONDS.toNanos(read) / settings.bytesPerSecond());
+        if (!scrubber.isInPass()) {
+            passes.increment();
+            rest = Math.max(rest, settings.interval().toNanos());
+        }
+        stepAtNanos = end + rest;
+    }
+}

@@ -1,0 +1,15 @@
+package io.fluxkeeper.server.loop;
+
+import io.fluxkeeper.core.journal.ValueWriter;
+import io.fluxkeeper.core.value.ValueName;
+import java.io.IOException;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/** The files of large values, for repairs between peers. Any thread may submit a task; only tasks may call the other methods. */
+public interface ValueTasks extends Executor {
+    /** Null if this peer has no intact copy. */
+    byte @Nullable [] readForPeer(ValueName name) throws IOException;
+
+    ValueWriter writer();
+}

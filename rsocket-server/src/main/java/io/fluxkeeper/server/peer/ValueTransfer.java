@@ -1,0 +1,186 @@
+package io.fluxkeeper.server.peer;
+
+import io.fluxkeeper.core.binary.BinaryReader;
+import io.fluxkeeper.core.binary.BinaryWriter;
+import io.fluxkeeper.core.binary.MalformedBytesException;
+import io.fluxkeeper.core.journal.ValueWriter;
+import io.fluxkeeper.core.replica.contract.ReplicaEffect;
+import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.server.loop.Mailbox;
+import io.fluxkeeper.server.loop.ValueTasks;
+import io.rsocket.Payload;
+import io.rsocket.RSocket;
+import io.rsocket.util.DefaultPayload;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
+
+/**
+ * Copies single large values between peers, as a stream beside a link's lanes. The request lists names. The response has the values
+ * that the other peer can read, in parts that each begin with the name.
+ */
+final class ValueTransfer {
+    private static final Logger LOG = LoggerFactory.getLogger(ValueTransfer.class);
+
+    /** The metadata of a request; that for a snapshot has none. */
+    private static final byte[] MARK = {'V'};
+
+    private static final int PARTS_IN_FLIGHT = 8;
+
+    /** A peer that sends nothing for so long counts as having no copy. */
+    private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
+
+    private final ValueTasks values;
+    private final Mailbox mailbox;
+
+    /** Cancelling a worker of a plain executor interrupts nobody, which a file channel would not survive. */
+    private final Scheduler valueThread;
+
+    ValueTransfer(ValueTasks values, Mailbox mailbox) {
+        this.values = values;
+        this.mailbox = mailbox;
+        this.valueThread = Schedulers.fromExecutor(values);
+    }
+
+    static boolean isRequest(Payload payload) {
+        return payload.hasMetadata() && payload.getMetadata().equals(ByteBuffer.wrap(MARK));
+    }
+
+    /** Answers another peer's request. */
+    Flux<Payload> send(BinaryReader request) {
+        return Flux.defer(() -> Flux.fromIterable(namesIn(request)))
+                .concatMap(
+                        name -> Mono.fromCallable(() -> values.readForPeer(name))
+                                .subscribeOn(valueThread)
+                                .flatMapMany(value -> parts(name, value)),
+                        0);
+    }
+
+    private static List<ValueName> namesIn(BinaryReader request) {
+        List<ValueName> names = new ArrayList<>();
+        while (request.remaining() > 0) {
+            names.add(ValueName.read(request));
+        }
+        return names;
+    }
+
+    private static Flux<Payload> parts(ValueName name, byte[] value) {
+        int size = ChunkParts.PART_BYTES_MAX;
+        return Flux.range(0, (value.length + size - 1) / size).map(part -> {
+            int length = Math.min(size, value.length - part * size);
+            BinaryWriter frame = name.writeTo(new BinaryWriter(ValueName.BYTES + length));
+            return DefaultPayload.create(
+                    frame.writeRaw(value, part * size, length).toByteArray());
+        });
+    }
+
+    /** Never blocks. @param link null if it is down */
+    void fetch(ReplicaEffect.FetchValues wanted, @Nullable PeerLink link) {
+        if (link == null) {
+            mailbox.internal(new ReplicaInput.FetchEnded());
+            return;
+        }
+        Receiver receiver = new Receiver(wanted);
+        link.onLoop(() -> request(wanted.names(), link)
+                .publishOn(valueThread, PARTS_IN_FLIGHT)
+                .doOnNext(receiver::accept)
+                .subscribe(part -> {}, receiver::end, () -> receiver.end(null)));
+    }
+
+    private static Flux<BinaryReader> request(List<ValueName> names, PeerLink link) {
+        RSocket requester = link.requester();
+        if (requester == null || link.isClosed()) {
+            return Flux.empty();
+        }
+        BinaryWriter request = new BinaryWriter(names.size() * ValueName.BYTES);
+        names.forEach(name -> name.writeTo(request));
+        return requester
+                .requestStream(DefaultPayload.create(request.toByteArray(), MARK))
+                .map(ValueTransfer::copyAndRelease)
+                .timeout(SILENCE_MAX);
+    }
+
+    private static BinaryReader copyAndRelease(Payload payload) {
+        try {
+            return PeerLink.reader(payload);
+        } finally {
+            payload.release();
+        }
+    }
+
+    /** Assembles and verifies the values of one fetch, on the value thread. */
+    private final class Receiver {
+        private final ReplicaEffect.FetchValues wanted;
+        private final ValueWriter writer = values.writer();
+        private byte[] value = {};
+        private int filled;
+        private int received;
+        private @Nullable IOException writeFailure;
+
+        Receiver(ReplicaEffect.FetchValues wanted) {
+            this.wanted = wanted;
+        }
+
+        void accept(BinaryReader part) {
+            ValueName name = ValueName.read(part);
+            if (!wanted.names().contains(name) || part.remaining() > name.length() - filled) {
+                throw new MalformedBytesException("The peer sent bytes that were not asked for");
+            }
+            byte[] bytes = part.readRaw(part.remaining());
+            value = value.length == name.length() ? value : Arrays.copyOf(value, name.length());
+            System.arraycopy(bytes, 0, value, filled, bytes.length);
+            filled += bytes.length;
+            if (filled == value.length) {
+                filled = 0;
+                store(name);
+            }
+        }
+
+        private void store(ValueName name) {
+            if (!name.names(value)) {
+                throw new MalformedBytesException("The checksum of " + name + " is wrong");
+            }
+            try {
+                if (writeFailure == null) {
+                    writer.add(name, value);
+                    received++;
+                }
+            } catch (IOException failure) {
+                writeFailure = failure;
+            }
+        }
+
+        /** Keeps the values that arrived before a failure of the stream. */
+        void end(@Nullable Throwable failure) {
+            if (failure != null) {
+                LOG.warn("Could not fetch values from peer {}: {}", wanted.from(), PeerLink.reasonOf(failure));
+            }
+            try (writer) {
+                if (writeFailure != null) {
+                    throw writeFailure;
+                }
+                writer.publish();
+                if (received > 0) {
+                    LOG.warn(
+                            "Repaired {} damaged value(s) with copies from peer {}; check this peer's disk",
+                            received,
+                            wanted.from());
+                }
+            } catch (IOException cannot) {
+                LOG.error("Could not store repaired values; check this peer's disk: {}", cannot.getMessage());
+            }
+            mailbox.internal(new ReplicaInput.FetchEnded());
+        }
+    }
+}

@@ -1,0 +1,215 @@
+package io.fluxkeeper.server.fault;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fluxkeeper.client.FluxkeeperClient;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Several peers have damaged disks at once, and repair each other. */
+@Timeout(300)
+class RepairIT {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    /** Together they fill more than a segment, so that some leave the journal. */
+    private static final int ZNODES = 40;
+
+    private static final int VALUE_BYTES = 600_000;
+
+    @TempDir
+    private Path directory;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"zab", "multi-paxos"})
+    void stoppedPeersThatAreAllDamagedKeepEverything(String consensus) throws IOException {
+        try (ProcessEnsemble ensemble = filled(consensus)) {
+            ensemble.peers.forEach(ServerProcess::terminate);
+            for (ServerProcess peer : ensemble.peers) {
+                flipAByteOf(peer.id, peer);
+                flipAByteOf(ZNODES - peer.id, peer); // this one is in the journal
+            }
+            ensemble.peers.forEach(ServerProcess::start);
+            ensemble.awaitServing();
+
+            for (ServerProcess peer : ensemble.peers) {
+                assertHasAll(peer);
+                assertThat(peer.outputSinceStart()).contains("Repaired").doesNotContain("without a vote", "by SNAP");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"zab", "multi-paxos"})
+    void aLeaderWithADamagedValueStillFillsAnEmptyFollower(String consensus) throws IOException {
+        try (ProcessEnsemble ensemble = filled(consensus, "scrub.interval: 0s")) {
+            ServerProcess leader = ensemble.awaitLeader();
+            ServerProcess follower = ensemble.peer(leader.id % 3 + 1);
+            flipAByteOf(3, leader);
+            flipAByteOf(ZNODES - 1, leader);
+            follower.kill();
+            for (Path file : filesOf(follower, "")) {
+                Files.delete(file);
+            }
+            follower.start();
+            ensemble.awaitServing();
+
+            assertHasAll(follower);
+            assertHasAll(leader);
+            assertThat(leader.outputSinceStart()).contains("Repaired");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"zab", "multi-paxos"})
+    void theScrubberRepairsWhatNobodyReadsAndALostValueReturnsWithItsLastCopy(String consensus) throws IOException {
+        try (ProcessEnsemble ensemble = filled(consensus, "scrub.interval: 200ms", "scrub.bytesPerSecond: 1GiB")) {
+            ServerProcess first = ensemble.peer(1);
+            assertThat(filesOf(first, "")).noneMatch(file -> file.toString().endsWith(".log"));
+            for (Path file : filesOf(first, "values-")) {
+                Files.delete(file);
+            }
+            await().until(() -> first.output().contains("has been deleted") && hasOnDisk(0, first));
+
+            ensemble.peer(3).terminate();
+            List<ServerProcess> running = List.of(first, ensemble.peer(2));
+            await().until(() -> hasOnDisk(7, first));
+            running.forEach(ServerProcess::pause); // or one would repair the other
+            for (ServerProcess peer : running) {
+                flipAByteOf(7, peer);
+            }
+            running.forEach(ServerProcess::goOn);
+            for (ServerProcess peer : running) {
+                await().until(() ->
+                        peer.output().contains("No reachable peer has an intact copy of the data of /n-7."));
+                ensemble.awaitServing(peer);
+                assertThatThrownBy(() -> read(7, peer)).hasMessageContaining("no reachable peer has a copy");
+                assertThat(read(8, peer)).isEqualTo(value(8));
+            }
+
+            ensemble.peer(3).start();
+            for (ServerProcess peer : running) {
+                await().ignoreExceptions().untilAsserted(() -> assertHasAll(peer));
+            }
+        }
+    }
+
+    private static ConditionFactory await() {
+        return Awaitility.await().atMost(PATIENCE.multipliedBy(2)).pollInterval(Duration.ofMillis(200));
+    }
+
+    /** Returns when the first values have left the journal of every peer. */
+    private ProcessEnsemble filled(String consensus, String... settings) throws IOException {
+        Path file = Files.writeString(
+                directory.resolve("peer.yaml"),
+                "store.commitInterval: 100ms\nreplica.valueCache: 0\n" + String.join("\n", settings));
+        ProcessEnsemble ensemble = ProcessEnsemble.of(consensus, directory, "--config", file.toString());
+        try {
+            ensemble.awaitServing();
+            FluxkeeperClient client = connect(ensemble.addresses());
+            for (int i = 0; i < ZNODES; i++) {
+                client.create("/n-" + i, value(i)).block(PATIENCE);
+            }
+            await().until(() -> {
+                client.set("/", null).block(PATIENCE);
+                return ensemble.peers.stream()
+                        .noneMatch(peer -> filesOf(peer, "values-").isEmpty());
+            });
+            client.close().block(PATIENCE);
+            for (ServerProcess peer : ensemble.peers) {
+                read(ZNODES - 1, peer);
+            }
+            return ensemble;
+        } catch (RuntimeException | AssertionError failed) {
+            ensemble.close();
+            throw failed;
+        }
+    }
+
+    private static FluxkeeperClient connect(String... addresses) {
+        return FluxkeeperClient.builder()
+                .addresses(addresses)
+                .withoutSession()
+                .requestTimeout(PATIENCE)
+                .connect()
+                .block(PATIENCE);
+    }
+
+    private static byte[] value(int number) {
+        byte[] value = new byte[VALUE_BYTES];
+        new SplittableRandom(number).nextBytes(value);
+        return value;
+    }
+
+    private static byte[] read(int number, ServerProcess peer) {
+        FluxkeeperClient client = connect(peer.clientAddress);
+        try {
+            return client.sync()
+                    .then(client.get("/n-" + number))
+                    .block(PATIENCE)
+                    .data();
+        } finally {
+            client.close().block(PATIENCE);
+        }
+    }
+
+    private static void assertHasAll(ServerProcess peer) {
+        for (int i = 0; i < ZNODES; i++) {
+            assertThat(Arrays.equals(read(i, peer), value(i)))
+                    .as("/n-%d at peer %d", i, peer.id)
+                    .isTrue();
+        }
+    }
+
+    private static List<Path> filesOf(ServerProcess peer, String prefix) {
+        try (Stream<Path> all = Files.list(peer.data())) {
+            return all.filter(file -> file.getFileName().toString().startsWith(prefix))
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static int indexOf(int number, Path file) throws IOException {
+        return new String(Files.readAllBytes(file), ISO_8859_1).indexOf(new String(value(number), 0, 64, ISO_8859_1));
+    }
+
+    private static boolean hasOnDisk(int number, ServerProcess peer) throws IOException {
+        for (Path file : filesOf(peer, "values-")) {
+            if (indexOf(number, file) >= 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static void flipAByteOf(int number, ServerProcess peer) throws IOException {
+        int copies = 0;
+        for (Path file : filesOf(peer, "")) {
+            int at = file.getFileName().toString().matches("(journal|values)-.*") ? indexOf(number, file) : -1;
+            if (at >= 0) {
+                try (RandomAccessFile opened = new RandomAccessFile(file.toFile(), "rw")) {
+                    opened.seek(at + 1_000L);
+                    opened.write(~value(number)[1_000]);
+                }
+                copies++;
+            }
+        }
+        assertThat(copies).as("copies of /n-%d at peer %d", number, peer.id).isPositive();
+    }
+}
