@@ -397,9 +397,12 @@ public final class PeerRecovery {
         }
         if (alone) {
             journal.loseVote(check.inWords()); // refuses to start unless the loss is accepted
-            check.giveUp();
         } else {
             journal.note(check.inWords() + ": fetching them from the other peers.");
+        }
+        if (alone && acceptLoss) {
+            check.giveUp();
+        } else {
             check.requestRepair();
         }
     }
