@@ -33,6 +33,9 @@ final class Corruption {
     private static final int TICKS_MAX = 3_000;
     private static final int VALUES_MAX = 12;
 
+    /** How long clients go on reading damaged values; a longer history is too much for the linearizability checker. */
+    private static final int CLIENT_TICKS = 100;
+
     /** Far above those of simulated clients. */
     private static final long FIRST_CONNECTION = 1L << 40;
 
@@ -41,7 +44,8 @@ final class Corruption {
     private final Map<String, byte[]> values = new TreeMap<>();
     private long connection = FIRST_CONNECTION;
     private boolean underWay;
-    private boolean quiet;
+    /** From this tick on, clients and operators pause. */
+    private long quietFrom = Long.MAX_VALUE;
 
     Corruption(Simulation simulation, long seed) {
         this.simulation = simulation;
@@ -54,7 +58,7 @@ final class Corruption {
 
     /** Whether clients and operators must pause, because their checkers allow no lost value and a stop needs a checkpoint. */
     boolean needsQuiet() {
-        return quiet;
+        return simulation.tick() >= quietFrom;
     }
 
     void run() {
@@ -63,11 +67,11 @@ final class Corruption {
                         || peer.disk().membership() != Membership.FOUNDED)) {
             return;
         }
-        quiet = true;
+        quietFrom = 0;
         awaitCheckpoints();
         findValues();
         int scenario = random.nextInt(4);
-        quiet = scenario >= 2;
+        quietFrom = scenario >= 2 ? 0 : simulation.tick() + CLIENT_TICKS;
         underWay = true;
         try {
             switch (scenario) {
@@ -77,7 +81,7 @@ final class Corruption {
                 default -> whileTheLastCopyIsDown();
             }
             requireHealed();
-            quiet = false;
+            quietFrom = Long.MAX_VALUE;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -114,14 +118,18 @@ final class Corruption {
 
             peer.transfers().scrub();
         }
+        requireRepairedUnread();
+    }
+
+    private void requireRepairedUnread() {
         await(
-                "the scrubbed values are repaired",
+                "the values that were found damaged are repaired",
                 () -> simulation.peers().stream().allMatch(peer -> peer.values().areIntact()));
         for (SimulatedPeer peer : simulation.peers()) {
             String all = String.join("", filesOf(peer).values());
             values.forEach((path, value) -> {
                 if (isCurrent(path) && !all.contains(text(value))) {
-                    throw new Violation(CHECKER, "%s has scrubbed and still lacks %s", peer.id, path);
+                    throw new Violation(CHECKER, "%s has not noticed that it lacks %s", peer.id, path);
                 }
             });
         }
@@ -133,6 +141,7 @@ final class Corruption {
         simulation.peers().forEach(peer -> simulation.faults().crash(peer.id, false));
         damageAllButOneCopy();
         simulation.faults().bringBack(); // a peer that loses its vote on a disk not known as damaged is a violation
+        requireRepairedUnread();
     }
 
     private boolean checkpoint(SimulatedPeer peer) {

@@ -35,7 +35,7 @@ final class ValueMutants {
                             ""),
                     Mutant.of(
                             "a start does not read the values",
-                            LOST,
+                            LOST + ", " + HEALS,
                             "valuestore/ValueCheck",
                             "check.unreadable.add(name);",
                             ""),
