@@ -57,6 +57,12 @@ public final class SemanticsVersion {
     /** From this version on, the recorded replies of all sessions together are limited. */
     public static final int REPLY_EVICTION = 6;
 
+    /** From this version on, the leader can truncate the change log to free disk space. */
+    public static final int CHANGE_LOG_TRUNCATION = 6;
+
+    /** Peers that know this version understand each other's health reports, whichever version is in force. */
+    public static final int HEALTH_REPORTS = 6;
+
     /** The setting that says which one is in force; it rises and never falls. */
     public static final String SETTING = "semanticsVersion";
 

@@ -25,6 +25,14 @@ public interface AtomicBroadcast {
      */
     boolean hasDiskRoom();
 
+    /** Whether they can at least take deletes, which may use half of the free space that other writes must leave. */
+    default boolean hasDiskReserve() {
+        return hasDiskRoom();
+    }
+
+    /** Reports whether the state store is so far behind that the replica waits for it. */
+    default void storeBehind(boolean behind) {}
+
     /**
      * Whether history has room for clients' data beside what it keeps for peers that this leader sends the state. If not,
      * they wait a while: writes at full speed would outrun the transfer. {@link #propose} would take them, too.

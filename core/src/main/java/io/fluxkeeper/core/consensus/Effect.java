@@ -152,7 +152,7 @@ public sealed interface Effect {
                     fetched.file(),
                     fetched.zxid(),
                     fetched.digest(),
-                    fetched.lineage() == Lineage.UNKNOWN);
+                    fetched.lineage() != Lineage.GOES_ON);
         }
 
         @Override
@@ -222,6 +222,7 @@ public sealed interface Effect {
      * @param link the link to the leader; 0 when this peer leads or knows none
      * @param serving the peer is part of an established quorum: a leader takes proposals, a follower forwards
      * @param note what an operator should know; null for nothing
+     * @param stalled it does not serve because its own disk hangs, so clients should not wait for an election
      */
     record Status(
             Role role,
@@ -230,5 +231,19 @@ public sealed interface Effect {
             @Nullable PeerId leader,
             long link,
             boolean serving,
-            @Nullable String note) {}
+            @Nullable String note,
+            boolean stalled) {
+
+        /** Of a peer whose disk works. */
+        public Status(
+                Role role,
+                Membership membership,
+                long epoch,
+                @Nullable PeerId leader,
+                long link,
+                boolean serving,
+                @Nullable String note) {
+            this(role, membership, epoch, leader, link, serving, note, false);
+        }
+    }
 }

@@ -38,6 +38,8 @@ public sealed interface Input {
 
         void onDiskSpace(DiskSpace disk);
 
+        void onProcessPaused(ProcessPaused paused);
+
         void onMembersWritten(MembersWritten written);
 
         void onHandOver(HandOver wish);
@@ -173,6 +175,23 @@ public sealed interface Input {
         @Override
         public void handledBy(Handler handler) {
             handler.onDiskSpace(this);
+        }
+    }
+
+    /**
+     * The host has measured for about a second how long this process was paused: stopped, throttled or collecting garbage.
+     * Measurements below {@link #NOTABLE_PERCENT} may be omitted, except for the first after a higher one.
+     *
+     * @param percent of that time
+     */
+    record ProcessPaused(int percent) implements Input {
+
+        /** Shorter pauses are normal. */
+        public static final int NOTABLE_PERCENT = 25;
+
+        @Override
+        public void handledBy(Handler handler) {
+            handler.onProcessPaused(this);
         }
     }
 

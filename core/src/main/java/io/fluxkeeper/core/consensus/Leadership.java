@@ -10,6 +10,8 @@ public interface Leadership extends PeerRole {
 
     boolean hasDiskRoom();
 
+    boolean hasDiskReserve();
+
     /** Null when there is no number left; then this peer leads no more. */
     @Nullable Zxid propose(byte[] payload);
 

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     private final LinkedPeer peer;
     private final BroadcastLog log;
+    private final PeerHealth health;
     private final Input.Handler inputs = new Inputs();
     private @Nullable R role;
     private boolean started;
@@ -23,7 +24,8 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     private Effect.@Nullable Status told;
 
     /** @param note why this peer does not serve at first */
-    protected RolePeer(LinkedPeer peer, String note) {
+    protected RolePeer(LinkedPeer peer, int diskStallTicks, String note) {
+        this.health = new PeerHealth(peer, diskStallTicks);
         this.peer = peer;
         this.log = peer.log();
         this.note = note;
@@ -89,6 +91,10 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
         note = reason;
     }
 
+    protected final PeerHealth health() {
+        return health;
+    }
+
     private @Nullable Leadership leadership() {
         return role instanceof Leadership leading ? leading : null;
     }
@@ -123,6 +129,7 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     private void linkDown(PeerId other, long link) {
         if (!ignoreStaleLink(other, link)) {
             peer.linkDown(other);
+            health.linkDown(other);
             unlinked(other);
             current().linkDown(other);
         }
@@ -151,6 +158,17 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     public final boolean hasDiskRoom() {
         Leadership leading = leadership();
         return leading == null || leading.hasDiskRoom();
+    }
+
+    @Override
+    public final boolean hasDiskReserve() {
+        Leadership leading = leadership();
+        return leading == null || leading.hasDiskReserve();
+    }
+
+    @Override
+    public final void storeBehind(boolean behind) {
+        health.storeBehind(behind);
     }
 
     @Override
@@ -185,14 +203,19 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     public final Effect.Status status() {
         R present = current();
         PeerId leader = present.leader();
+        // A leader steps down instead, and the clients of a single peer have nowhere else to go.
+        String stall = present.role() == Role.LEADING ? null : health.stallReason();
+        boolean stalled = stall != null && !peer.ensemble.others().isEmpty();
+        boolean serving = present.isServing() && !stalled;
         return new Effect.Status(
                 present.role(),
                 peer.founding.membership(),
                 epoch(),
                 leader,
                 leader == null ? 0 : peer.linkTo(leader),
-                present.isServing(),
-                present.isServing() ? null : noteOf(present));
+                serving,
+                serving ? null : stalled ? stall : noteOf(present),
+                stalled);
     }
 
     private @Nullable String noteOf(R present) {
@@ -217,7 +240,7 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
         if (!status.equals(told)) {
             told = status;
             peer.emit(new Effect.StatusChanged(status));
-            peer.servesNow(status.serving());
+            peer.servesNow(current().isServing()); // a stalled follower still has a leader
         }
     }
 
@@ -269,6 +292,7 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
         public void onTick() {
             peer.tick();
             log.retention().tick(peer.now());
+            health.tick();
             ticked();
             current().tick();
             peer.rescue();
@@ -282,6 +306,8 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
             if (received.message() instanceof Greeting greeting) {
                 peer.greeted(received.from(), greeting);
                 greeted(received.from());
+            } else if (received.message() instanceof HealthReport report) {
+                health.received(received.from(), report);
             } else {
                 received(received.from(), received.message());
             }
@@ -308,6 +334,7 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
                 linkDown(other, before);
             }
             peer.linkUp(up);
+            health.linkUp(up);
             linkedUp(other);
         }
 
@@ -351,6 +378,11 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
         @Override
         public void onDiskSpace(Input.DiskSpace disk) {
             peer.room(disk.room());
+        }
+
+        @Override
+        public void onProcessPaused(Input.ProcessPaused paused) {
+            health.paused(paused.percent());
         }
 
         @Override

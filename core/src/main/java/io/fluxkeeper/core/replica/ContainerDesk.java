@@ -47,7 +47,7 @@ final class ContainerDesk implements Desk {
             lookedAtTick = context.tick;
             lookedAt = FROM_THE_FIRST;
         }
-        if (lookedAt != null && leaderDesk.isOpen(context.state) && context.broadcast.hasDiskRoom()) {
+        if (lookedAt != null && leaderDesk.isOpen(context.state) && context.broadcast.hasDiskReserve()) {
             lookedAt = deleteSome(lookedAt);
         }
     }

@@ -33,7 +33,7 @@ final class ExpiryDesk implements Desk {
         if (context.tick < nextLookTick
                 || !context.isLeading()
                 || !leaderDesk.isOpen(context.state)
-                || !context.broadcast.hasDiskRoom()) {
+                || !context.broadcast.hasDiskReserve()) {
             return;
         }
         List<Expiry> expired = context.state.tree().expired(context.nowMillis, last, DELETIONS_PER_TICK_MAX);

@@ -44,12 +44,19 @@ final class LeaderDesk {
     private static final Refusal DISK_FULL = new Refusal(
             ErrorCode.DISK_FULL,
             0,
-            "the disk of the leader, or of so many followers that no quorum is left, is at its floor of free space; free"
-                    + " some and try again");
+            "Free disk space is below journal.freeBytesMin on the leader or on too many followers. Delete znodes or free disk"
+                    + " space, and try again");
+
+    private static final Refusal RESERVE_USED_UP = new Refusal(
+            ErrorCode.DISK_FULL,
+            0,
+            "Free disk space is below half of journal.freeBytesMin on the leader or on too many followers, which leaves no room"
+                    + " even for deletes. Free disk space or lower journal.freeBytesMin, and try again");
 
     private final AtomicBroadcast broadcast;
     private final TreeSizeLimit treeLimit;
     private final VersionDesk versions;
+    private final DiskReserve reserve = new DiskReserve();
     private final Map<SessionId, UnderWay> underWay = new HashMap<>();
     private Zxid openAfter = Zxid.ZERO;
     private boolean open;
@@ -73,6 +80,10 @@ final class LeaderDesk {
 
     void close() {
         open = false;
+    }
+
+    void tick() {
+        reserve.tick();
     }
 
     void storeBehind(boolean behind) {
@@ -109,7 +120,12 @@ final class LeaderDesk {
             return TRANSFER;
         }
         if (!broadcast.hasDiskRoom()) {
-            return DISK_FULL;
+            if (!broadcast.hasDiskReserve()) {
+                return RESERVE_USED_UP;
+            }
+            if (!reserve.admit(draft)) {
+                return DISK_FULL;
+            }
         }
         Refusal notKnownToAll = versions.whyNotPropose(draft);
         if (notKnownToAll != null) {

@@ -67,9 +67,14 @@ final class ReplicaContext {
         return !status.serving() && config.ensemble().isSelfRemoved();
     }
 
+    /** Whether waiting for an election is pointless, so that clients must go to another peer at once. */
+    boolean sendsClientsAway() {
+        return status.stalled() || hasLeft();
+    }
+
     /** How long a client's request waits for a leader before the client is sent elsewhere. */
     int leaderWaitTicks() {
-        return hasLeft() ? 0 : config.bounds().readWaitTicks();
+        return sendsClientsAway() ? 0 : config.bounds().readWaitTicks();
     }
 
     /** Local reads are answered while serving, and for a while after. */

@@ -360,19 +360,20 @@ final class WriteDesk implements Desk {
                 s -> !s.wasEverHandedIn() && s.takenAtTick <= before,
                 ErrorCode.NOT_SERVING,
                 "this peer is not part of a quorum now; nothing was applied, try another peer");
-        if (context.hasLeft() && sentAwayFor != context.notServingSinceTick) {
+        if (context.sendsClientsAway() && sentAwayFor != context.notServingSinceTick) {
             sentAwayFor = context.notServingSinceTick;
             sendAway();
         }
     }
 
-    /** A peer that has left never learns what became of the writes that it handed in: their clients ask another one. */
+    /** A removed or stalled peer does not learn the outcome of the writes that it submitted: their clients must ask another peer. */
     private void sendAway() {
+        String reason = context.hasLeft() ? "this peer is no member any more" : StallEvictor.REASON;
         submissions.all().stream()
                 .map(submission -> submission.connection)
                 .distinct()
                 .toList()
-                .forEach(connection -> context.output.closeConnection(connection, "this peer is no member any more"));
+                .forEach(connection -> context.output.closeConnection(connection, reason));
     }
 
     /** This peer stops: what no leader was given goes elsewhere. */

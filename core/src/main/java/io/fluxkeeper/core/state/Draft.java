@@ -29,6 +29,11 @@ public final class Draft {
         return TransactionCodec.isWrite(bytes);
     }
 
+    /** The size of the encoded transaction in bytes. */
+    public int length() {
+        return bytes.length;
+    }
+
     /** See {@link TransactionCodec#isNew}. */
     public boolean isNew() {
         return TransactionCodec.isNew(bytes);

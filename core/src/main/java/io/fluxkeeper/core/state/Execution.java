@@ -142,6 +142,9 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
         if (outcome.settings != null) {
             change(outcome.settings);
         }
+        if (transaction.body() instanceof Transaction.TruncateChangeLog) {
+            log.truncate(rows);
+        }
         sessions.evictReplies(rows);
         SessionId attached = outcome.session == null ? null : outcome.session.id();
         String denied = outcome.plan == null ? null : outcome.plan.denied();
@@ -310,6 +313,11 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
         return refused != null
                 ? Outcome.answer(refused)
                 : new Outcome(new ServerReply.Deleted(zxid), plan, null, null, null, null, null);
+    }
+
+    @Override
+    public Outcome onTruncateChangeLog(Transaction.TruncateChangeLog truncate) {
+        return Outcome.answer(new ServerReply.Synced(zxid));
     }
 
     @Override

@@ -77,6 +77,8 @@ public record Transaction(long timeMillis, Origin origin, Body body) {
 
         R onDeleteExpired(DeleteExpired body);
 
+        R onTruncateChangeLog(TruncateChangeLog body);
+
         R onRefusedWrite(RefusedWrite body);
 
         R onChangeSettings(ChangeSettings body);
@@ -205,6 +207,17 @@ public record Transaction(long timeMillis, Origin origin, Body body) {
         @Override
         public <R> R handledBy(Handler<R> handler) {
             return handler.onDeleteExpired(this);
+        }
+    }
+
+    /**
+     * By the leader, when disks are full: drops all but the newest changes from the change log. From
+     * {@link SemanticsVersion#CHANGE_LOG_TRUNCATION} on.
+     */
+    public record TruncateChangeLog() implements Body {
+        @Override
+        public <R> R handledBy(Handler<R> handler) {
+            return handler.onTruncateChangeLog(this);
         }
     }
 

@@ -24,6 +24,7 @@ import io.fluxkeeper.core.state.Transaction.ExpireSession;
 import io.fluxkeeper.core.state.Transaction.OpenSession;
 import io.fluxkeeper.core.state.Transaction.Origin;
 import io.fluxkeeper.core.state.Transaction.RefusedWrite;
+import io.fluxkeeper.core.state.Transaction.TruncateChangeLog;
 import io.fluxkeeper.core.state.Transaction.When;
 import io.fluxkeeper.core.state.Transaction.Write;
 import io.fluxkeeper.core.znode.AclCodec;
@@ -51,6 +52,7 @@ public final class TransactionCodec {
     private static final int DELETE_CONTAINER = 8;
     private static final int DELETE_EXPIRED = 11;
     private static final int WHEN = 12;
+    private static final int TRUNCATE_CHANGE_LOG = 13;
 
     /** Of a name and a value. */
     private static final int CHANGE_BYTES_MIN = Integer.BYTES + Long.BYTES;
@@ -98,6 +100,8 @@ public final class TransactionCodec {
             return SemanticsVersion.TTL;
         } else if (body instanceof When) {
             return SemanticsVersion.CONDITIONS;
+        } else if (body instanceof TruncateChangeLog) {
+            return SemanticsVersion.CHANGE_LOG_TRUNCATION;
         }
         return body instanceof ChangeSettings change ? change.semanticsVersion() : SemanticsVersion.known();
     }
@@ -164,6 +168,8 @@ public final class TransactionCodec {
             return REFUSED_WRITE;
         } else if (body instanceof When) {
             return WHEN;
+        } else if (body instanceof TruncateChangeLog) {
+            return TRUNCATE_CHANGE_LOG;
         }
         throw new IllegalArgumentException("no bytes for " + body);
     }
@@ -201,7 +207,7 @@ public final class TransactionCodec {
             out.writeString(delete.path().value()).writeLong(delete.atMillis());
         } else if (body instanceof DeleteContainer delete) {
             out.writeString(delete.path().value()).writeLong(delete.pzxid().value());
-        } else {
+        } else if (!(body instanceof TruncateChangeLog)) {
             throw new IllegalArgumentException("no bytes for " + body);
         }
     }
@@ -232,6 +238,7 @@ public final class TransactionCodec {
             case CHANGE_SETTINGS -> new ChangeSettings(readChanges(in));
             case DELETE_EXPIRED -> new DeleteExpired(new ZnodePath(in.readString()), in.readLong());
             case DELETE_CONTAINER -> new DeleteContainer(new ZnodePath(in.readString()), new Zxid(in.readLong()));
+            case TRUNCATE_CHANGE_LOG -> new TruncateChangeLog();
             default -> throw new UnknownFormatException("transaction kind " + kind + " is unknown");
         };
     }

@@ -24,6 +24,12 @@ final class SweepChoice {
     /** Fuller files are never moved. */
     private static final double FULL_MAX = 0.75;
 
+    /** With room for fewer files than this, space counts for more than the cost of copying, and the next two limits apply. */
+    private static final int SCARCE_FILES = 32;
+
+    private static final int SCARCE_FREE_SHARE = 16;
+    private static final double SCARCE_FULL_MAX = 0.9375;
+
     /** A file counts as this part of a whole one at least, so that small ones do not pile up. */
     private static final int SMALL_SHARE = 16;
 
@@ -44,11 +50,15 @@ final class SweepChoice {
                 .toList();
         long neededBytes = uses.stream().mapToLong(Use::needed).sum();
         long waste = uses.stream().mapToLong(Use::bytes).sum() - neededBytes;
+        long free = values.freeBytes();
+        boolean scarce = free < SCARCE_FILES * values.fileBytes();
+        double fullMax = scarce ? SCARCE_FULL_MAX : FULL_MAX;
         long wasteMax = Math.min(
-                SLACK_FILES * values.fileBytes() + WASTE_A_BYTE * neededBytes, values.freeBytes() / FREE_SHARE);
+                SLACK_FILES * values.fileBytes() + WASTE_A_BYTE * neededBytes,
+                free / (scarce ? SCARCE_FREE_SHARE : FREE_SHARE));
         List<Use> chosen = new ArrayList<>();
         for (Use use : uses) {
-            if (use.needed == 0 || waste > wasteMax && use.fullness() <= FULL_MAX) {
+            if (use.needed == 0 || waste > wasteMax && use.fullness() <= fullMax) {
                 chosen.add(use);
                 waste -= use.bytes - use.needed;
             }

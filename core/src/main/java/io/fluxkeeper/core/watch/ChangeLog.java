@@ -31,6 +31,9 @@ public final class ChangeLog {
     /** Bytes of blocks that a loaded log keeps; {@link #committed} says later what may stay. */
     private static final long LOADED_BYTES_KEPT = 4 << 20;
 
+    /** {@link #truncate} keeps this fraction of the usual size: 1 MiB by default, so that open watches do not fall behind. */
+    private static final int TRUNCATED_DIVISOR = 128;
+
     /** By first transaction. */
     private final TreeMap<Zxid, ChangeBlock> blocks = new TreeMap<>();
 
@@ -134,7 +137,16 @@ public final class ChangeLog {
         historyOfBlock = says ? said : History.after(historyOfBlock, zxid, changes);
         added(block, changes.size(), block.weight() - before);
         sink.blockGrew(block, from, ofTransaction);
-        while ((count > countMax || bytes > bytesMax) && blocks.size() > 1) {
+        evict(bytesMax, sink);
+    }
+
+    /** Drops all but the newest changes, which releases the large values that the others name. */
+    public void truncate(Sink sink) {
+        evict(bytesMax / TRUNCATED_DIVISOR, sink);
+    }
+
+    private void evict(long bytesKept, Sink sink) {
+        while ((count > countMax || bytes > bytesKept) && blocks.size() > 1) {
             ChangeBlock left = blocks.pollFirstEntry().getValue();
             count -= left.count();
             bytes -= left.weight();

@@ -65,6 +65,16 @@ final class ObservedBroadcast implements AtomicBroadcast {
     }
 
     @Override
+    public boolean hasDiskReserve() {
+        return observed.hasDiskReserve();
+    }
+
+    @Override
+    public void storeBehind(boolean behind) {
+        observed.storeBehind(behind);
+    }
+
+    @Override
     public boolean hasTransferRoom() {
         return observed.hasTransferRoom();
     }

@@ -71,6 +71,7 @@ class TransactionCodecTest {
                         new Transaction.RefusedWrite(STAMP, 7, ErrorCode.INVALID_ACL, "/ü", "no such scheme"),
                         new Transaction.DeleteContainer(ZnodePath.of("/ü/a"), Zxid.of(3, 4)),
                         new Transaction.DeleteExpired(ZnodePath.of("/ü/a"), 1_234_567_890_123L),
+                        new Transaction.TruncateChangeLog(),
                         new Transaction.ChangeSettings(new TreeMap<>(Map.of("ü", Long.MIN_VALUE, "b", 2L))))
                 .map(body -> new Transaction(
                         1_700_000_000_123L, new Transaction.Origin(new PeerId(255), Long.MAX_VALUE, 1), body))

@@ -61,7 +61,10 @@ public final class JournalThread implements PlainThread.Work {
     private volatile @Nullable Zxid divergedAt;
 
     private boolean failed;
-    private DiskRoom room = DiskRoom.PLENTY;
+
+    /** Written by this thread, read by any. */
+    private volatile DiskRoom room = DiskRoom.PLENTY;
+
     private boolean idleDue = true;
     private long idleAtNanos;
     private long spaceCheckAtNanos = System.nanoTime();
@@ -217,6 +220,11 @@ public final class JournalThread implements PlainThread.Work {
         return ensembleId;
     }
 
+    /** Whether free space is below {@code journal.freeBytesMin}. */
+    public boolean isDiskLow() {
+        return room != DiskRoom.PLENTY;
+    }
+
     private void checkSpace() throws IOException {
         long free = journal.freeBytes();
         freeBytes.set(free);
@@ -232,7 +240,7 @@ public final class JournalThread implements PlainThread.Work {
             case LOW ->
                 LOG.warn(
                         "{} bytes are free in the data directory, less than journal.freeBytesMin ({}): this peer accepts no"
-                                + " writes until there is a quarter more than that",
+                                + " writes except deletes until there is a quarter more than that",
                         free,
                         floor);
             case NONE ->

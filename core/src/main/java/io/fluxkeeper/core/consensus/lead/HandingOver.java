@@ -7,7 +7,7 @@ import io.fluxkeeper.core.consensus.LinkedPeer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An end of leadership in order, when the peer stops or its disk is full: no proposals; one follower with everything, which
+ * An end of leadership in order, when the peer stops, is slow or has a full disk: no proposals; one follower with everything, which
  * is asked to take over; step down.
  *
  * @param <F> the algorithm's followers
@@ -23,6 +23,9 @@ final class HandingOver<F extends Follower> {
     private long since = -1;
 
     private @Nullable PeerId to;
+
+    /** For the operator; empty if the operator asked for the hand-over. */
+    private String cause = "";
 
     HandingOver(LinkedPeer peer, LeaderRole<F> leading, int ticksMax) {
         this.peer = peer;
@@ -40,10 +43,15 @@ final class HandingOver<F extends Follower> {
 
     /** @param named who is to lead; null for any */
     void begin(@Nullable PeerId named) {
+        begin(named, "");
+    }
+
+    void begin(@Nullable PeerId named, String why) {
         if (isUnderWay()) {
             return;
         }
         to = named;
+        cause = why;
         since = peer.now();
         if (peer.ensemble.others().isEmpty()) {
             end(); // there is nobody to wait for
@@ -53,11 +61,12 @@ final class HandingOver<F extends Follower> {
     void endOfDrain() {
         F successor = isUnderWay() ? successor() : null;
         if (successor != null) {
-            leading.handOverTo(successor);
+            String note = "asked peer " + successor.id() + " to take over";
+            leading.handOverTo(successor, cause.isEmpty() ? note : note + ", because " + cause);
         }
     }
 
-    /** Of those that hold and know all: with room if there is one; the highest id, which wins of equals. */
+    /** Of those that hold and know all: with room and not slow, if there is one; the highest id, which wins of equals. */
     private @Nullable F successor() {
         Zxid last = peer.log().last();
         F found = null;
@@ -68,11 +77,15 @@ final class HandingOver<F extends Follower> {
                     && follower.isServing()
                     && follower.acked().equals(last)
                     && leading.isToldOf(follower, last)
-                    && (found == null || found.isDiskLow() || !follower.isDiskLow())) {
+                    && (found == null || rank(follower) >= rank(found))) {
                 found = follower;
             }
         }
         return found;
+    }
+
+    private int rank(F follower) {
+        return (follower.isDiskLow() ? 0 : 2) + (leading.isSlow(follower) ? 0 : 1);
     }
 
     private boolean isWanted(F follower) {

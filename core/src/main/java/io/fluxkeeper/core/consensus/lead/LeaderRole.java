@@ -5,10 +5,12 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.AtomicBroadcast.Availability;
 import io.fluxkeeper.core.consensus.Leadership;
 import io.fluxkeeper.core.consensus.LinkedPeer;
+import io.fluxkeeper.core.consensus.PeerHealth;
 import io.fluxkeeper.core.consensus.Quorum;
 import io.fluxkeeper.core.consensus.Role;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -27,14 +29,18 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
     private final QuorumPings pings;
     private final HandingOver<F> handingOver;
     private final MembersChange members;
+    private final PeerHealth health;
+    private final SlowDiskDetector slowDisk;
     private boolean left;
 
-    protected LeaderRole(LinkedPeer peer, LeaderTiming timing) {
+    protected LeaderRole(LinkedPeer peer, PeerHealth health, LeaderTiming timing) {
+        this.health = health;
         this.peer = peer;
         this.timing = timing;
         pings = new QuorumPings(peer, this, timing.pingTicks());
         handingOver = new HandingOver<>(peer, this, timing.handOverTicksMax());
         members = new MembersChange(peer, this);
+        slowDisk = new SlowDiskDetector(timing.diskStallTicks());
     }
 
     // ---- what the algorithm adds
@@ -58,8 +64,8 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
     /** Whether that follower was told that everything up to {@code last} is committed. */
     protected abstract boolean isToldOf(F follower, Zxid last);
 
-    /** Asks it to take over, and steps down. */
-    protected abstract void handOverTo(F successor);
+    /** Asks it to take over, and steps down. @param note for the operator */
+    protected abstract void handOverTo(F successor, String note);
 
     /** Sends it whatever there is to send. It may be dropped for that. */
     protected abstract void sendTo(F follower);
@@ -256,6 +262,11 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
         return true;
     }
 
+    @Override
+    public final boolean hasDiskReserve() {
+        return !health.isDiskFull() && isQuorum(each -> !health.of(each.id()).diskFull());
+    }
+
     /** Whether they are a quorum with room, without this peer. */
     private boolean othersHaveRoom() {
         return quorumHighest(each -> each.isServing() && !each.isDiskLow() ? 1 : 0, 0) == 1;
@@ -320,6 +331,33 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
         if (isServing() && peer.isDiskLow() && othersHaveRoom()) {
             handingOver.begin(null);
         }
+        if (isServing() && !handingOver.isUnderWay()) {
+            handOverIfSlow();
+        }
+    }
+
+    private void handOverIfSlow() {
+        // Without a quorum of followers, a successor would have to wait for this peer all the same.
+        long acked = quorumHighest(each -> each.isServing() ? each.acked().value() : Quorum.NONE, Quorum.NONE);
+        slowDisk.tick(peer.log().last(), peer.log().heldDurably(), acked);
+        if (acked < 0 || !slowDisk.isSlow() && !health.isStarved()) {
+            return;
+        }
+        F successor = followers.values().stream()
+                .filter(each -> !isSlow(each) && Successors.whyNot(each.id(), peer, followers) == null)
+                .max(Comparator.comparing((F each) -> each.acked()).thenComparing(Follower::id))
+                .orElse(null);
+        if (successor != null) {
+            String cause = slowDisk.isSlow()
+                    ? "this peer's disk is much slower than the followers' disks. Check the disk"
+                    : "this process is paused most of the time. Check its CPU limit, swapping and garbage collection";
+            health.demoted();
+            handingOver.begin(successor.id(), cause);
+        }
+    }
+
+    final boolean isSlow(F follower) {
+        return health.of(follower.id()).slow();
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.AcceptedTail;
+import io.fluxkeeper.core.consensus.PeerHealth;
 import io.fluxkeeper.core.consensus.lead.LeaderRole;
 import org.jspecify.annotations.Nullable;
 
@@ -22,8 +23,8 @@ final class Leading extends LeaderRole<PaxosFollower> implements PaxosRole {
 
     private boolean serving;
 
-    Leading(PaxosPeer peer, Acceptor acceptor, Ballot ballot) {
-        super(peer, peer.timing.ofLeader());
+    Leading(PaxosPeer peer, PeerHealth health, Acceptor acceptor, Ballot ballot) {
+        super(peer, health, peer.timing.ofLeader());
         this.peer = peer;
         this.acceptor = acceptor;
         this.ballot = ballot;
@@ -196,10 +197,9 @@ final class Leading extends LeaderRole<PaxosFollower> implements PaxosRole {
     }
 
     @Override
-    protected void handOverTo(PaxosFollower successor) {
+    protected void handOverTo(PaxosFollower successor, String note) {
         peer.send(successor.id(), new PaxosMessage.TakeOver(successor.bond));
-        peer.lookAfter(
-                2L * peer.timing.electionTicks() + peer.later(), "asked peer " + successor.id() + " to take over");
+        peer.lookAfter(2L * peer.timing.electionTicks() + peer.later(), note);
     }
 
     @Override

@@ -17,6 +17,9 @@ import java.util.random.RandomGenerator;
 
 /** One peer of a Multi-Paxos ensemble. Its acceptor and its learner are the same in every role. */
 public final class MultiPaxos extends RolePeer<PaxosRole> {
+    /** A slow peer waits this many {@code electionTicks} longer before it stands, so that another peer wins. */
+    private static final int SLOW_PEER_DELAY = 4;
+
     private final PaxosPeer peer;
     private final Acceptor acceptor;
     private final Learner learner;
@@ -51,7 +54,7 @@ public final class MultiPaxos extends RolePeer<PaxosRole> {
     }
 
     private MultiPaxos(PaxosPeer peer, String note) {
-        super(peer, note);
+        super(peer, peer.timing.diskStallTicks(), note);
         this.peer = peer;
         acceptor = new Acceptor(peer);
         learner = new Learner(peer);
@@ -189,7 +192,8 @@ public final class MultiPaxos extends RolePeer<PaxosRole> {
         @Override
         public void look(String reason, long patience) {
             note(reason);
-            become(new Looking(peer, patience));
+            long delay = health().isSlow() ? (long) SLOW_PEER_DELAY * peer.timing.electionTicks() : 0;
+            become(new Looking(peer, patience + delay));
         }
 
         @Override
@@ -202,7 +206,7 @@ public final class MultiPaxos extends RolePeer<PaxosRole> {
 
         @Override
         public void lead(Ballot ballot) {
-            become(new Leading(peer, acceptor, ballot));
+            become(new Leading(peer, health(), acceptor, ballot));
         }
 
         @Override

@@ -8,6 +8,7 @@ import io.fluxkeeper.core.binary.MalformedBytesException;
 import io.fluxkeeper.core.consensus.DurableRecord;
 import io.fluxkeeper.core.consensus.EntryCodec;
 import io.fluxkeeper.core.consensus.Greeting;
+import io.fluxkeeper.core.consensus.HealthReport;
 import io.fluxkeeper.core.consensus.Introduction;
 import io.fluxkeeper.core.consensus.PeerMessage;
 import io.fluxkeeper.core.consensus.PeerMessageCodec;
@@ -34,6 +35,7 @@ public final class PaxosCodec implements PeerMessageCodec {
     private static final int ADMIT = 143;
     private static final int TAKE_OVER = 144;
     private static final int GREETING = 145;
+    private static final int HEALTH_REPORT = 170;
 
     private static final int VOTE_BYTES_MIN = 20;
     private static final int PAYLOAD_BYTES_MIN = 4;
@@ -54,6 +56,10 @@ public final class PaxosCodec implements PeerMessageCodec {
             introduction.writeTo(out.writeByte(INTRODUCTION));
             return true;
         }
+        if (message instanceof HealthReport report) {
+            report.writeTo(out.writeByte(HEALTH_REPORT));
+            return true;
+        }
         if (message instanceof Greeting greeting) {
             greeting.writeTo(out.writeByte(GREETING));
             return true;
@@ -66,6 +72,7 @@ public final class PaxosCodec implements PeerMessageCodec {
         return switch (tag) {
             case INTRODUCTION -> Introduction.readFrom(in);
             case GREETING -> Greeting.readFrom(in);
+            case HEALTH_REPORT -> HealthReport.readFrom(in);
             case PROBE -> new PaxosMessage.Probe(in.readLong(), readZxid(in));
             case PROBE_ANSWER -> new PaxosMessage.ProbeAnswer(in.readLong(), in.readBoolean(), readBallot(in));
             case PREPARE -> new PaxosMessage.Prepare(readBallot(in), readZxid(in), in.readBoolean());

@@ -3,6 +3,7 @@ package io.fluxkeeper.core.consensus.zab;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Input;
+import io.fluxkeeper.core.consensus.PeerHealth;
 import io.fluxkeeper.core.consensus.Role;
 import io.fluxkeeper.core.consensus.lead.LeaderRole;
 import io.fluxkeeper.core.consensus.zab.ZabFollower.Phase;
@@ -24,8 +25,8 @@ final class Leading extends LeaderRole<ZabFollower> implements ZabRole {
     private long progressAt;
 
     /** @param waiting followers that elected this peer before it knew */
-    Leading(ZabPeer peer, Map<PeerId, ZabMessage.FollowerInfo> waiting) {
-        super(peer, peer.timing.ofLeader());
+    Leading(ZabPeer peer, PeerHealth health, Map<PeerId, ZabMessage.FollowerInfo> waiting) {
+        super(peer, health, peer.timing.ofLeader());
         this.peer = peer;
         this.waiting = new TreeMap<>(waiting);
         this.electedRound = peer.round;
@@ -214,9 +215,9 @@ final class Leading extends LeaderRole<ZabFollower> implements ZabRole {
     }
 
     @Override
-    protected void handOverTo(ZabFollower successor) {
+    protected void handOverTo(ZabFollower successor, String note) {
         peer.sendNow(successor.id(), new ZabMessage.TakeOver(bondOf(successor)));
-        peer.lookAndFavour(successor.id(), "asked peer " + successor.id() + " to take over");
+        peer.lookAndFavour(successor.id(), note);
     }
 
     // ---- time, and the disk

@@ -1,6 +1,7 @@
 package io.fluxkeeper.core.consensus.zab;
 
 import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.Role;
 import io.fluxkeeper.core.consensus.zab.ZabMessage.Vote;
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class Looking implements ZabRole {
     private final ZabPeer peer;
+
+    /** Whether this peer is slow, and lets any peer with the same history win. */
+    private final boolean yields;
     /** Whom this peer votes for until it hears of a better one; after a hand-over not itself. */
     private PeerId firstChoice;
 
@@ -37,8 +41,9 @@ final class Looking implements ZabRole {
     private long quorumSince = -1;
 
     /** @param favour whom to vote for at first, after a hand-over; null for oneself */
-    Looking(ZabPeer peer, @Nullable PeerId favour) {
+    Looking(ZabPeer peer, @Nullable PeerId favour, boolean yields) {
         this.peer = peer;
+        this.yields = yields;
         firstChoice = favour == null ? peer.self() : favour;
     }
 
@@ -86,7 +91,13 @@ final class Looking implements ZabRole {
     }
 
     private Candidate candidate(PeerId id) {
-        return new Candidate(peer.log.currentEpoch(), peer.log.last(), id);
+        Zxid last = peer.log.last();
+        if (yields && id.equals(peer.self()) && last.counter() > 0) {
+            // Understating the history by one entry loses ties, also against older releases. Discovery uses the real
+            // history.
+            last = new Zxid(last.value() - 1);
+        }
+        return new Candidate(peer.log.currentEpoch(), last, id);
     }
 
     private void tellAll() {

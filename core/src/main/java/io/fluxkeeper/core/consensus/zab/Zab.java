@@ -38,10 +38,10 @@ public final class Zab extends RolePeer<ZabRole> {
     }
 
     private Zab(ZabPeer peer, String note) {
-        super(peer, note);
+        super(peer, peer.timing.diskStallTicks(), note);
         this.peer = peer;
         peer.changeRolesBy(new Changes());
-        beginAs(new Looking(peer, null));
+        beginAs(new Looking(peer, null, false));
     }
 
     @Override
@@ -97,7 +97,9 @@ public final class Zab extends RolePeer<ZabRole> {
         @Override
         public void look(String reason, @Nullable PeerId favour) {
             note(reason);
-            become(new Looking(peer, favour));
+            // Only for one election: the next one may need this peer's history.
+            boolean yields = health().isSlow() && current().isServing();
+            become(new Looking(peer, favour, yields));
         }
 
         @Override
@@ -109,7 +111,7 @@ public final class Zab extends RolePeer<ZabRole> {
         public void lead() {
             Map<PeerId, ZabMessage.FollowerInfo> waiting =
                     current() instanceof Looking looking ? looking.waiting() : Map.of();
-            become(new Leading(peer, waiting));
+            become(new Leading(peer, health(), waiting));
         }
 
         @Override

@@ -7,6 +7,7 @@ import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.binary.MalformedBytesException;
 import io.fluxkeeper.core.consensus.EntryCodec;
 import io.fluxkeeper.core.consensus.Greeting;
+import io.fluxkeeper.core.consensus.HealthReport;
 import io.fluxkeeper.core.consensus.Introduction;
 import io.fluxkeeper.core.consensus.PeerMessage;
 import io.fluxkeeper.core.consensus.PeerMessageCodec;
@@ -37,6 +38,7 @@ public final class ZabCodec implements PeerMessageCodec {
     private static final int ADMIT = 19;
     private static final int TAKE_OVER = 20;
     private static final int GREETING = 21;
+    private static final int HEALTH_REPORT = 40;
 
     @Override
     public boolean owns(int tag) {
@@ -47,6 +49,10 @@ public final class ZabCodec implements PeerMessageCodec {
     public boolean write(PeerMessage message, BinaryWriter out) {
         if (message instanceof Introduction introduction) {
             introduction.writeTo(out.writeByte(INTRODUCTION));
+            return true;
+        }
+        if (message instanceof HealthReport report) {
+            report.writeTo(out.writeByte(HEALTH_REPORT));
             return true;
         }
         if (message instanceof Greeting greeting) {
@@ -68,6 +74,7 @@ public final class ZabCodec implements PeerMessageCodec {
         return switch (tag) {
             case INTRODUCTION -> Introduction.readFrom(in);
             case GREETING -> Greeting.readFrom(in);
+            case HEALTH_REPORT -> HealthReport.readFrom(in);
             case VOTE -> readVote(in);
             case FOLLOWER_INFO ->
                 new ZabMessage.FollowerInfo(in.readLong(), in.readLong(), readEpoch(in), in.readBoolean());

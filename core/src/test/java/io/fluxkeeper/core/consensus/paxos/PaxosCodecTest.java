@@ -8,6 +8,7 @@ import io.fluxkeeper.core.consensus.BroadcastCluster;
 import io.fluxkeeper.core.consensus.DurableRecord;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.consensus.HealthReport;
 import io.fluxkeeper.core.consensus.Introduction;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.PeerMessage;
@@ -54,6 +55,8 @@ class PaxosCodecTest extends PeerMessageCodecContract {
                 new PaxosMessage.Heartbeat(BALLOT, 5),
                 new PaxosMessage.Pong(BOND, 5, false),
                 new PaxosMessage.Pong(BOND, 6, true),
+                new HealthReport(true, false),
+                new HealthReport(false, true),
                 new PaxosMessage.Join(BOND, 99, SLOT, -17, true),
                 new PaxosMessage.Accept(BOND, SLOT, List.of(BroadcastCluster.bytes("a"), new byte[0])),
                 new PaxosMessage.Accepted(BOND, SLOT),

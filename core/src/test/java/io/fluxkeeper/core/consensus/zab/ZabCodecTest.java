@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.consensus.HealthReport;
 import io.fluxkeeper.core.consensus.Introduction;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.PeerMessage;
@@ -53,6 +54,8 @@ class ZabCodecTest extends PeerMessageCodecContract {
                 new ZabMessage.Ping(BOND, 8),
                 new ZabMessage.Pong(BOND, 8, false),
                 new ZabMessage.Pong(BOND, 9, true),
+                new HealthReport(true, false),
+                new HealthReport(false, true),
                 new ZabMessage.Admit(BOND),
                 new ZabMessage.TakeOver(BOND));
     }

@@ -244,6 +244,9 @@ public final class Model {
             expired += took ? 1 : 0;
             return new Executed(entry, transaction, null, took, null, false, false, takeEvents(zxid));
         }
+        if (body instanceof Transaction.TruncateChangeLog) {
+            return new Executed(entry, transaction, null, true, null, false, false, List.of());
+        }
         if (body instanceof Transaction.When choice) {
             List<Operation> chosen = tree.hold(choice.when()) ? choice.then() : choice.otherwise();
             return written(entry, transaction, choice, chosen);

@@ -1,0 +1,30 @@
+package io.fluxkeeper.core.consensus;
+
+import io.fluxkeeper.core.binary.BinaryReader;
+import io.fluxkeeper.core.binary.BinaryWriter;
+
+/**
+ * Tells the other peers that the sender is degraded, or has recovered. A peer that sends none on a link counts as healthy.
+ *
+ * @param slow whether the sender would be a slow leader
+ * @param diskFull whether the sender's disk has no room for any proposal
+ */
+public record HealthReport(boolean slow, boolean diskFull) implements PeerMessage {
+
+    static final HealthReport HEALTHY = new HealthReport(false, false);
+
+    @Override
+    public Lane lane() {
+        return Lane.LIVE;
+    }
+
+    /** Writes the report without a tag. */
+    public void writeTo(BinaryWriter out) {
+        out.writeBoolean(slow).writeBoolean(diskFull);
+    }
+
+    /** Reads what {@link #writeTo} wrote. */
+    public static HealthReport readFrom(BinaryReader in) {
+        return new HealthReport(in.readBoolean(), in.readBoolean());
+    }
+}

@@ -1,0 +1,112 @@
+package io.fluxkeeper.core.consensus;
+
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.SemanticsVersion;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks gray failures, in which a peer still answers but is stalled or slow: those of this peer, and those that the other peers
+ * report. It outlives roles. Safety never depends on it.
+ */
+public final class PeerHealth {
+
+    /** A process that is paused for this share of the time is starved of CPU. */
+    private static final int STARVED_PERCENT = 75;
+
+    /** A leader hands over after this many such measurements in a row. Ticks cannot measure that: a paused peer loses them. */
+    private static final int STARVED_REPORTS = 5;
+
+    /** A leader that was too slow counts as slow for this many disk timeouts, so that leadership cannot go round in circles. */
+    private static final int COOLDOWN_TIMEOUTS = 100;
+
+    private final LinkedPeer peer;
+    private final int diskStallTicks;
+    private final DiskStall stall;
+    private final TreeSet<PeerId> recipients = new TreeSet<>();
+    private final TreeMap<PeerId, HealthReport> reports = new TreeMap<>();
+    private HealthReport sent = HealthReport.HEALTHY;
+    private int starvedReports;
+    private long pausesUntil;
+    private long cooldownUntil;
+
+    PeerHealth(LinkedPeer peer, int diskStallTicks) {
+        this.peer = peer;
+        this.diskStallTicks = diskStallTicks;
+        this.stall = new DiskStall(diskStallTicks);
+    }
+
+    void tick() {
+        stall.tick(peer.log().stalledTicks());
+        HealthReport report = new HealthReport(isSlow(), isDiskFull());
+        if (!report.equals(sent)) {
+            sent = report;
+            recipients.forEach(this::sendReport);
+        }
+    }
+
+    void storeBehind(boolean behind) {
+        stall.storeBehind(behind);
+    }
+
+    void paused(int percent) {
+        starvedReports = percent >= STARVED_PERCENT ? Math.min(starvedReports + 1, STARVED_REPORTS) : 0;
+        if (percent >= Input.ProcessPaused.NOTABLE_PERCENT) {
+            pausesUntil = peer.now() + diskStallTicks;
+        }
+    }
+
+    void linkUp(Input.LinkUp up) {
+        if (up.knows() >= SemanticsVersion.HEALTH_REPORTS) {
+            recipients.add(up.peer());
+            if (!sent.equals(HealthReport.HEALTHY)) {
+                sendReport(up.peer());
+            }
+        }
+    }
+
+    void linkDown(PeerId other) {
+        recipients.remove(other);
+        reports.remove(other);
+    }
+
+    private void sendReport(PeerId to) {
+        peer.emit(new Effect.Send(to, peer.linkTo(to), sent, Effect.When.NOW));
+    }
+
+    void received(PeerId from, HealthReport report) {
+        reports.put(from, report);
+    }
+
+    /** Null while this peer's disk works. */
+    @Nullable String stallReason() {
+        return stall.reason();
+    }
+
+    /** The last report of another peer. */
+    public HealthReport of(PeerId other) {
+        return reports.getOrDefault(other, HealthReport.HEALTHY);
+    }
+
+    /** Whether this process has been paused for most of the last seconds. */
+    public boolean isStarved() {
+        return starvedReports >= STARVED_REPORTS;
+    }
+
+    /** Whether another peer should lead rather than this one. */
+    public boolean isSlow() {
+        return stall.reason() != null || peer.now() < Math.max(pausesUntil, cooldownUntil);
+    }
+
+    /** Whether this peer's disk has no room for any proposal. */
+    public boolean isDiskFull() {
+        return peer.refusalForWantOfRoom() != null;
+    }
+
+    /** This peer gives up leadership because it is too slow. */
+    public void demoted() {
+        starvedReports = 0;
+        cooldownUntil = peer.now() + (long) COOLDOWN_TIMEOUTS * diskStallTicks;
+    }
+}

@@ -1,0 +1,63 @@
+package io.fluxkeeper.core.consensus.lead;
+
+import io.fluxkeeper.core.Zxid;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Detects that a leader persists much more slowly than its followers. It times one entry after another, on the leader's disk and at
+ * a quorum of followers. Both times are in the leader's ticks, and the followers' includes the network, so neither load on the leader
+ * nor slow disks everywhere look like a slow leader.
+ */
+final class SlowDiskDetector {
+
+    /** A sample is slow if the leader took this many times as long as the followers. */
+    private static final int SLOWDOWN_MIN = 4;
+
+    /** It must also have taken this fraction of the disk timeout: 250 ms by default. */
+    private static final int TIMEOUT_DIVISOR = 12;
+
+    /** Consecutive slow samples must add up to this many disk timeouts: 6 s by default. */
+    private static final int SLOW_TIMEOUTS = 2;
+
+    private final int diskStallTicks;
+    private @Nullable Zxid lastAtPreviousTick;
+    private @Nullable Zxid sample;
+    private long leaderTicks;
+    private long followerTicks;
+    private long slowTicks;
+
+    SlowDiskDetector(int diskStallTicks) {
+        this.diskStallTicks = diskStallTicks;
+    }
+
+    /**
+     * @param last the end of the leader's log
+     * @param durable the last entry on the leader's disk
+     * @param acked the zxid that a quorum has acknowledged without the leader; negative if there is no such quorum
+     */
+    void tick(Zxid last, Zxid durable, long acked) {
+        // An older entry would hide the time that the followers have already spent on it.
+        if (sample == null && lastAtPreviousTick != null && last.isAfter(lastAtPreviousTick)) {
+            sample = last;
+            leaderTicks = 1;
+            followerTicks = 1;
+        }
+        lastAtPreviousTick = last;
+        Zxid timed = sample;
+        if (timed == null) {
+            return;
+        }
+        if (timed.isAfter(durable)) {
+            leaderTicks++;
+            followerTicks += acked < timed.value() ? 1 : 0;
+        } else {
+            boolean slow = leaderTicks >= Math.max(diskStallTicks / TIMEOUT_DIVISOR, SLOWDOWN_MIN * followerTicks);
+            slowTicks = slow ? slowTicks + leaderTicks : 0;
+            sample = null;
+        }
+    }
+
+    boolean isSlow() {
+        return slowTicks > (long) SLOW_TIMEOUTS * diskStallTicks;
+    }
+}

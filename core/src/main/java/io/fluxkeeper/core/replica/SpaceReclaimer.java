@@ -1,0 +1,54 @@
+package io.fluxkeeper.core.replica;
+
+import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.state.Draft;
+import io.fluxkeeper.core.state.Transaction;
+
+/**
+ * At the leader: makes deletes free space while the disks are full. The change log keeps the values of deleted znodes on disk, and
+ * without writes nothing would push them out, so the leader has the change log truncated.
+ */
+final class SpaceReclaimer implements Desk {
+
+    /** The journal is trimmed one checkpoint late, and only a transaction causes a checkpoint. So each delete is followed by several. */
+    private static final int TRUNCATIONS = 3;
+
+    /** Longer than the default interval between checkpoints. */
+    private static final int INTERVAL_MILLIS = 12_000;
+
+    private final ReplicaContext context;
+    private final LeaderDesk leaderDesk;
+    private long znodes;
+    private int pending;
+    private long dueTick;
+
+    SpaceReclaimer(ReplicaContext context, LeaderDesk leaderDesk) {
+        this.context = context;
+        this.leaderDesk = leaderDesk;
+    }
+
+    @Override
+    public void tick() {
+        boolean deleted = context.state.znodeCount() < znodes;
+        znodes = context.state.znodeCount();
+        if (!context.isLeading() || context.broadcast.hasDiskRoom()) {
+            pending = 0;
+            return;
+        }
+        if (deleted && context.state.semanticsVersion() >= SemanticsVersion.CHANGE_LOG_TRUNCATION) {
+            pending = TRUNCATIONS;
+        }
+        if (pending > 0 && context.tick >= dueTick && truncate()) {
+            pending--;
+            dueTick = context.tick + Math.max(1, INTERVAL_MILLIS / context.config.tickMillis());
+        }
+    }
+
+    private boolean truncate() {
+        if (!leaderDesk.isOpen(context.state) || !context.broadcast.hasDiskReserve()) {
+            return false;
+        }
+        Draft draft = Draft.of(context.ownOrigin(), new Transaction.TruncateChangeLog());
+        return leaderDesk.propose(draft, context.nowMillis, context.state, context.effects) != null;
+    }
+}

@@ -1,0 +1,232 @@
+package io.fluxkeeper.core.simulation;
+
+import io.fluxkeeper.core.consensus.Effect;
+import io.fluxkeeper.core.consensus.Input;
+import io.fluxkeeper.core.consensus.Role;
+import io.fluxkeeper.core.protocol.ClientRequest;
+import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.core.simulation.check.Violation;
+import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.Collections;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Hangs disks and slows peers down, in one seed of eight. Among the other faults this happens at random, and only safety is checked. When
+ * all is healed, one scenario follows that checks how the ensemble reacts.
+ */
+final class GrayFailures {
+
+    /** As in {@link Broadcasts}. */
+    private static final int DISK_STALL_TICKS = 30;
+
+    /** Two of these, for the running fsync and the next one, stay below {@link #DISK_STALL_TICKS}. */
+    private static final int SLOW_FSYNC_TICKS = 14;
+
+    /** A paused peer runs for one tick of these, which is often enough for its followers to stay. */
+    private static final int PULSE_TICKS = 5;
+
+    /** The ticks for which one measurement of pauses stands. */
+    private static final int WINDOW_TICKS = 10;
+
+    private static final int REACTION_TICKS_MAX = 400;
+    private static final int STABLE_TICKS = 120;
+
+    private final Simulation simulation;
+    private final long seed;
+    private final SplittableRandom random;
+    private List<SimulatedPeer> pulsed = List.of();
+
+    GrayFailures(Simulation simulation, long seed) {
+        this.simulation = simulation;
+        this.seed = seed;
+        this.random = new SplittableRandom(seed * 37 + 11);
+    }
+
+    boolean isEnabled() {
+        return seed % 8 == 3;
+    }
+
+    /** One tick of the phase with faults. */
+    void cause() {
+        if (!isEnabled() || random.nextInt(150) != 0) {
+            return;
+        }
+        SimulatedPeer peer =
+                simulation.peers().get(random.nextInt(simulation.peers().size()));
+        if (!peer.isUp()) {
+            return;
+        }
+        switch (random.nextInt(3)) {
+            case 0 -> fsyncsTake(peer, 1, DISK_STALL_TICKS + random.nextInt(2 * DISK_STALL_TICKS));
+            case 1 -> fsyncsTake(peer, 8, SLOW_FSYNC_TICKS);
+            default -> {
+                for (int i = 0; i < 5; i++) {
+                    peer.input(new Input.ProcessPaused(90));
+                }
+                peer.later(WINDOW_TICKS * Simulation.TICK, () -> peer.input(new Input.ProcessPaused(0)));
+            }
+        }
+    }
+
+    private static void fsyncsTake(SimulatedPeer peer, int count, int ticks) {
+        peer.nextSyncsTake(Collections.nCopies(count, ticks * Simulation.TICK));
+    }
+
+    /** Needs an ensemble in which nothing else happens, and no peer counts as slow yet. */
+    void runScenario() {
+        List<SimulatedPeer> peers = simulation.peers();
+        boolean quiet =
+                seed < Operator.FIRST_SEED && simulation.options().bounds().counterMax() > 10_000;
+        if (!quiet || peers.size() < 3) {
+            return;
+        }
+        peers.forEach(peer -> simulation.faults().crash(peer.id, false));
+        simulation.faults().bringBack();
+        await("liveness", "all peers serve", this::allServe);
+        run(DISK_STALL_TICKS);
+        SimulatedPeer leader = awaitLeader();
+        switch ((int) (seed / 8 % 5)) {
+            case 0 -> hangFollower(peers.get(peers.get(0) == leader ? 1 : 0));
+            case 1 -> slowDisk(leader);
+            case 2 -> pauseLeader(leader);
+            case 3 -> {
+                peers.forEach(peer -> fsyncsTake(peer, 2 * STABLE_TICKS / SLOW_FSYNC_TICKS, SLOW_FSYNC_TICKS));
+                requireStable(leader, 2 * STABLE_TICKS, "all disks are slow");
+            }
+            default -> {
+                pulsed = peers;
+                requireStable(leader, STABLE_TICKS, "all peers are paused");
+            }
+        }
+        endPulses();
+    }
+
+    private void hangFollower(SimulatedPeer follower) {
+        fsyncsTake(follower, 1, 3 * DISK_STALL_TICKS);
+        run(2 * DISK_STALL_TICKS);
+        Effect.Status status = follower.view().status();
+        if (status.serving() || !status.stalled()) {
+            throw new Violation(
+                    "stalled peers stop serving", "the disk of %s hangs, and it is %s", follower.id, status);
+        }
+        await("stalled peers recover", follower.id + " serves again", this::allServe);
+    }
+
+    private void slowDisk(SimulatedPeer slow) {
+        if (simulation.options().disks().syncDelayMax() > Simulation.TICK / 2) {
+            return; // the followers' disks are not much faster
+        }
+        fsyncsTake(slow, 2 * REACTION_TICKS_MAX / SLOW_FSYNC_TICKS, SLOW_FSYNC_TICKS);
+        requireStable(awaitSuccessor(slow), STABLE_TICKS, "only a follower is slow");
+    }
+
+    private void pauseLeader(SimulatedPeer slow) {
+        pulsed = List.of(slow);
+        SimulatedPeer successor = awaitSuccessor(slow);
+        endPulses();
+        await("liveness", "all peers serve", this::allServe);
+        for (int i = 0; i < DISK_STALL_TICKS; i++) {
+            simulation.oneTick(); // without writes, so that all have the same history
+        }
+        simulation.faults().crash(successor.id, false);
+        for (int i = 0; i < REACTION_TICKS_MAX && leader() == null; i++) {
+            simulation.oneTick();
+        }
+        if (leader() == slow) {
+            throw new Violation("slow peers yield", "%s was too slow, and wins the next election", slow.id);
+        }
+        simulation.faults().bringBack();
+    }
+
+    private SimulatedPeer awaitSuccessor(SimulatedPeer slow) {
+        await("slow leaders hand over", slow.id + " hands over", () -> leader() != null && leader() != slow);
+        return awaitLeader();
+    }
+
+    private void requireStable(SimulatedPeer leader, int ticks, String situation) {
+        for (int i = 0; i < ticks; i++) {
+            run(1);
+            if (leader.view().status().role() != Role.LEADING) {
+                throw new Violation(
+                        "no flapping",
+                        "%s gives up while %s: %s",
+                        leader.id,
+                        situation,
+                        leader.view().status());
+            }
+        }
+    }
+
+    private SimulatedPeer awaitLeader() {
+        for (int i = 0; i < REACTION_TICKS_MAX; i++) {
+            SimulatedPeer leader = leader();
+            if (leader != null) {
+                return leader;
+            }
+            run(1);
+        }
+        throw new Violation("liveness", "no leader in %s ticks", REACTION_TICKS_MAX);
+    }
+
+    private void await(String checker, String goal, BooleanSupplier reached) {
+        for (int i = 0; !reached.getAsBoolean(); i++) {
+            if (i == REACTION_TICKS_MAX) {
+                throw new Violation(checker, "not within %s ticks: %s", REACTION_TICKS_MAX, goal);
+            }
+            run(1);
+        }
+    }
+
+    /** Lets time pass, with a write now and then. */
+    private void run(int ticks) {
+        for (int i = 0; i < ticks; i++) {
+            SimulatedPeer leader = leader();
+            if (leader != null && simulation.tick() % 3 == 0) {
+                write(leader);
+            }
+            pulsed.forEach(this::pulse);
+            simulation.oneTick();
+        }
+    }
+
+    private void pulse(SimulatedPeer peer) {
+        if (simulation.tick() % WINDOW_TICKS == 0) {
+            peer.input(new Input.ProcessPaused(100 - 100 / PULSE_TICKS));
+        }
+        if (simulation.tick() % PULSE_TICKS == 0) {
+            peer.goOn();
+        } else if (!peer.isPaused()) {
+            peer.pause();
+        }
+    }
+
+    private void endPulses() {
+        for (SimulatedPeer peer : pulsed) {
+            peer.goOn();
+            peer.input(new Input.ProcessPaused(0));
+        }
+        pulsed = List.of();
+    }
+
+    /** The delete fails, so the other checkers need not know of it; it is logged all the same. */
+    private static void write(SimulatedPeer at) {
+        ClientRequest delete = new ClientRequest.Delete(ZnodePath.of("/never-created"), -1, null);
+        at.take(new ReplicaInput.Requested(0, (reply, applied) -> {}, delete, new byte[0], List.of()));
+    }
+
+    private boolean allServe() {
+        return simulation.peers().stream()
+                .allMatch(peer -> peer.isUp() && peer.view().status().serving());
+    }
+
+    private @Nullable SimulatedPeer leader() {
+        return simulation.peersUp().stream()
+                .filter(peer -> peer.view().status().role() == Role.LEADING
+                        && peer.view().status().serving())
+                .findFirst()
+                .orElse(null);
+    }
+}

@@ -1,0 +1,66 @@
+package io.fluxkeeper.server.loop;
+
+import io.fluxkeeper.core.consensus.Input;
+import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * Measures how much of the time the whole process is paused, by how late a sleeping thread wakes up. The operating system schedules such
+ * a thread promptly even when the other threads are busy, so unlike lost ticks this tells a stopped or throttled process from one under
+ * full load.
+ */
+public final class PauseMonitor implements PlainThread.Work {
+
+    private static final long SLEEP_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    /** Waking up less late than this is ordinary scheduling delay. */
+    private static final long LATE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final Mailbox mailbox;
+    private final LongSupplier nanoTime;
+    private long windowStart;
+    private long lastWakeUp;
+    private long pausedNanos;
+    private boolean wasNotable;
+
+    PauseMonitor(Mailbox mailbox, LongSupplier nanoTime) {
+        this.mailbox = mailbox;
+        this.nanoTime = nanoTime;
+        windowStart = nanoTime.getAsLong();
+        lastWakeUp = windowStart;
+    }
+
+    /** Starts a monitor on a new thread, which the caller must stop. */
+    public static PlainThread start(Mailbox mailbox, PeerFailure failure) {
+        PlainThread thread = new PlainThread("fluxkeeper-pauses", new PauseMonitor(mailbox, System::nanoTime), failure);
+        thread.start();
+        return thread;
+    }
+
+    @Override
+    public long turn() {
+        long now = nanoTime.getAsLong();
+        long elapsed = now - lastWakeUp;
+        lastWakeUp = now;
+        if (elapsed >= SLEEP_NANOS + LATE_NANOS_MIN) {
+            pausedNanos += elapsed - SLEEP_NANOS / 2; // on average, a pause begins in the middle of the sleep
+        }
+        if (now - windowStart >= WINDOW_NANOS) {
+            report((int) (100 * pausedNanos / (now - windowStart)));
+            windowStart = now;
+            pausedNanos = 0;
+        }
+        return SLEEP_NANOS;
+    }
+
+    private void report(int percent) {
+        boolean notable = percent >= Input.ProcessPaused.NOTABLE_PERCENT;
+        if (notable || wasNotable) {
+            mailbox.internal(new ReplicaInput.Consensus(new Input.ProcessPaused(percent)));
+        }
+        wasNotable = notable;
+    }
+}
