@@ -14,7 +14,9 @@ import io.fluxkeeper.server.config.ServerConfig;
 import io.fluxkeeper.server.loop.Delays;
 import io.fluxkeeper.server.loop.EffectExecutor;
 import io.fluxkeeper.server.loop.JournalThread;
+import io.fluxkeeper.server.loop.PauseMonitor;
 import io.fluxkeeper.server.loop.PeerMeters;
+import io.fluxkeeper.server.loop.PlainThread;
 import io.fluxkeeper.server.loop.ReplicaExecutor;
 import io.fluxkeeper.server.loop.ReplicaListener;
 import io.fluxkeeper.server.loop.ReplicaLoop;
@@ -170,6 +172,12 @@ final class RunningPeer implements ReplicaListener {
                 this::failed);
         journal.start();
         closeLater(crash -> crash ? journal.kill() : journal.stop());
+        store.cleanAfterCommitsWhile(journal::isDiskLow);
+        PlainThread pauses = PauseMonitor.start(inputs, this::failed);
+        closeLater(crash -> {
+            pauses.stop();
+            return pauses.ended();
+        });
         ValueThread values = new ValueThread(opened.values(), inputs, meters, this::failed);
         values.start();
         closeLater(crash -> values.stop());
@@ -360,7 +368,10 @@ final class RunningPeer implements ReplicaListener {
         status = status.with(changed);
         String words = status.inWords(noteBefore);
         vitals.changed(changed.serving(), status.inWords(null));
-        if (status.asksTheOperator()) {
+        if (changed.stalled()) {
+            vitals.stalled(status.inWords(null));
+        }
+        if (status.asksTheOperator() || changed.stalled()) {
             LOG.warn("peer {}: {}", config.id(), words);
         } else {
             LOG.info("peer {}: {}", config.id(), words);

@@ -5,6 +5,7 @@ import io.fluxkeeper.core.journal.Journal;
 import io.fluxkeeper.core.journal.JournalBatch;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.server.admin.Exposition;
 import io.fluxkeeper.server.admin.Vitals;
 import io.fluxkeeper.server.config.ServerConfig;
@@ -12,7 +13,12 @@ import io.fluxkeeper.server.loop.PeerFailure;
 import io.fluxkeeper.server.loop.ReplicaExecutor;
 import io.fluxkeeper.server.loop.ReplicaSteps;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** A real peer whose replica and journal a test can hold up. */
 final class HinderedParts implements PeerParts {
@@ -24,6 +30,9 @@ final class HinderedParts implements PeerParts {
 
     /** On the journal's thread. */
     volatile Runnable beforeAppend = () -> {};
+
+    /** On the state store's thread. The store is hindered only if this is set before the peer starts. */
+    volatile @Nullable Runnable beforeFold;
 
     HinderedParts(Vitals vitals) {
         this.vitals = vitals;
@@ -41,7 +50,7 @@ final class HinderedParts implements PeerParts {
                 new Replica(opened.replica()),
                 opened.stateSize(),
                 new Disk(opened.journal()),
-                opened.store(),
+                beforeFold == null ? opened.store() : hindered(opened.store()),
                 opened.stores(),
                 opened.values(),
                 opened.committed(),
@@ -50,6 +59,21 @@ final class HinderedParts implements PeerParts {
                 opened.incarnation(),
                 opened.note(),
                 opened.lock());
+    }
+
+    private StateStore hindered(StateStore store) {
+        InvocationHandler delegate = (proxy, method, arguments) -> {
+            if (method.getName().equals("fold")) {
+                Objects.requireNonNull(beforeFold).run();
+            }
+            try {
+                return method.invoke(store, arguments);
+            } catch (InvocationTargetException failed) {
+                throw failed.getCause();
+            }
+        };
+        return (StateStore)
+                Proxy.newProxyInstance(StateStore.class.getClassLoader(), new Class<?>[] {StateStore.class}, delegate);
     }
 
     @Override

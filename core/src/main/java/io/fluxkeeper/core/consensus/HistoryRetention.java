@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  * where the followers are that took such a state and have not caught up yet.
  */
 public final class HistoryRetention {
+    /** What is kept for returning followers while the disk is low. */
+    private static final long DISK_LOW_BYTES_KEPT = 256 << 10;
+
     private final History history;
     private final int entriesKept;
     private final long bytesKept;
@@ -24,6 +27,7 @@ public final class HistoryRetention {
     private final TransferPace pace;
 
     private Zxid stateCommitted;
+    private boolean diskLow;
 
     /**
      * @param after history is kept from there on
@@ -97,8 +101,14 @@ public final class HistoryRetention {
         trim();
     }
 
+    /** History keeps deleted large values on the disk, so less of it is kept while space is short. */
+    void diskLow(boolean low) {
+        diskLow = low;
+    }
+
     private void trim() {
-        history.trim(needs().map(Need::after).reduce(stateCommitted, Zxid::min), entriesKept, bytesKept);
+        long kept = diskLow ? Math.min(bytesKept, DISK_LOW_BYTES_KEPT) : bytesKept;
+        history.trim(needs().map(Need::after).reduce(stateCommitted, Zxid::min), entriesKept, kept);
     }
 
     /** The state is another one, and durable. */

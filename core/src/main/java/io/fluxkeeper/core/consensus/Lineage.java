@@ -6,6 +6,11 @@ public enum Lineage {
     GOES_ON,
     /** It lacks changes that were committed here. Then it must not take the place of this peer's state. */
     LACKS_CHANGES,
-    /** It does not say any more what happened so long ago. */
+    /**
+     * Its change log does not reach back far enough, but its tree agrees with this peer's last changes. That is enough if the ensemble
+     * cannot have given up any committed changes.
+     */
+    CONSISTENT,
+    /** Its change log does not reach back far enough, and its tree gives no reason to trust it. */
     UNKNOWN
 }

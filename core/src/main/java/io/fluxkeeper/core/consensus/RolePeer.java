@@ -52,6 +52,12 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     /** The leadership that this peer is part of, or the highest that it has promised to be. */
     protected abstract long epoch();
 
+    /**
+     * Whether a configuration that began in this epoch or ballot rules out a forced generation that this peer's history has not been
+     * through: the number is too low for one, or this peer has since taken entries from a leader at least as new.
+     */
+    protected abstract boolean precedesAnyLoss(long leadership);
+
     /** That peer has said whose majority it counts. */
     protected void greeted(PeerId from) {}
 
@@ -365,7 +371,9 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
 
         @Override
         public void onStateFetched(Input.StateFetched fetched) {
-            if (!stateFetched(fetched)) {
+            boolean descends = fetched.lineage() == Lineage.CONSISTENT
+                    && GenerationCheck.isUnbroken(peer, RolePeer.this::precedesAnyLoss);
+            if (!stateFetched(descends ? fetched.of(Lineage.GOES_ON) : fetched)) {
                 peer.emit(new Effect.DiscardState(fetched.transfer(), fetched.file()));
             }
         }
@@ -378,6 +386,7 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
         @Override
         public void onDiskSpace(Input.DiskSpace disk) {
             peer.room(disk.room());
+            log.retention().diskLow(peer.isDiskLow());
         }
 
         @Override

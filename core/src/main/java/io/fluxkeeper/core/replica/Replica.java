@@ -151,7 +151,9 @@ public final class Replica {
                 context.quotas,
                 members,
                 new ContainerDesk(context, leaderDesk),
-                new ExpiryDesk(context, leaderDesk));
+                new ExpiryDesk(context, leaderDesk),
+                new SpaceReclaimer(context, leaderDesk),
+                new StallEvictor(context, attachments, watches));
     }
 
     /**
@@ -313,6 +315,7 @@ public final class Replica {
 
     private void tick() {
         context.tick++;
+        leaderDesk.tick();
         desks.forEach(Desk::tick);
         watches.tick(context.tick);
         versions.tick(leaderDesk);
@@ -331,6 +334,7 @@ public final class Replica {
     private void storeBehind(boolean behind) {
         storeBehind = behind;
         leaderDesk.storeBehind(behind);
+        context.broadcast.storeBehind(behind);
         deliveries.storeBehind(behind);
         if (!behind && heldBackBatch != 0) {
             long batch = heldBackBatch;

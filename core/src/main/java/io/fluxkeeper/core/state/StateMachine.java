@@ -408,7 +408,12 @@ public final class StateMachine {
 
     /** Whether this state, which another peer gave, has every change that this peer's own has. */
     public Lineage lineageSince(StateMachine own) {
-        return changes.lineageSince(own.changes);
+        Lineage byLog = changes.lineageSince(own.changes);
+        boolean consistent = byLog == Lineage.UNKNOWN
+                && changes.beginsAfter(own.changes.last())
+                && !own.applied.isAfter(applied)
+                && new RecentChangesCheck(own.tree, own.applied, tree).passes(own.changes.recentPaths());
+        return consistent ? Lineage.CONSISTENT : byLog;
     }
 
     /** Its tree, to be read only; it changes with {@link #apply}. */

@@ -8,12 +8,15 @@ import io.fluxkeeper.core.binary.SpareArrays;
 import io.fluxkeeper.core.consensus.Lineage;
 import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.tree.Change;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +36,9 @@ public final class ChangeLog {
 
     /** {@link #truncate} keeps this fraction of the usual size: 1 MiB by default, so that open watches do not fall behind. */
     private static final int TRUNCATED_DIVISOR = 128;
+
+    /** The newest block may have only just begun. */
+    private static final int RECENT_BLOCKS = 2;
 
     /** By first transaction. */
     private final TreeMap<Zxid, ChangeBlock> blocks = new TreeMap<>();
@@ -353,6 +359,31 @@ public final class ChangeLog {
             return Lineage.UNKNOWN;
         }
         return here == other.history ? Lineage.GOES_ON : Lineage.LACKS_CHANGES;
+    }
+
+    /** Whether that transaction is too old to be in this log. */
+    public boolean beginsAfter(Zxid zxid) {
+        return !zxid.isAfter(oldest());
+    }
+
+    /** The paths that the last two blocks change, as far as those are in memory; empty if the newest is not. */
+    public Set<String> recentPaths() {
+        Set<String> paths = new TreeSet<>();
+        Iterator<ChangeBlock> newestFirst = blocks.descendingMap().values().iterator();
+        for (int i = 0; i < RECENT_BLOCKS && newestFirst.hasNext(); i++) {
+            ChangeBlock block = newestFirst.next();
+            byte[] content = block.bytes();
+            if (content == null) {
+                break;
+            }
+            BlockReader reader = new BlockReader(content, block.length());
+            while (reader.nextTransaction()) {
+                while (reader.nextChange()) {
+                    paths.add(new String(content, reader.pathAt(), reader.pathLength(), StandardCharsets.UTF_8));
+                }
+            }
+        }
+        return paths;
     }
 
     /** Up to the last transaction; null when it is not known. */

@@ -28,6 +28,7 @@ final class FakeBroadcast implements AtomicBroadcast {
     Availability availability = Availability.READY;
     boolean transferRoom = true;
     private boolean diskRoom = true;
+    private boolean diskReserve = true;
     /** While set, nothing that is proposed is committed. */
     boolean held;
 
@@ -52,6 +53,7 @@ final class FakeBroadcast implements AtomicBroadcast {
             effects.emit(Effect.InstallState.of(fetched));
         } else if (input instanceof Input.DiskSpace disk) {
             diskRoom = disk.room() == DiskRoom.PLENTY;
+            diskReserve = disk.room() != DiskRoom.NONE;
         } else if (input instanceof Input.EndOfDrain) {
             if (changed) {
                 changed = false;
@@ -83,6 +85,11 @@ final class FakeBroadcast implements AtomicBroadcast {
     @Override
     public boolean hasDiskRoom() {
         return diskRoom;
+    }
+
+    @Override
+    public boolean hasDiskReserve() {
+        return diskReserve;
     }
 
     @Override

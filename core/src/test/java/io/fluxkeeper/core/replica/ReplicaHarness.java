@@ -315,6 +315,7 @@ final class ReplicaHarness {
         private Zxid previous = Zxid.ZERO;
         private long chain = ChainHash.EMPTY;
         private boolean diskRoom = true;
+        private boolean diskReserve = true;
 
         Zxid nextZxid() {
             return Zxid.of(EPOCH, ++counter);
@@ -331,6 +332,7 @@ final class ReplicaHarness {
         public void handle(Input input, Effects effects) {
             if (input instanceof Input.DiskSpace disk) {
                 diskRoom = disk.room() == DiskRoom.PLENTY;
+                diskReserve = disk.room() != DiskRoom.NONE;
             }
             Consumer<Effects> now = next;
             next = to -> {};
@@ -356,6 +358,11 @@ final class ReplicaHarness {
         @Override
         public boolean hasDiskRoom() {
             return diskRoom;
+        }
+
+        @Override
+        public boolean hasDiskReserve() {
+            return diskReserve;
         }
 
         @Override

@@ -202,8 +202,8 @@ class ReplicaTest {
         SessionId session = open();
         input(new ReplicaInput.DiskSpace(DiskRoom.LOW));
         String full =
-                "the disk of the leader, or of so many followers that no quorum is left, is at its floor of free space;"
-                        + " free some and try again";
+                "Free disk space is below journal.freeBytesMin on the leader or on too many followers. Delete znodes or free disk"
+                        + " space, and try again";
 
         assertRefused(ask(create("/a", null)), ErrorCode.DISK_FULL, full);
         assertRefused(input(invalid(HERE, new WriteStamp(session, 1, 0))), ErrorCode.DISK_FULL, full);
@@ -242,8 +242,8 @@ class ReplicaTest {
                         4,
                         ErrorCode.DISK_FULL,
                         0,
-                        "the disk of the leader, or of so many followers that no quorum is left, is at its floor of free space;"
-                                + " free some and try again"));
+                        "Free disk space is below journal.freeBytesMin on the leader or on too many followers. Delete znodes or free disk"
+                                + " space, and try again"));
     }
 
     @Test

@@ -116,9 +116,12 @@ final class GrayFailures {
     }
 
     private void slowDisk(SimulatedPeer slow) {
-        if (simulation.options().disks().syncDelayMax() > Simulation.TICK / 2) {
-            return; // the followers' disks are not much faster
+        if (simulation.options().network().delayMax() > Simulation.TICK / 2) {
+            return; // the followers' acknowledgements are not much faster
         }
+        simulation.peers().stream()
+                .filter(peer -> peer != slow)
+                .forEach(peer -> peer.nextSyncsTake(Collections.nCopies(REACTION_TICKS_MAX, 1)));
         fsyncsTake(slow, 2 * REACTION_TICKS_MAX / SLOW_FSYNC_TICKS, SLOW_FSYNC_TICKS);
         requireStable(awaitSuccessor(slow), STABLE_TICKS, "only a follower is slow");
     }

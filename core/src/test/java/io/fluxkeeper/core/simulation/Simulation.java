@@ -79,6 +79,7 @@ final class Simulation {
     private final Trace trace;
     private final SimulatedNetwork network;
     private final Faults faults;
+    private final GrayFailures grayFailures;
     private final Operator operator;
     private final Mistakes mistakes;
     private final WrittenMembers writtenMembers;
@@ -149,6 +150,7 @@ final class Simulation {
         Leftovers leftovers = new Leftovers(options.leftovers(), added.split());
         network = new SimulatedNetwork(events, random.split(), options.network(), leftovers);
         faults = new Faults(this, random.split(), added.split());
+        grayFailures = new GrayFailures(this, seed);
         operator = new Operator(this, seed);
         permissions = new Permissions(this, seed);
         model = new Model(operator.foundingVersion(), permissions.isAtWork());
@@ -212,6 +214,7 @@ final class Simulation {
             while (tick < options.faultTicks()) {
                 oneTick();
                 faults.cause();
+                grayFailures.cause();
             }
             healing = true;
             clients.forEach(client -> client.fallSilent(0));
@@ -239,6 +242,11 @@ final class Simulation {
                 trace.event("phase", 5, () -> "a client speaks while its session ends");
                 faults.lateWord();
                 runUntilDone("behind the end of a session", List.of());
+            }
+            if (grayFailures.isEnabled()) {
+                trace.event("phase", 20, () -> "disks hang, and leaders are slow");
+                grayFailures.runScenario();
+                runUntilDone("after gray failures", List.of());
             }
             if (seed % OTHER_HISTORIES == 0) {
                 trace.event("phase", 6, () -> "clients of a service come that was emptied, or restored from a copy");

@@ -8,9 +8,12 @@ import io.fluxkeeper.core.consensus.Lineage;
 import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.store.StateMeta;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whether a state that another peer gives has every change that is here. */
 class LineageTest {
@@ -94,10 +97,38 @@ class LineageTest {
         assertThat(lineage()).isEqualTo(Lineage.LACKS_CHANGES);
     }
 
-    @Test
-    void whatTheLogHasLetGoNobodyKnows() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void beyondTheChangeLogTheTreeShowsThatAStateWentOn(boolean changedSince) throws IOException {
+        for (StateHarness each : List.of(own, leaders)) {
+            create(each, "a", 20);
+            create(each, "a19/b", 2);
+            each.write(StateHarness.set("/a18", "x", -1));
+            each.write(StateHarness.delete("/a17", -1));
+        }
+        if (changedSince) {
+            leaders.write(StateHarness.set("/a18", "y", -1));
+            List.of("/a19/b0", "/a19/b1", "/a19").forEach(path -> leaders.write(StateHarness.delete(path, -1)));
+            List.of("/a17", "/a19").forEach(path -> leaders.write(StateHarness.create(path)));
+        }
+        create(leaders, "c", 2 * CHANGES_KEPT);
+
+        assertThat(lineage()).isEqualTo(Lineage.CONSISTENT);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"create", "set", "delete"})
+    void beyondTheChangeLogTheTreeShowsALostChange(String lost) throws IOException {
         create(own, "a", 20);
-        create(leaders, "a", 20 + 2 * CHANGES_KEPT);
+        create(leaders, "a", 20);
+        own.write(
+                switch (lost) {
+                    case "create" -> StateHarness.create("/a0/only-here");
+                    case "set" -> StateHarness.set("/a0", "only here", -1);
+                    default -> StateHarness.delete("/a0", -1);
+                });
+        create(leaders, "a1/c", 2 * CHANGES_KEPT);
+
         assertThat(lineage()).isEqualTo(Lineage.UNKNOWN);
     }
 

@@ -7,6 +7,7 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
+import java.util.HexFormat;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -124,23 +125,41 @@ final class Arguments {
         }
     }
 
-    /** A zxid, with {@code +N} if only the first N changes of that transaction were seen. */
+    /**
+     * A zxid, then {@code +N} if only the first N changes of that transaction were seen, then {@code @} and the history number if it
+     * is known: {@code 4:17+2@9f3c01ab}.
+     */
     static final class PositionConverter implements ITypeConverter<ChangePosition> {
+
         private static final Pattern WITH_ORDINAL = Pattern.compile("(.*)\\+([0-9]{1,9})");
+        private static final Pattern HISTORY = Pattern.compile("[0-9a-fA-F]{8}");
 
         @Override
         public ChangePosition convert(String text) {
+            int at = text.indexOf('@');
+            String place = at < 0 ? text : text.substring(0, at);
+            Integer history = at < 0 ? null : history(text.substring(at + 1));
             ZxidConverter zxid = new ZxidConverter();
-            Matcher both = WITH_ORDINAL.matcher(text);
+            Matcher both = WITH_ORDINAL.matcher(place);
             return both.matches()
-                    ? new ChangePosition(zxid.convert(both.group(1)), Integer.valueOf(both.group(2)))
-                    : ChangePosition.after(zxid.convert(text));
+                    ? new ChangePosition(zxid.convert(both.group(1)), Integer.valueOf(both.group(2)), history)
+                    : ChangePosition.after(zxid.convert(place), history);
+        }
+
+        private static Integer history(String digits) {
+            if (!HISTORY.matcher(digits).matches()) {
+                throw new TypeConversionException("the history number after @ must be 8 hexadecimal digits, not '"
+                        + digits + "'; copy the whole position as watch printed it");
+            }
+            return HexFormat.fromHexDigits(digits);
         }
 
         /** The form that {@link #convert} reads. */
         static String text(ChangePosition position) {
-            boolean whole = position.ordinal() == ChangePosition.ALL;
-            return whole ? position.zxid().toString() : position.zxid() + "+" + position.ordinal();
+            Integer history = position.history();
+            return position.zxid()
+                    + (position.ordinal() == ChangePosition.ALL ? "" : "+" + position.ordinal())
+                    + (history == null ? "" : "@" + HexFormat.of().toHexDigits(history.intValue()));
         }
     }
 

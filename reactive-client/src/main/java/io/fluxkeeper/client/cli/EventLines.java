@@ -1,7 +1,9 @@
 package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.client.TreeEvent;
+import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.znode.Stat;
+import org.jspecify.annotations.Nullable;
 
 /** Formats an event as one line. */
 final class EventLines {
@@ -12,8 +14,11 @@ final class EventLines {
     }
 
     String text(TreeEvent event) {
-        StringBuilder line =
-                new StringBuilder().append(event.zxid()).append(' ').append(type(event));
+        String position = position(event);
+        StringBuilder line = new StringBuilder()
+                .append(position == null ? event.zxid() : position)
+                .append(' ')
+                .append(type(event));
         if (event instanceof TreeEvent.OfZnode told) {
             line.append(' ').append(told.path());
             appendState(line, told);
@@ -36,9 +41,18 @@ final class EventLines {
         JsonLine line = new JsonLine().put("zxid", event.zxid().toString()).put("type", type(event));
         if (event instanceof TreeEvent.OfZnode told) {
             line.put("path", told.path().value()).putStat(told.stat());
-            return withData ? line.putData(told.data()) : line;
+            if (withData) {
+                line.putData(told.data());
+            }
         }
-        return line;
+        String position = position(event);
+        return position == null ? line : line.put("position", position);
+    }
+
+    /** What {@code --from} takes to continue after the event; null while the current state is being shown. */
+    static @Nullable String position(TreeEvent event) {
+        ChangePosition position = event.position();
+        return position == null ? null : Arguments.PositionConverter.text(position);
     }
 
     static String type(TreeEvent event) {

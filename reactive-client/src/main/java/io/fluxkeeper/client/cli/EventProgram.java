@@ -60,6 +60,11 @@ final class EventProgram {
         environment.put("FLUXKEEPER_TYPE", EventLines.type(event));
         environment.remove("FLUXKEEPER_PATH"); // of a watch that has started this one
         environment.remove("FLUXKEEPER_VERSION");
+        environment.remove("FLUXKEEPER_POSITION");
+        String position = EventLines.position(event);
+        if (position != null) {
+            environment.put("FLUXKEEPER_POSITION", position);
+        }
         if (event instanceof TreeEvent.OfZnode told) {
             environment.put("FLUXKEEPER_PATH", told.path().value());
             Stat stat = told.stat();

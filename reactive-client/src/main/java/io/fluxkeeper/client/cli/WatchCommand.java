@@ -27,8 +27,8 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "COMMAND finds the change in the variables FLUXKEEPER_TYPE, FLUXKEEPER_PATH,",
-            "FLUXKEEPER_VERSION and FLUXKEEPER_ZXID, and with --data the data on its standard",
-            "input. If it fails, this says so and goes on; the exit code is then 1."
+            "FLUXKEEPER_VERSION, FLUXKEEPER_ZXID and FLUXKEEPER_POSITION, and with --data the data",
+            "on its standard input. If it fails, this says so and goes on; the exit code is then 1."
         })
 final class WatchCommand extends StreamCommand {
     /** Which znodes to watch. */
@@ -46,9 +46,11 @@ final class WatchCommand extends StreamCommand {
     @Option(
             names = "--from",
             order = 3,
-            paramLabel = "ZXID",
+            paramLabel = "POSITION",
             converter = Arguments.PositionConverter.class,
-            description = "Start after this transaction: 4:17, or a number. Default: now.")
+            description =
+                    "Start after this position, as printed: 4:17@9f3c01ab. A bare zxid works too, but then a service that"
+                            + " was emptied or restored may go unnoticed. Default: now.")
     private @Nullable ChangePosition from;
 
     @Option(names = "--data", order = 9, description = "Print the data after each change.")

@@ -81,6 +81,11 @@ public final class Vitals {
         now = new Condition(now.stage, serving, until, words);
     }
 
+    /** The peer's own disk hangs. No election will end that, so the peer is not ready from now on. */
+    public synchronized void stalled(String words) {
+        now = new Condition(now.stage, false, 0, words);
+    }
+
     public synchronized void stopping() {
         now = new Condition(Stage.STOPPING, false, 0, "the peer is stopping");
     }

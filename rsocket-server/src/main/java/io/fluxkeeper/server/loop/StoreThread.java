@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,6 +41,11 @@ public final class StoreThread implements StoreTasks, PlainThread.Work {
 
     /** The cleaner looks for large values that nobody needs at least so often, however little is written. */
     private static final Duration CLEAN_INTERVAL = Duration.ofMinutes(1);
+
+    /** On a full disk it looks this soon after each commit, by when the journal has been trimmed. */
+    private static final Duration CLEAN_AFTER_COMMIT = Duration.ofMillis(300);
+
+    private volatile BooleanSupplier diskLow = () -> false;
 
     /** Deltas and tasks, in the order they came. */
     private final ConcurrentLinkedQueue<Work> queue = new ConcurrentLinkedQueue<>();
@@ -86,6 +92,11 @@ public final class StoreThread implements StoreTasks, PlainThread.Work {
 
     public void start() {
         thread.start();
+    }
+
+    /** While the condition holds, writers are waiting for space, so the cleaner does not wait for its interval. */
+    public void cleanAfterCommitsWhile(BooleanSupplier condition) {
+        diskLow = condition;
     }
 
     /** Called on the replica's thread; never blocks. At either bound it tells the replica to hold back. */
@@ -237,6 +248,10 @@ public final class StoreThread implements StoreTasks, PlainThread.Work {
         lastCommitNanos = System.nanoTime() - start;
         commits.record(Duration.ofNanos(lastCommitNanos));
         uncommitted = store.hasRoomToGain();
+        long soon = System.nanoTime() + CLEAN_AFTER_COMMIT.toNanos();
+        if (diskLow.getAsBoolean() && soon - cleanAtNanos < 0) {
+            cleanAtNanos = soon;
+        }
         commitAtNanos = System.nanoTime() + intervalNanos();
         mailbox.internal(
                 new ReplicaInput.Consensus(new Input.StateCommitted(store.meta().applied())));

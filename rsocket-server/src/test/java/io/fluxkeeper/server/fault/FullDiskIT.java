@@ -6,18 +6,26 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.OutcomeUnknownException;
 import io.fluxkeeper.client.RetryableException;
+import io.fluxkeeper.client.cli.Cli;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.zookeeper.ZooKeeper;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Packaged servers whose disks run full: small ones of their own, where the machine allows that. */
 @Timeout(600)
@@ -38,6 +46,8 @@ class FullDiskIT {
     private static final String FLOOR = "64MiB";
 
     private static final Duration PATIENCE = Duration.ofSeconds(120);
+
+    private static final Pattern ZOOKEEPER_ADDRESS = Pattern.compile("ZooKeeper[^,;\\n]* at (127\\.0\\.0\\.1:\\d+)");
 
     @TempDir
     Path directory;
@@ -85,6 +95,57 @@ class FullDiskIT {
                 assertHolds(ensemble, peer, written + 1);
             }
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"zab", "multi-paxos"})
+    void deletesWorkOnFullDisksAndFreeSpace(String consensus) throws Exception {
+        Path file = Files.writeString(directory.resolve("fluxkeeper.yaml"), """
+                journal: {freeBytesMin: 32MiB, spaceCheckInterval: 50ms}
+                store: {commitInterval: 1s}
+                zookeeper: {clientPort: 0}
+                """);
+        try (ProcessEnsemble ensemble = ProcessEnsemble.prepared(consensus, directory, "--config", file.toString())) {
+            ensemble.started(peer -> peer.launchBy(SmallDisk.launcher(peer.data(), SMALL_MIB)))
+                    .awaitServing();
+            FluxkeeperClient client = FluxkeeperClient.builder()
+                    .addresses(ensemble.addresses())
+                    .requestTimeout(Duration.ofSeconds(3))
+                    .connect()
+                    .block(PATIENCE);
+            int written = fillUntilRefused(client);
+
+            String[] delete = {"-c", String.join(",", ensemble.addresses()), "delete", "/fill-0"};
+            assertThat(Cli.run(delete, InputStream.nullInputStream(), System.out, System.err, new AtomicBoolean()))
+                    .isZero();
+            Matcher port = ZOOKEEPER_ADDRESS.matcher(ensemble.peer(1).output());
+            assertThat(port.find()).as(ensemble.peer(1).output()).isTrue();
+            try (ZooKeeper zooKeeper = new ZooKeeper(port.group(1), 30_000, event -> {})) {
+                zooKeeper.delete("/fill-1", -1);
+            }
+            for (int i = 2; i < written - 1; i++) {
+                client.delete("/fill-" + i).block(PATIENCE);
+            }
+
+            Awaitility.await("writes go on").atMost(PATIENCE).until(() -> isWritten(client, "/room"));
+            assertThat(client.get("/fill-" + (written - 1)).block(PATIENCE).data())
+                    .isEqualTo(value(written - 1));
+            client.close().block(PATIENCE);
+            assertThat(ensemble.peers).allMatch(ServerProcess::isAlive);
+        }
+    }
+
+    /** @return how many znodes were written */
+    private static int fillUntilRefused(FluxkeeperClient client) {
+        for (int written = 0; written < WRITES_MAX; written++) {
+            try {
+                client.create("/fill-" + written, value(written)).block(PATIENCE);
+            } catch (RetryableException refused) {
+                assertThat(refused.code()).isEqualTo(ErrorCode.DISK_FULL);
+                return written;
+            }
+        }
+        throw new AssertionError("the disks never filled up");
     }
 
     @Test

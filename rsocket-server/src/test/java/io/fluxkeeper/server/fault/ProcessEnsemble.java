@@ -43,6 +43,11 @@ final class ProcessEnsemble implements AutoCloseable {
         return new ProcessEnsemble(false, CONSENSUS, directory, more);
     }
 
+    /** The same with that algorithm. */
+    static ProcessEnsemble prepared(String consensus, Path directory, String... more) {
+        return new ProcessEnsemble(false, consensus, directory, more);
+    }
+
     /** Starts all. @param before what is done with each first */
     ProcessEnsemble started(Consumer<ServerProcess> before) {
         peers.forEach(before);

@@ -97,8 +97,10 @@ class WatchProgramTest {
 
         Run run = watch(before, "--count 2", "echo x >> " + log() + "; [ $FLUXKEEPER_TYPE = DATA_CHANGED ] || exit 3");
 
-        assertThat(run)
-                .isEqualTo(new Run(1, "", "fluxkeeper: sh ended with 3 for " + created + " CREATED /a version 0\n"));
+        assertThat(run.code()).isEqualTo(1);
+        assertThat(run.out()).isEmpty();
+        assertThat(run.err())
+                .matches("fluxkeeper: sh ended with 3 for " + created + "@[0-9a-f]{8} CREATED /a version 0\n");
         assertThat(logged()).isEqualTo("x\nx\n");
         assertThat(commands.run("watch", "--from", before.toString(), "--count", "1", "/a", "--", "no-such-program"))
                 .satisfies(wrong -> assertThat(wrong.code()).isEqualTo(1))

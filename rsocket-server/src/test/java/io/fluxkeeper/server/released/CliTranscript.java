@@ -130,6 +130,9 @@ final class CliTranscript {
                 .replace(address, "ADDRESS")
                 .replaceAll("\\d{4}-\\d\\d-\\d\\dT[0-9:.]+Z", "TIME")
                 .replaceAll("(?<=\"[cm]time\":)\\d+", "\"TIME\"")
+                .replaceAll(
+                        "(?m)^\\d+:\\d+(\\+\\d+)?@[0-9a-f]{8}(?= )",
+                        "ZXID") // a position, where watch printed a bare zxid
                 .replaceAll("\\b\\d+:\\d+\\b", "ZXID")
                 .replaceAll("(?<=\"version\":)\"[^\"]+\"", "\"VERSION\"")
                 .replaceAll("(?<=^fluxkeeper )(\\d\\S+|\\(built from source\\))", "VERSION")

@@ -162,6 +162,11 @@ public final class MultiPaxos extends RolePeer<PaxosRole> {
     }
 
     @Override
+    protected boolean precedesAnyLoss(long leadership) {
+        return new Ballot(leadership).round() < PaxosPeer.LEAP || leadership <= peer.log.lastAcceptedBallot();
+    }
+
+    @Override
     protected void statePinned(Input.StatePinned pinned) {
         peer.giving.pinned(pinned);
     }

@@ -46,6 +46,8 @@ final class PaxosLog implements BroadcastLog {
 
     private Zxid runEnd;
 
+    private long lastAcceptedBallot;
+
     private Zxid delivered;
     private long deliveredChain;
     /** Until the drain ends. */
@@ -58,6 +60,10 @@ final class PaxosLog implements BroadcastLog {
         this.effects = effects;
         history = new History(recovered.base(), recovered.baseChain(), recovered.entries());
         recovered.accepted().forEach(tail::put);
+        lastAcceptedBallot = recovered.accepted().stream()
+                .mapToLong(DurableRecord.Accepted::ballot)
+                .max()
+                .orElse(0);
         promised = new Ballot(recovered.acceptedEpoch());
         Invariant.check(
                 history.chainAt(recovered.applied()).isPresent(),
@@ -196,6 +202,11 @@ final class PaxosLog implements BroadcastLog {
         runEnd = decided();
     }
 
+    /** The ballot of the last value accepted here; 0 if the journal held no vote at the start and none has come since. */
+    long lastAcceptedBallot() {
+        return lastAcceptedBallot;
+    }
+
     /** Every slot up to there is decided, or its value is of the run's ballot. */
     Zxid runEnd() {
         return runEnd;
@@ -217,6 +228,7 @@ final class PaxosLog implements BroadcastLog {
         Invariant.check(slot.equals(AcceptedTail.next(runEnd)), "slot %s in a run that ends at %s", slot, runEnd);
         put(new DurableRecord.Accepted(vote.ballot().number(), slot, vote.value()));
         runEnd = slot;
+        lastAcceptedBallot = run.number();
     }
 
     private void put(DurableRecord.Accepted vote) {

@@ -17,7 +17,7 @@ final class PaxosPeer extends LinkedPeer {
     private static final int RESCUE_TIMES_INIT = 10;
 
     /** Rounds between the ballots of a peer that goes on alone and any that others may still use. */
-    private static final int LEAP = 1_000;
+    static final int LEAP = 1_000;
 
     final PaxosTiming timing;
     final PaxosLimits limits;

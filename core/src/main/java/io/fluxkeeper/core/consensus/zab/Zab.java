@@ -66,6 +66,11 @@ public final class Zab extends RolePeer<ZabRole> {
     }
 
     @Override
+    protected boolean precedesAnyLoss(long leadership) {
+        return leadership < ZabPeer.LEAP || leadership <= peer.log.currentEpoch();
+    }
+
+    @Override
     protected void statePinned(Input.StatePinned pinned) {
         if (current() instanceof Leading leading) {
             leading.statePinned(pinned);

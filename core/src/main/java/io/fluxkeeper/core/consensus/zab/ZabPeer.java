@@ -26,7 +26,7 @@ final class ZabPeer extends LinkedPeer {
     private static final int RANDOM_BITS_AT = 40;
 
     /** Epochs between those of a peer that goes on alone and any that others may still be in. */
-    private static final int LEAP = 1_000;
+    static final int LEAP = 1_000;
 
     final ZabTiming timing;
     final ZabLimits limits;

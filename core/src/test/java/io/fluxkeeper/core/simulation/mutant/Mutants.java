@@ -472,7 +472,8 @@ public final class Mutants {
                     UPGRADES,
                     MembersMutants.ALL,
                     AccessMutants.ALL,
-                    ValueMutants.ALL)
+                    ValueMutants.ALL,
+                    GrayMutants.ALL)
             .flatMap(List::stream)
             .toList();
 

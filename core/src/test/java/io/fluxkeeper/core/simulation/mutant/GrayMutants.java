@@ -1,0 +1,59 @@
+package io.fluxkeeper.core.simulation.mutant;
+
+import java.util.List;
+
+/** Breaks the rules for stalled and slow peers. */
+final class GrayMutants {
+
+    private static final String HEALTH = "consensus/PeerHealth";
+    private static final String DETECTOR = "consensus/lead/SlowDiskDetector";
+    private static final String HANDS_OVER = "slow leaders hand over";
+
+    static final List<Mutant> ALL = List.of(
+            Mutant.of(
+                    "gray: a stalled follower serves on",
+                    "stalled peers stop serving",
+                    "consensus/RolePeer",
+                    "present.isServing() && !stalled",
+                    "present.isServing()"),
+            Mutant.of(
+                    "gray: a stall never ends",
+                    "stalled peers recover, liveness",
+                    "consensus/DiskStall",
+                    "healthyTicks > timeoutTicks / 4",
+                    "false"),
+            Mutant.of(
+                    "gray: a leader with a slow disk stays",
+                    HANDS_OVER,
+                    DETECTOR,
+                    "slowTicks > (long) SLOW_TIMEOUTS * diskStallTicks",
+                    "false"),
+            Mutant.of("gray: a paused leader stays", HANDS_OVER, HEALTH, "starvedReports >= STARVED_REPORTS", "false"),
+            Mutant.of(
+                    "gray: a leader ignores that the followers' disks are slow too",
+                    "no flapping",
+                    DETECTOR,
+                    "SLOWDOWN_MIN * followerTicks",
+                    "0"),
+            Mutant.of(
+                    "gray: a leader ignores that the followers are paused too",
+                    "no flapping",
+                    "consensus/lead/LeaderRole",
+                    "health.of(follower.id()).slow()",
+                    "false"),
+            Mutant.of(
+                    "gray: a slow leader wins the next election back",
+                    "slow peers yield",
+                    HEALTH,
+                    "cooldownUntil = peer.now() + (long) COOLDOWN_TIMEOUTS * diskStallTicks;",
+                    ""),
+            Mutant.of(
+                            "gray: an old state is dropped after a forced generation",
+                            "nothing is lost",
+                            "consensus/RolePeer",
+                            "GenerationCheck.isUnbroken(peer, RolePeer.this::precedesAnyLoss)",
+                            "true")
+                    .whereLossIsAccepted());
+
+    private GrayMutants() {}
+}

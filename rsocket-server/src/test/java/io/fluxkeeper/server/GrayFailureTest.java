@@ -1,0 +1,236 @@
+package io.fluxkeeper.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.TreeEvent;
+import io.fluxkeeper.client.WatchSpec;
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.protocol.ChangePosition;
+import io.fluxkeeper.core.protocol.WatchScope;
+import io.fluxkeeper.core.znode.ZnodePath;
+import io.fluxkeeper.server.admin.Vitals;
+import io.fluxkeeper.server.config.ConfigKey;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.Disposable;
+import reactor.core.publisher.Flux;
+
+/** Real peers that lag, or whose disks hang or are slow. */
+@Timeout(300)
+class GrayFailureTest {
+
+    private static final Duration SOON = Duration.ofSeconds(90);
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
+
+    /** Of each start, the first three in the order of the ids. */
+    private final List<HinderedParts> parts = new CopyOnWriteArrayList<>();
+
+    private final CompletableFuture<Void> diskRecovers = new CompletableFuture<>();
+    private final List<FluxkeeperClient> clients = new ArrayList<>();
+    private EmbeddedEnsemble ensemble;
+    private PeerId leader;
+    private PeerId follower;
+
+    private void start(String consensus, boolean hinderStores) {
+        AtomicInteger started = new AtomicInteger();
+        ensemble = EmbeddedEnsemble.start(3, builder -> {
+                    HinderedParts own = new HinderedParts(new Vitals());
+                    own.beforeFold = hinderStores ? () -> {} : null;
+                    parts.add(started.getAndIncrement() % 3, own);
+                    builder.parts(() -> own)
+                            .set(ConfigKey.CONSENSUS, consensus)
+                            .set(ConfigKey.ADMIN, "127.0.0.1:0")
+                            .set(ConfigKey.CHANGES_MAX, "10000");
+                })
+                .block(SOON);
+        ensemble.ready().block(SOON);
+        leader = await().atMost(SOON).until(() -> ensemble.leader().orElse(null), found -> found != null);
+        follower = new PeerId(leader.value() == 1 ? 2 : 1);
+    }
+
+    @AfterEach
+    void stop() {
+        diskRecovers.complete(null);
+        parts.forEach(each -> each.beforeAppend = () -> {});
+        clients.forEach(client -> client.close().block(SOON));
+        ensemble.close().block(SOON);
+    }
+
+    private HinderedParts partsOf(PeerId peer) {
+        return parts.get(peer.value() - 1);
+    }
+
+    private FluxkeeperServer server(PeerId peer) {
+        return ensemble.peer(peer).orElseThrow();
+    }
+
+    private String address(PeerId peer) {
+        return server(peer).clientAddress().toString();
+    }
+
+    private FluxkeeperClient connect(PeerId peer) {
+        FluxkeeperClient client = FluxkeeperClient.builder()
+                .addresses(address(peer))
+                .requestTimeout(SOON)
+                .connect()
+                .block(SOON);
+        clients.add(client);
+        return client;
+    }
+
+    private HttpResponse<String> readyz(PeerId peer) throws IOException, InterruptedException {
+        URI uri = URI.create("http://" + server(peer).adminAddress().orElseThrow() + "/readyz");
+        return HTTP.send(HttpRequest.newBuilder(uri).timeout(SOON).build(), HttpResponse.BodyHandlers.ofString());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"zab, journal", "multi-paxos, journal", "zab, state store", "multi-paxos, state store"})
+    void aFollowerWithAHungDiskSendsItsClientsAwayUntilTheDiskRecovers(String consensus, String part) throws Exception {
+        boolean store = part.equals("state store");
+        start(consensus, store);
+        FluxkeeperClient writer = connect(leader);
+        writer.create("/watched", null).block(SOON);
+        FluxkeeperClient watcher = watcherAtFollower();
+        AtomicReference<Zxid> seen = new AtomicReference<>(Zxid.ZERO);
+        Disposable watch = watcher.watch(
+                        WatchSpec.of(ZnodePath.of("/watched"), WatchScope.ZNODE).from(ChangePosition.after(Zxid.ZERO)))
+                .map(TreeEvent::zxid)
+                .subscribe(seen::set, closed -> {});
+        await().atMost(SOON).until(() -> seen.get().isAfter(Zxid.ZERO));
+
+        if (store) {
+            partsOf(follower).beforeFold = diskRecovers::join;
+            Flux.range(0, 12_000)
+                    .flatMap(i -> writer.create("/n" + i, null), 200)
+                    .blockLast(SOON);
+        } else {
+            partsOf(follower).beforeAppend = diskRecovers::join;
+            writer.create("/n0", null).block(SOON);
+        }
+
+        await().atMost(SOON).until(() -> !server(follower).status().serving());
+        assertThat(server(follower).status().note()).contains("Disk stalled", part);
+        HttpResponse<String> probe = readyz(follower);
+        assertThat(probe.statusCode()).isEqualTo(503);
+        assertThat(probe.body()).contains("Disk stalled", part);
+        assertThatThrownBy(() -> readAtFollowerOnly("/watched")).hasMessageContaining("NOT_SERVING");
+        Zxid written = writer.set("/watched", new byte[1]).block(SOON).zxid();
+        await("the watch has moved to another peer")
+                .atMost(SOON)
+                .until(() -> seen.get().equals(written));
+        watch.dispose();
+
+        diskRecovers.complete(null);
+
+        await().atMost(SOON).until(() -> readyz(follower).statusCode() == 200);
+        await().atMost(SOON).ignoreExceptions().until(() -> readAtFollowerOnly("/watched") != null);
+    }
+
+    /** A client without a session, which knows the leader too, and is connected to the follower. */
+    private FluxkeeperClient watcherAtFollower() {
+        return await().atMost(SOON)
+                .until(
+                        this::connectToFollowerOrLeader,
+                        client -> client.status().block(SOON).peer().equals(follower));
+    }
+
+    private FluxkeeperClient connectToFollowerOrLeader() {
+        FluxkeeperClient client = FluxkeeperClient.builder()
+                .addresses(address(follower), address(leader))
+                .withoutSession()
+                .connect()
+                .block(SOON);
+        clients.add(client);
+        return client;
+    }
+
+    private byte[] readAtFollowerOnly(String path) {
+        FluxkeeperClient client = FluxkeeperClient.builder()
+                .addresses(address(follower))
+                .withoutSession()
+                .requestTimeout(Duration.ofSeconds(1))
+                .connect()
+                .block(SOON);
+        try {
+            return client.get(path).block(SOON).data();
+        } finally {
+            client.close().block(SOON);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"zab", "multi-paxos"})
+    void aLeaderWithASlowDiskHandsOverAndStaysAFollower(String consensus) {
+        start(consensus, false);
+        FluxkeeperClient writer = connect(follower);
+        writer.create("/a", null).block(SOON);
+        partsOf(leader).beforeAppend =
+                () -> LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
+
+        await().atMost(SOON).until(() -> {
+            writer.set("/a", null).block(SOON);
+            return ensemble.leader().filter(now -> !now.equals(leader)).isPresent();
+        });
+
+        await().atMost(SOON).until(() -> server(leader).status().serving());
+        writer.set("/a", null).block(SOON);
+        assertThat(ensemble.leader().orElseThrow()).isNotEqualTo(leader);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"zab", "multi-paxos"})
+    void aFollowerThatOnlyLaggedKeepsNoOldState(String consensus) throws IOException {
+        start(consensus, false);
+        FluxkeeperClient writer = connect(leader);
+        Zxid before = writer.create("/a", null).block(SOON).zxid();
+        await().atMost(SOON)
+                .until(() -> !before.isAfter(server(follower).status().applied()));
+        Path directory = ensemble.dataDirectory(follower);
+        List<String> oldState = files(directory, "state-");
+        ensemble.stop(follower).block(SOON);
+        byte[] value = new byte[1_000_000];
+        Zxid last = Flux.range(0, 150)
+                .concatMap(i -> writer.set("/a", value))
+                .blockLast(SOON)
+                .zxid();
+        ensemble.restart(leader).block(SOON); // so that it has stored all of them, and another epoch begins
+
+        ensemble.start(follower).block(SOON);
+
+        await().atMost(SOON).until(() -> !last.isAfter(server(follower).status().applied()));
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(files(directory, "state-")).doesNotContainAnyElementsOf(oldState));
+        assertThat(files(directory, "kept-state")).isEmpty();
+    }
+
+    private static List<String> files(Path directory, String prefix) throws IOException {
+        try (Stream<Path> all = Files.list(directory)) {
+            return all.map(file -> file.getFileName().toString())
+                    .filter(name -> name.startsWith(prefix))
+                    .toList();
+        }
+    }
+}

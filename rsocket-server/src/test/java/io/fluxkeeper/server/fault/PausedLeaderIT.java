@@ -1,0 +1,52 @@
+package io.fluxkeeper.server.fault;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A leader whose process runs 7 % of the time, as under a tight CPU limit. */
+@Timeout(300)
+class PausedLeaderIT {
+
+    private static final Duration PATIENCE = Duration.ofSeconds(90);
+
+    @TempDir
+    Path directory;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"zab", "multi-paxos"})
+    void itHandsOver(String consensus) throws Exception {
+        // With such timeouts, the followers never give up on it by themselves.
+        Path file =
+                Files.writeString(directory.resolve("fluxkeeper.yaml"), "timing: {syncTicks: 400, initTicks: 400}\n");
+        try (ProcessEnsemble ensemble = ProcessEnsemble.of(consensus, directory, "--config", file.toString())) {
+            ensemble.awaitServing();
+            ServerProcess slow = ensemble.awaitLeader();
+            ServerProcess other = ensemble.peer(slow.id == 1 ? 2 : 1);
+            String loop = "while kill -STOP $0; do sleep 0.465; kill -CONT $0; sleep 0.035; done";
+            Process pulses = new ProcessBuilder("sh", "-c", loop, Long.toString(slow.pid())).start();
+            try {
+                await().atMost(PATIENCE)
+                        .pollInterval(Duration.ofMillis(500))
+                        .until(() -> other.status()
+                                .filter(status ->
+                                        status.serving() && status.leader().value() != slow.id)
+                                .isPresent());
+            } finally {
+                pulses.destroyForcibly().waitFor();
+                slow.goOn();
+            }
+
+            ensemble.awaitServing();
+            assertThat(slow.output()).contains("to take over, because this process is paused most of the time");
+            assertThat(ensemble.awaitLeader()).isNotSameAs(slow);
+        }
+    }
+}
