@@ -15,6 +15,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * What every algorithm behind {@link AtomicBroadcast} does, told without a word of any: order, durability, what becomes
@@ -608,6 +610,44 @@ public abstract class AtomicBroadcastContract {
     }
 
     /** A follower that is cut off while ten writes are committed, and needs the state when it is back. */
+    @ParameterizedTest
+    @CsvSource({"CONSISTENT, false, false", "UNKNOWN, false, true", "CONSISTENT, true, true"})
+    void anOldStateIsKeptUnlessNothingCanHaveBeenLost(Lineage found, boolean lossAccepted, boolean kept) {
+        BroadcastCluster cluster = cluster(3, 2, 1000);
+        cluster.greets = true;
+        cluster.serve();
+        cluster.commit("a");
+        BroadcastHost away = cluster.follower();
+        List<BroadcastHost> others =
+                cluster.hosts().stream().filter(host -> host != away).toList();
+        cluster.hosts().forEach(cluster::crash);
+        others.get(0).disk().acceptsLoss = lossAccepted;
+        cluster.restart(others.get(0));
+        if (lossAccepted) {
+            cluster.runUntil("it serves alone", others.get(0)::isServing);
+        }
+        cluster.restart(others.get(1));
+        cluster.runUntil("two serve", () -> others.stream().allMatch(BroadcastHost::isServing));
+        for (int i = 0; i < 10; i++) {
+            cluster.commit("w" + i);
+            cluster.ticks(2);
+        }
+        others.forEach(BroadcastHost::checkpoint);
+        away.lineage = found;
+        away.fetchHeld = true;
+        cluster.restart(away);
+        cluster.ticks(20);
+        cluster.crash(away); // it has stored the new members, and has no new state yet
+        away.fetchHeld = false;
+
+        cluster.restart(away);
+        cluster.runUntil("all serve", cluster::allServe);
+
+        assertThat(away.traced(Effect.InstallState.class))
+                .extracting(Effect.InstallState::keepOld)
+                .containsExactly(kept);
+    }
+
     private static BroadcastHost leftBehindTheHistory(BroadcastCluster cluster) {
         BroadcastHost away = cluster.follower();
         cluster.isolate(away);

@@ -34,6 +34,9 @@ public final class BroadcastHost implements Effects {
     public boolean fetchHeld;
     /** While set, every fetch of a state fails. */
     public boolean fetchesFail;
+
+    /** What the host finds when it compares a fetched state with its own. */
+    public Lineage lineage = Lineage.GOES_ON;
     /** Everything emitted since it was last cleared. */
     public final List<Effect> trace = new ArrayList<>();
     /** Most entries delivered between two ends of a drain. */
@@ -325,7 +328,8 @@ public final class BroadcastHost implements Effects {
         } else {
             String file = "state-" + ++files;
             disk.writeFile(file, offered);
-            handle(new Input.StateFetched(fetch.transfer(), file, offered.zxid(), offered.chain(), offered.digest()));
+            handle(new Input.StateFetched(
+                    fetch.transfer(), file, offered.zxid(), offered.chain(), offered.digest(), lineage));
         }
         return true;
     }

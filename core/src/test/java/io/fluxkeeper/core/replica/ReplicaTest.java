@@ -206,7 +206,10 @@ class ReplicaTest {
                         + " space, and try again";
 
         assertRefused(ask(create("/a", null)), ErrorCode.DISK_FULL, full);
-        assertRefused(input(invalid(HERE, new WriteStamp(session, 1, 0))), ErrorCode.DISK_FULL, full);
+        assertThat(input(invalid(HERE, new WriteStamp(session, 1, 0))))
+                .as("an invalid write consumes its cxid, so that deletes can follow it")
+                .extracting("code")
+                .isEqualTo(ErrorCode.BAD_ARGUMENTS);
         assertThat(ask(get("/", ReadStamp.NONE))).isInstanceOf(ServerReply.Data.class);
         input(new ReplicaInput.DiskSpace(DiskRoom.PLENTY));
         assertThat(ask(create("/a", null))).isInstanceOf(ServerReply.Created.class);

@@ -294,10 +294,13 @@ final class Writes {
         private boolean answered;
 
         /**
-         * Why the peer does not do it: it is of an earlier version that does not know the route. It has not taken the
-         * number either, and takes no later one before, so something that changes nothing is sent in its place.
+         * Why the write is given up: the peer is of an earlier version that does not know the route, or the write has timed out on
+         * a full disk. It has not taken its number, which blocks all later writes, so something that changes nothing is sent in its
+         * place.
          */
-        private @Nullable Throwable unknownThere;
+        private @Nullable Throwable givenUp;
+
+        private boolean expired;
 
         /** Whether the end of the session proves that it was not applied, although it was sent. */
         private boolean certainlyNotApplied;
@@ -325,7 +328,7 @@ final class Writes {
         private void sendOn(Link link) {
             SessionId session = host.session();
             WriteStamp stamp = session == null || cxid == 0 ? null : new WriteStamp(session, cxid, acked());
-            if (unknownThere == null) {
+            if (givenUp == null) {
                 exchange = link.request(route, request.apply(stamp), ++attempt, this);
             } else {
                 link.request(Routes.ZNODE_MULTI, new ClientRequest.Multi(NOTHING, stamp), ++attempt, new InItsPlace());
@@ -352,17 +355,20 @@ final class Writes {
             }
             if (takesItsNumber) {
                 settle();
-                fail(unknownThere == null ? Refusals.exceptionOf(refused, cxid) : unknownThere);
+                fail(givenUp == null ? Refusals.exceptionOf(refused, cxid) : givenUp);
                 return;
             }
             lastFailure = Refusals.exceptionOf(refused, cxid);
             Link link = host.link();
             if (code == ErrorCode.UNKNOWN_ROUTE) {
-                unknownThere = lastFailure;
+                givenUp = lastFailure;
                 if (link != null) {
                     sendAgain(this, link);
                 }
                 return;
+            }
+            if (code == ErrorCode.DISK_FULL && expired && cxid != 0 && route != Routes.SESSION_CLOSE) {
+                givenUp = lastFailure; // the deletes that would free space must not wait behind it
             }
             if (code == ErrorCode.SESSION_EXPIRED && attempt == 1) {
                 notAppliedFromHereOn(); // sent once, refused once: certain
@@ -383,10 +389,10 @@ final class Writes {
         private final class InItsPlace implements ReplyHandler<ServerReply.MultiDone> {
             @Override
             public void onReply(ServerReply.MultiDone reply, int answeredAttempt) {
-                if (!answered && unknownThere != null) {
+                if (!answered && givenUp != null) {
                     host.seen(reply.zxid());
                     settle();
-                    fail(unknownThere);
+                    fail(givenUp);
                 }
             }
 
@@ -470,6 +476,7 @@ final class Writes {
             if (chain == waiting) {
                 end(notAnswered(host.unreached()));
             } else if (!answered) {
+                expired = true;
                 fail(new OutcomeUnknownException(cxid, "it was not answered in time", lastFailure));
             }
         }

@@ -12,7 +12,7 @@ import java.time.Duration;
  *     ended is noticed at once)
  * @param initTicks ticks that election, discovery and synchronisation may take before they begin anew; at least
  *     syncTicks
- * @param diskStallTicks ticks without its disk answering after which a leader gives up leadership; more than pingTicks
+ * @param diskStallTicks ticks without its disk answering after which a peer stops serving or leading; more than pingTicks
  */
 public record EnsembleTiming(Duration tickTime, int pingTicks, int syncTicks, int initTicks, int diskStallTicks) {
     public static final EnsembleTiming DEFAULT = new EnsembleTiming(Duration.ofMillis(50), 4, 30, 60, 60);

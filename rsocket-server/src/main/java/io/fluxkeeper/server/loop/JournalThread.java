@@ -279,7 +279,7 @@ public final class JournalThread implements PlainThread.Work {
     /**
      * @param idleAfter quiet time after which the committed position is written down
      * @param spaceCheckInterval how often free space is looked at
-     * @param freeBytesMin the floor of free space: below it writes are refused, and below half of
+     * @param freeBytesMin the floor of free space: below it writes other than deletes are refused, and below half of
      *     it nothing is taken from a leader either; 0 for no floor
      */
     public record Settings(Duration idleAfter, Duration spaceCheckInterval, long freeBytesMin) {

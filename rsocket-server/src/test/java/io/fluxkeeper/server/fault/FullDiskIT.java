@@ -1,9 +1,11 @@
 package io.fluxkeeper.server.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.OutcomeUnknownException;
 import io.fluxkeeper.client.RetryableException;
 import io.fluxkeeper.client.cli.Cli;
@@ -17,6 +19,7 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooKeeper;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
@@ -121,13 +124,29 @@ class FullDiskIT {
             Matcher port = ZOOKEEPER_ADDRESS.matcher(ensemble.peer(1).output());
             assertThat(port.find()).as(ensemble.peer(1).output()).isTrue();
             try (ZooKeeper zooKeeper = new ZooKeeper(port.group(1), 30_000, event -> {})) {
-                zooKeeper.delete("/fill-1", -1);
+                assertThatThrownBy(() -> zooKeeper.setData("/fill-1", new byte[1], -1))
+                        .isInstanceOf(KeeperException.ConnectionLossException.class);
+                Awaitility.await("the session deletes")
+                        .atMost(PATIENCE)
+                        .ignoreException(KeeperException.ConnectionLossException.class)
+                        .until(() -> {
+                            zooKeeper.delete("/fill-1", -1);
+                            return true;
+                        });
             }
             for (int i = 2; i < written - 1; i++) {
-                client.delete("/fill-" + i).block(PATIENCE);
+                // On a slow machine, the session goes on after a timeout, and a write that timed out may be missing.
+                client.delete("/fill-" + i)
+                        .onErrorComplete(failure ->
+                                failure instanceof OutcomeUnknownException || failure instanceof NoNodeException)
+                        .block(PATIENCE);
             }
 
-            Awaitility.await("writes go on").atMost(PATIENCE).until(() -> isWritten(client, "/room"));
+            Awaitility.await("writes go on")
+                    .atMost(PATIENCE)
+                    .ignoreException(OutcomeUnknownException.class)
+                    .until(() ->
+                            client.create("/room-" + System.nanoTime(), null).block(PATIENCE) != null);
             assertThat(client.get("/fill-" + (written - 1)).block(PATIENCE).data())
                     .isEqualTo(value(written - 1));
             client.close().block(PATIENCE);
@@ -140,9 +159,10 @@ class FullDiskIT {
         for (int written = 0; written < WRITES_MAX; written++) {
             try {
                 client.create("/fill-" + written, value(written)).block(PATIENCE);
-            } catch (RetryableException refused) {
-                assertThat(refused.code()).isEqualTo(ErrorCode.DISK_FULL);
-                return written;
+            } catch (OutcomeUnknownException timedOut) {
+                if (String.valueOf(timedOut.getCause()).contains("DISK_FULL")) {
+                    return written;
+                }
             }
         }
         throw new AssertionError("the disks never filled up");

@@ -11,7 +11,7 @@ import io.fluxkeeper.core.consensus.lead.LeaderTiming;
  *     least so long before it asks again. Longer makes duels rarer, shorter fails over sooner
  * @param syncTicks without word after which a follower leaves its leader and a leader its office
  * @param initTicks without progress that phase 1, or the way of a follower to its leader, may last
- * @param diskStallTicks after which a leader whose oldest batch is still not durable gives up
+ * @param diskStallTicks after which a peer whose oldest batch is still not durable stops serving or leading
  * @param stateTransferTicksMax that a state transfer may last, and the history after it be kept
  * @param handOverTicksMax that a leader waits for a successor that has everything
  */

@@ -13,7 +13,7 @@ import io.fluxkeeper.core.consensus.lead.LeaderTiming;
  * @param syncTicks without word after which a follower leaves its leader and a leader its office; ZooKeeper's
  *     syncLimit. Longer survives pauses, shorter fails over sooner
  * @param initTicks without progress that an election, discovery or synchronisation may last; ZooKeeper's initLimit
- * @param diskStallTicks after which a leader whose oldest batch is still not durable gives up
+ * @param diskStallTicks after which a peer whose oldest batch is still not durable stops serving or leading
  * @param stateTransferTicksMax that a state transfer may last, and the history after it be kept
  * @param handOverTicksMax that a leader waits for a successor that has everything
  */

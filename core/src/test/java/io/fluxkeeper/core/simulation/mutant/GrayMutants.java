@@ -48,11 +48,15 @@ final class GrayMutants {
                     "cooldownUntil = peer.now() + (long) COOLDOWN_TIMEOUTS * diskStallTicks;",
                     ""),
             Mutant.of(
-                            "gray: an old state is dropped after a forced generation",
+                            "gray: an old state is dropped without proof that the new one contains it",
                             "nothing is lost",
                             "consensus/RolePeer",
                             "GenerationCheck.isUnbroken(peer, RolePeer.this::precedesAnyLoss)",
                             "true")
+                    .and(
+                            "state/StateMachine",
+                            "return consistent ? Lineage.CONSISTENT : byLog;",
+                            "return Lineage.CONSISTENT;")
                     .whereLossIsAccepted());
 
     private GrayMutants() {}
