@@ -33,6 +33,12 @@ import org.slf4j.LoggerFactory;
 public final class JournalThread implements PlainThread.Work {
     private static final Logger LOG = LoggerFactory.getLogger(JournalThread.class);
 
+    /** With less than this above the floor, fast writers could use up the room for deletes between two checks of free space. */
+    private static final long NEAR_FLOOR_BYTES = 1L << 30;
+
+    /** There, free space is checked this many times as often while the journal is written to. */
+    private static final int NEAR_FLOOR_CHECKS = 20;
+
     private final Journal journal;
     private final Mailbox mailbox;
     private final Settings settings;
@@ -170,7 +176,7 @@ public final class JournalThread implements PlainThread.Work {
             journal.trim(trimTo);
         }
         long now = System.nanoTime();
-        if (now - spaceCheckAtNanos >= 0) {
+        if (now - spaceCheckAtNanos >= 0 || !batches.isEmpty() && isEarlyCheckDue(now)) {
             spaceCheckAtNanos = now + settings.spaceCheckInterval().toNanos();
             checkSpace();
         }
@@ -179,6 +185,13 @@ public final class JournalThread implements PlainThread.Work {
             idleDue = false;
         }
         return restNanos(now);
+    }
+
+    private boolean isEarlyCheckDue(long now) {
+        long interval = settings.spaceCheckInterval().toNanos();
+        long sinceLast = now - (spaceCheckAtNanos - interval);
+        return sinceLast >= interval / NEAR_FLOOR_CHECKS
+                && freeBytes.get() - settings.freeBytesMin() < NEAR_FLOOR_BYTES;
     }
 
     private List<JournalBatch> takeAll() {

@@ -104,7 +104,7 @@ class FullDiskIT {
     @ValueSource(strings = {"zab", "multi-paxos"})
     void deletesWorkOnFullDisksAndFreeSpace(String consensus) throws Exception {
         Path file = Files.writeString(directory.resolve("fluxkeeper.yaml"), """
-                journal: {freeBytesMin: 32MiB, spaceCheckInterval: 50ms}
+                journal: {freeBytesMin: 32MiB}
                 store: {commitInterval: 1s}
                 zookeeper: {clientPort: 0}
                 """);
