@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  * where the followers are that took such a state and have not caught up yet.
  */
 public final class HistoryRetention {
+    /** What is kept for returning followers while the disk is low. */
+    private static final long DISK_LOW_BYTES_KEPT = 256 << 10;
+
     private final History history;
     private final int entriesKept;
     private final long bytesKept;
@@ -24,6 +27,7 @@ public final class HistoryRetention {
     private final TransferPace pace;
 
     private Zxid stateCommitted;
+    private boolean diskLow;
 
     /** The newest entry whose payload cannot be read. */
     private Zxid lostEntry = Zxid.ZERO;
@@ -100,10 +104,16 @@ public final class HistoryRetention {
         trim();
     }
 
+    /** History keeps deleted large values on the disk, so less of it is kept while space is short. */
+    void diskLow(boolean low) {
+        diskLow = low;
+    }
+
     private void trim() {
         Zxid unneeded = needs().map(Need::after).reduce(stateCommitted, Zxid::min);
+        long kept = diskLow ? Math.min(bytesKept, DISK_LOW_BYTES_KEPT) : bytesKept;
         boolean keeps = !lostEntry.isAfter(history.base());
-        history.trim(unneeded, keeps ? entriesKept : 0, keeps ? bytesKept : 0);
+        history.trim(unneeded, keeps ? entriesKept : 0, keeps ? kept : 0);
     }
 
     /** Drops the history up to that entry as soon as the state store covers it. */

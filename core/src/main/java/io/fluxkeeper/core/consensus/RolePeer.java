@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     private final LinkedPeer peer;
     private final BroadcastLog log;
+    private final PeerHealth health;
     private final Input.Handler inputs = new Inputs();
     private @Nullable R role;
     private boolean started;
@@ -23,7 +24,8 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     private Effect.@Nullable Status told;
 
     /** @param note why this peer does not serve at first */
-    protected RolePeer(LinkedPeer peer, String note) {
+    protected RolePeer(LinkedPeer peer, int diskStallTicks, String note) {
+        this.health = new PeerHealth(peer, diskStallTicks);
         this.peer = peer;
         this.log = peer.log();
         this.note = note;
@@ -49,6 +51,12 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
 
     /** The leadership that this peer is part of, or the highest that it has promised to be. */
     protected abstract long epoch();
+
+    /**
+     * Whether a configuration that began in this epoch or ballot rules out a forced generation that this peer's history has not been
+     * through: the number is too low for one, or this peer has since taken entries from a leader at least as new.
+     */
+    protected abstract boolean precedesAnyLoss(long leadership);
 
     /** That peer has said whose majority it counts. */
     protected void greeted(PeerId from) {}
@@ -89,6 +97,10 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
         note = reason;
     }
 
+    protected final PeerHealth health() {
+        return health;
+    }
+
     private @Nullable Leadership leadership() {
         return role instanceof Leadership leading ? leading : null;
     }
@@ -123,6 +135,7 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     private void linkDown(PeerId other, long link) {
         if (!ignoreStaleLink(other, link)) {
             peer.linkDown(other);
+            health.linkDown(other);
             unlinked(other);
             current().linkDown(other);
         }
@@ -151,6 +164,17 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     public final boolean hasDiskRoom() {
         Leadership leading = leadership();
         return leading == null || leading.hasDiskRoom();
+    }
+
+    @Override
+    public final boolean hasDiskReserve() {
+        Leadership leading = leadership();
+        return leading == null || leading.hasDiskReserve();
+    }
+
+    @Override
+    public final void storeBehind(boolean behind) {
+        health.storeBehind(behind);
     }
 
     @Override
@@ -185,14 +209,19 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     public final Effect.Status status() {
         R present = current();
         PeerId leader = present.leader();
+        // A leader steps down instead, and the clients of a single peer have nowhere else to go.
+        String stall = present.role() == Role.LEADING ? null : health.stallReason();
+        boolean stalled = stall != null && !peer.ensemble.others().isEmpty();
+        boolean serving = present.isServing() && !stalled;
         return new Effect.Status(
                 present.role(),
                 peer.founding.membership(),
                 epoch(),
                 leader,
                 leader == null ? 0 : peer.linkTo(leader),
-                present.isServing(),
-                present.isServing() ? null : noteOf(present));
+                serving,
+                serving ? null : stalled ? stall : noteOf(present),
+                stalled);
     }
 
     private @Nullable String noteOf(R present) {
@@ -217,7 +246,7 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
         if (!status.equals(told)) {
             told = status;
             peer.emit(new Effect.StatusChanged(status));
-            peer.servesNow(status.serving());
+            peer.servesNow(current().isServing()); // a stalled follower still has a leader
         }
     }
 
@@ -274,6 +303,7 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
         public void onTick() {
             peer.tick();
             log.retention().tick(peer.now());
+            health.tick();
             ticked();
             current().tick();
             peer.rescue();
@@ -287,6 +317,8 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
             if (received.message() instanceof Greeting greeting) {
                 peer.greeted(received.from(), greeting);
                 greeted(received.from());
+            } else if (received.message() instanceof HealthReport report) {
+                health.received(received.from(), report);
             } else {
                 received(received.from(), received.message());
             }
@@ -313,6 +345,7 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
                 linkDown(other, before);
             }
             peer.linkUp(up);
+            health.linkUp(up);
             linkedUp(other);
         }
 
@@ -343,7 +376,9 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
 
         @Override
         public void onStateFetched(Input.StateFetched fetched) {
-            if (!stateFetched(fetched)) {
+            boolean descends = fetched.lineage() == Lineage.CONSISTENT
+                    && GenerationCheck.isUnbroken(peer, RolePeer.this::precedesAnyLoss);
+            if (!stateFetched(descends ? fetched.of(Lineage.GOES_ON) : fetched)) {
                 peer.emit(new Effect.DiscardState(fetched.transfer(), fetched.file()));
             }
         }
@@ -356,6 +391,12 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
         @Override
         public void onDiskSpace(Input.DiskSpace disk) {
             peer.room(disk.room());
+            log.retention().diskLow(peer.isDiskLow());
+        }
+
+        @Override
+        public void onProcessPaused(Input.ProcessPaused paused) {
+            health.paused(paused.percent());
         }
 
         @Override

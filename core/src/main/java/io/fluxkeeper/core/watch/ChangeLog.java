@@ -8,12 +8,15 @@ import io.fluxkeeper.core.binary.SpareArrays;
 import io.fluxkeeper.core.consensus.Lineage;
 import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.tree.Change;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +33,12 @@ public final class ChangeLog {
 
     /** Bytes of blocks that a loaded log keeps; {@link #committed} says later what may stay. */
     private static final long LOADED_BYTES_KEPT = 4 << 20;
+
+    /** {@link #truncate} keeps this fraction of the usual size: 1 MiB by default, so that open watches do not fall behind. */
+    private static final int TRUNCATED_DIVISOR = 128;
+
+    /** The newest block may have only just begun. */
+    private static final int RECENT_BLOCKS = 2;
 
     /** By first transaction. */
     private final TreeMap<Zxid, ChangeBlock> blocks = new TreeMap<>();
@@ -134,7 +143,16 @@ public final class ChangeLog {
         historyOfBlock = says ? said : History.after(historyOfBlock, zxid, changes);
         added(block, changes.size(), block.weight() - before);
         sink.blockGrew(block, from, ofTransaction);
-        while ((count > countMax || bytes > bytesMax) && blocks.size() > 1) {
+        evict(bytesMax, sink);
+    }
+
+    /** Drops all but the newest changes, which releases the large values that the others name. */
+    public void truncate(Sink sink) {
+        evict(bytesMax / TRUNCATED_DIVISOR, sink);
+    }
+
+    private void evict(long bytesKept, Sink sink) {
+        while ((count > countMax || bytes > bytesKept) && blocks.size() > 1) {
             ChangeBlock left = blocks.pollFirstEntry().getValue();
             count -= left.count();
             bytes -= left.weight();
@@ -341,6 +359,31 @@ public final class ChangeLog {
             return Lineage.UNKNOWN;
         }
         return here == other.history ? Lineage.GOES_ON : Lineage.LACKS_CHANGES;
+    }
+
+    /** Whether that transaction is too old to be in this log. */
+    public boolean beginsAfter(Zxid zxid) {
+        return !zxid.isAfter(oldest());
+    }
+
+    /** The paths that the last two blocks change, as far as those are in memory; empty if the newest is not. */
+    public Set<String> recentPaths() {
+        Set<String> paths = new TreeSet<>();
+        Iterator<ChangeBlock> newestFirst = blocks.descendingMap().values().iterator();
+        for (int i = 0; i < RECENT_BLOCKS && newestFirst.hasNext(); i++) {
+            ChangeBlock block = newestFirst.next();
+            byte[] content = block.bytes();
+            if (content == null) {
+                break;
+            }
+            BlockReader reader = new BlockReader(content, block.length());
+            while (reader.nextTransaction()) {
+                while (reader.nextChange()) {
+                    paths.add(new String(content, reader.pathAt(), reader.pathLength(), StandardCharsets.UTF_8));
+                }
+            }
+        }
+        return paths;
     }
 
     /** Up to the last transaction; null when it is not known. */

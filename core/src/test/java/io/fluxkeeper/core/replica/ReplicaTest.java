@@ -202,11 +202,14 @@ class ReplicaTest {
         SessionId session = open();
         input(new ReplicaInput.DiskSpace(DiskRoom.LOW));
         String full =
-                "the disk of the leader, or of so many followers that no quorum is left, is at its floor of free space;"
-                        + " free some and try again";
+                "Free disk space is below journal.freeBytesMin on the leader or on too many followers. Delete znodes or free disk"
+                        + " space, and try again";
 
         assertRefused(ask(create("/a", null)), ErrorCode.DISK_FULL, full);
-        assertRefused(input(invalid(HERE, new WriteStamp(session, 1, 0))), ErrorCode.DISK_FULL, full);
+        assertThat(input(invalid(HERE, new WriteStamp(session, 1, 0))))
+                .as("an invalid write consumes its cxid, so that deletes can follow it")
+                .extracting("code")
+                .isEqualTo(ErrorCode.BAD_ARGUMENTS);
         assertThat(ask(get("/", ReadStamp.NONE))).isInstanceOf(ServerReply.Data.class);
         input(new ReplicaInput.DiskSpace(DiskRoom.PLENTY));
         assertThat(ask(create("/a", null))).isInstanceOf(ServerReply.Created.class);
@@ -242,8 +245,8 @@ class ReplicaTest {
                         4,
                         ErrorCode.DISK_FULL,
                         0,
-                        "the disk of the leader, or of so many followers that no quorum is left, is at its floor of free space;"
-                                + " free some and try again"));
+                        "Free disk space is below journal.freeBytesMin on the leader or on too many followers. Delete znodes or free disk"
+                                + " space, and try again"));
     }
 
     @Test

@@ -33,6 +33,12 @@ import org.slf4j.LoggerFactory;
 public final class JournalThread implements PlainThread.Work {
     private static final Logger LOG = LoggerFactory.getLogger(JournalThread.class);
 
+    /** With less than this above the floor, fast writers could use up the room for deletes between two checks of free space. */
+    private static final long NEAR_FLOOR_BYTES = 1L << 30;
+
+    /** There, free space is checked this many times as often while the journal is written to. */
+    private static final int NEAR_FLOOR_CHECKS = 20;
+
     private final Journal journal;
     private final Mailbox mailbox;
     private final Settings settings;
@@ -61,7 +67,10 @@ public final class JournalThread implements PlainThread.Work {
     private volatile @Nullable Zxid divergedAt;
 
     private boolean failed;
-    private DiskRoom room = DiskRoom.PLENTY;
+
+    /** Written by this thread, read by any. */
+    private volatile DiskRoom room = DiskRoom.PLENTY;
+
     private boolean idleDue = true;
     private long idleAtNanos;
     private long spaceCheckAtNanos = System.nanoTime();
@@ -167,7 +176,7 @@ public final class JournalThread implements PlainThread.Work {
             journal.trim(trimTo);
         }
         long now = System.nanoTime();
-        if (now - spaceCheckAtNanos >= 0) {
+        if (now - spaceCheckAtNanos >= 0 || !batches.isEmpty() && isEarlyCheckDue(now)) {
             spaceCheckAtNanos = now + settings.spaceCheckInterval().toNanos();
             checkSpace();
         }
@@ -176,6 +185,13 @@ public final class JournalThread implements PlainThread.Work {
             idleDue = false;
         }
         return restNanos(now);
+    }
+
+    private boolean isEarlyCheckDue(long now) {
+        long interval = settings.spaceCheckInterval().toNanos();
+        long sinceLast = now - (spaceCheckAtNanos - interval);
+        return sinceLast >= interval / NEAR_FLOOR_CHECKS
+                && freeBytes.get() - settings.freeBytesMin() < NEAR_FLOOR_BYTES;
     }
 
     private List<JournalBatch> takeAll() {
@@ -217,6 +233,11 @@ public final class JournalThread implements PlainThread.Work {
         return ensembleId;
     }
 
+    /** Whether free space is below {@code journal.freeBytesMin}. */
+    public boolean isDiskLow() {
+        return room != DiskRoom.PLENTY;
+    }
+
     private void checkSpace() throws IOException {
         long free = journal.freeBytes();
         freeBytes.set(free);
@@ -232,7 +253,7 @@ public final class JournalThread implements PlainThread.Work {
             case LOW ->
                 LOG.warn(
                         "{} bytes are free in the data directory, less than journal.freeBytesMin ({}): this peer accepts no"
-                                + " writes until there is a quarter more than that",
+                                + " writes except deletes until there is a quarter more than that",
                         free,
                         floor);
             case NONE ->
@@ -271,7 +292,7 @@ public final class JournalThread implements PlainThread.Work {
     /**
      * @param idleAfter quiet time after which the committed position is written down
      * @param spaceCheckInterval how often free space is looked at
-     * @param freeBytesMin the floor of free space: below it writes are refused, and below half of
+     * @param freeBytesMin the floor of free space: below it writes other than deletes are refused, and below half of
      *     it nothing is taken from a leader either; 0 for no floor
      */
     public record Settings(Duration idleAfter, Duration spaceCheckInterval, long freeBytesMin) {
