@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
@@ -101,7 +100,11 @@ public final class EnsembleMembers {
 
     private static Member known(ServerReply.Member member) {
         String address = member.address();
-        if (address == null || isWithoutPeers(address)) {
+        if (address == null) {
+            throw new IllegalArgumentException("the address of peer " + member.peer() + " is not known here: add "
+                    + member.peer() + "=HOST:PEERPORT:CLIENTPORT or " + member.peer() + "=none");
+        }
+        if (isWithoutPeers(address)) {
             throw new IllegalArgumentException("peer " + member.peer() + " runs alone: restart it with --ensemble "
                     + member.peer() + "=HOST:PEERPORT:CLIENTPORT first");
         }
@@ -109,7 +112,7 @@ public final class EnsembleMembers {
     }
 
     /** Whether it was started without an ensemble, and listens for no peers. */
-    private static boolean isWithoutPeers(@Nullable String address) {
-        return address != null && address.matches(".*:0:\\d+");
+    private static boolean isWithoutPeers(String address) {
+        return address.matches(".*:0:\\d+");
     }
 }

@@ -175,7 +175,8 @@ public final class EmbeddedEnsemble {
                     .set(ConfigKey.ID, peer.toString())
                     .set(ConfigKey.ENSEMBLE, ensembleText())
                     .client(address.host(), address.clientPort())
-                    .dataDirectory(dataDirectory(peer));
+                    .dataDirectory(dataDirectory(peer))
+                    .parts(PeerAssembly::onFreshPorts);
             settings.accept(builder);
             return builder.start().doOnNext(server -> running.put(peer, server));
         });

@@ -22,6 +22,7 @@ import io.fluxkeeper.core.journal.JournalSettings;
 import io.fluxkeeper.core.memory.MemoryBudgets;
 import io.fluxkeeper.core.memory.WatchBudget;
 import io.fluxkeeper.core.replica.Replica;
+import io.fluxkeeper.core.replica.contract.AddressAnnouncementCodec;
 import io.fluxkeeper.core.replica.contract.FoldBounds;
 import io.fluxkeeper.core.replica.contract.PeerAccess;
 import io.fluxkeeper.core.replica.contract.PeerFrameCodec;
@@ -99,6 +100,10 @@ final class PeerAssembly implements PeerParts {
     /** With up to so many processors, a thread of its own costs the replica more context switches than it gains. */
     private static final int FEW_PROCESSORS = 2;
 
+    /** How long a new single peer waits for calls from an existing ensemble: a connect timeout, and the pause after it. */
+    private static final Duration BOOTSTRAP_DELAY =
+            PeerLinksConfig.Timing.DEFAULT.connectTimeout().plus(PeerLinksConfig.Timing.DEFAULT.retryMax());
+
     /** The loops of both ports; disposed of last, when the data directory is released. */
     private final LoopResources loops = Loops.create("fluxkeeper-io", eventLoops());
 
@@ -107,6 +112,24 @@ final class PeerAssembly implements PeerParts {
 
     /** Shared by the replica and the client port; set when the replica is opened. */
     private @Nullable WatchBudget watchBudget;
+
+    /** Whether the state had a member list at the start; set when the replica is opened. */
+    private boolean hasMemberList;
+
+    private final boolean delaysBootstrap;
+
+    PeerAssembly() {
+        this(true);
+    }
+
+    private PeerAssembly(boolean delaysBootstrap) {
+        this.delaysBootstrap = delaysBootstrap;
+    }
+
+    /** For a peer on ports that were just chosen, where no existing ensemble can expect a member. */
+    static PeerAssembly onFreshPorts() {
+        return new PeerAssembly(false);
+    }
 
     @Override
     public Admin admin(ServerConfig config, Vitals vitals, Exposition metrics) {
@@ -122,6 +145,11 @@ final class PeerAssembly implements PeerParts {
         NavigableMap<PeerId, String> addresses = new TreeMap<>();
         config.ensemble().forEach((id, address) -> addresses.put(id, address.toString()));
         Ensemble ensemble = new Ensemble(config.id(), config.ensemble().keySet(), addresses);
+        requirePeerPort(config, recovered);
+        hasMemberList = recovered.log().memory().written();
+        if (delaysBootstrap && config.isAlone() && hasPeerPort(config)) {
+            ensemble.foreign().delayBootstrap(config.timing().ticksOf(BOOTSTRAP_DELAY));
+        }
         long incarnation = incarnation();
         ReplicaConfig replicaConfig = new ReplicaConfig(
                 ensemble,
@@ -158,6 +186,19 @@ final class PeerAssembly implements PeerParts {
                     loops.disposeLater(Duration.ZERO, Duration.ofSeconds(1)).subscribe();
                     lock.close();
                 });
+    }
+
+    /** Without a peer port, a member of a larger ensemble would wait for the others for ever. */
+    private static void requirePeerPort(ServerConfig config, PeerRecovery.Recovered recovered) throws IOException {
+        if (!hasPeerPort(config)
+                && !recovered.log().acceptsLoss()
+                && recovered.log().memory().listsVotersOtherThan(config.id())) {
+            recovered.close();
+            throw new StartException(
+                    "The data directory " + config.data() + " belongs to an ensemble of several peers, and"
+                            + " --ensemble is missing. Start this peer with --ensemble, and keep the directory. If the others are"
+                            + " lost for good, start it once with --accept-loss.");
+        }
     }
 
     private static boolean isPeerPortExposed(ServerConfig config) {
@@ -300,7 +341,7 @@ final class PeerAssembly implements PeerParts {
             case ZAB -> new ZabCodec();
             case MULTI_PAXOS -> new PaxosCodec();
         };
-        return new PeerFrameCodec(List.of(codec, new ReplicaMessageCodec()));
+        return new PeerFrameCodec(List.of(codec, new ReplicaMessageCodec(), new AddressAnnouncementCodec()));
     }
 
     @Override
@@ -439,6 +480,8 @@ final class PeerAssembly implements PeerParts {
 
         if (member != null && (!alone || config.zooKeeperAdvertised().address() != null)) {
             listener.enter(config.zooKeeperAdvertised().or(Listening.at(member.host(), server.address())), server);
+        } else if (hasMemberList) {
+            listener.enter(null, server); // in a copy, this removes the original's addresses
         }
         return new ZooKeeperPort(listener, server);
     }

@@ -199,6 +199,7 @@ final class RunningPeer implements ReplicaListener {
         registerMeters(inputs, opened.stateSize());
         mailbox = inputs;
         loop.start(new EffectExecutor(peers.port(), clients.port(), journal, store, values, this));
+        vitals.warnWith(opened.stateSize()::membershipWarning);
         vitals.running(loop::lastTurnNanos);
         replicaThread.startTicks(config.timing().tickTime(), inputs::tick);
         closeLater(crash -> run(replicaThread::stopTicks));
@@ -231,6 +232,10 @@ final class RunningPeer implements ReplicaListener {
                 () -> config.replica().treeBytesMax());
         meters.gauge("fluxkeeper.sessions", "Live sessions of the ensemble", size::sessions);
         meters.counter("fluxkeeper.sessions.expired", "Sessions of the ensemble that expired", size::sessionsExpired);
+        meters.gauge(
+                "fluxkeeper.peers.foreign",
+                "Peers of other ensembles that this one has met in the last 10 s",
+                size::foreignPeers);
         meters.gauge("fluxkeeper.quotas.exceeded", "Paths beyond a soft limit of their quota", size::quotasExceeded);
         meters.counter(
                 "fluxkeeper.states.differ",

@@ -90,72 +90,42 @@ class RestoreTest {
         return out.toString(UTF_8);
     }
 
-    /** A number starts that peer; a negative one kills it, and starts it again without its disk. */
+    /** Which peer is restored, and the order in which the three start. */
     static Stream<Arguments> orders() {
         if (!Boolean.getBoolean("restore.all")) {
             return Stream.of(
-                    Arguments.of("zab", List.of(3, 2, 1, -1)), Arguments.of("multi-paxos", List.of(1, 3, 2, -1)));
+                    Arguments.of("zab", 1, List.of(3, 2, 1)), Arguments.of("multi-paxos", 3, List.of(1, 3, 2)));
         }
-        List<List<Integer>> orders = new ArrayList<>();
+        List<Arguments> all = new ArrayList<>();
         for (int a = 1; a <= 3; a++) {
             for (int b : List.of(a % 3 + 1, (a + 1) % 3 + 1)) {
-                int c = 6 - a - b;
-                orders.addAll(List.of(
-                        List.of(a, b, -a, c),
-                        List.of(a, b, -b, c),
-                        List.of(a, b, c, -a),
-                        List.of(a, b, c, -b),
-                        List.of(a, b, c, -c)));
+                List<Integer> order = List.of(a, b, 6 - a - b);
+                ALGORITHMS.forEach(
+                        consensus -> order.forEach(restored -> all.add(Arguments.of(consensus, restored, order))));
             }
         }
-        return ALGORITHMS.stream().flatMap(consensus -> orders.stream().map(order -> Arguments.of(consensus, order)));
+        return all.stream();
     }
 
-    @ParameterizedTest(name = "{0} {1}")
+    @ParameterizedTest(name = "{0}, peer {1} restored, {2}")
     @MethodSource("orders")
-    void everyPeerEndsWithTheBackupAndWhatWasWrittenSince(String consensus, List<Integer> order) {
+    void everyPeerEndsWithTheBackupAndWhatWasWrittenSince(String consensus, int restored, List<Integer> order) {
         try (RestoredPeers peers = new RestoredPeers(directory, consensus)) {
-            peers.restore(1, backups.resolve(consensus));
-            List<String> expected = new ArrayList<>(List.of("binary", "read"));
-            for (int step : order) {
-                take(step, peers);
-                if (peers.running().contains(1)) {
-                    peers.awaitVotes();
-                    for (int id : peers.running()) {
-                        assertThat(peers.ask(id, client -> client.children("/app"))
-                                        .names())
-                                .as("at peer %d after step %d", id, step)
-                                .containsExactlyInAnyOrderElementsOf(expected);
-                    }
-                    peers.ask(Math.abs(step), client -> client.create("/app/" + step, null));
-                    expected.add(Integer.toString(step));
-                }
+            peers.restore(restored, backups.resolve(consensus));
+            order.forEach(peers::start);
+            peers.awaitVotes();
+            peers.ask(restored, client -> client.create("/app/new", null));
+
+            peers.loseDisk(restored);
+            peers.start(restored);
+            peers.awaitVotes();
+
+            for (int id : order) {
+                assertThat(peers.ask(id, client -> client.sync().then(client.children("/app")))
+                                .names())
+                        .as("at peer %d", id)
+                        .containsExactlyInAnyOrder("binary", "read", "new");
             }
-        }
-    }
-
-    /** With one peer late and another without its disk, no majority is left, and the operator has to say so. */
-    private static void take(int step, RestoredPeers peers) {
-        if (step > 0) {
-            peers.start(step);
-            return;
-        }
-        boolean majorityLost = peers.running().size() == 2 && peers.running().contains(1);
-        peers.loseDisk(-step);
-        if (majorityLost) {
-            peers.awaitOutage(); // a peer that serves, however briefly, has used up its --accept-loss
-        }
-        peers.start(-step, ConfigKey.ACCEPT_LOSS, Boolean.toString(majorityLost));
-    }
-
-    @Test
-    void aSecondRestoredPeerIsRefused() {
-        try (RestoredPeers peers = new RestoredPeers(directory, "zab")) {
-            assertThatThrownBy(() -> peers.restore(2, backups.resolve("zab")))
-                    .hasMessageContaining("only the peer with the lowest id");
-            peers.start(3);
-            assertThatThrownBy(() -> peers.restore(1, backups.resolve("zab")))
-                    .hasMessageContaining("peer 3 is running");
         }
     }
 

@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -75,17 +74,6 @@ public final class RestoredPeers implements AutoCloseable {
         new TemporaryDirectory(peer.dataDirectory()).delete();
     }
 
-    void awaitOutage() {
-        await().atMost(SOON)
-                .until(() -> running.values().stream()
-                        .noneMatch(peer -> peer.status().serving()));
-    }
-
-    Set<Integer> running() {
-        return running.keySet();
-    }
-
-    /** Through that peer alone. */
     public <T> T ask(int id, Function<FluxkeeperClient, Mono<T>> request) {
         Mono<FluxkeeperClient> client = FluxkeeperClient.builder()
                 .addresses(running.get(id).clientAddress().toString())

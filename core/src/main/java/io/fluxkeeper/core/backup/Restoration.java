@@ -5,11 +5,9 @@ import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.AcceptedTail;
 import io.fluxkeeper.core.consensus.Algorithm;
+import io.fluxkeeper.core.consensus.ChainHash;
 import io.fluxkeeper.core.consensus.DurableRecord;
-import io.fluxkeeper.core.consensus.EnsembleMemory;
 import io.fluxkeeper.core.consensus.Entry;
-import io.fluxkeeper.core.consensus.Members;
-import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.journal.DataDirectoryException;
 import io.fluxkeeper.core.journal.FileSystemPort;
 import io.fluxkeeper.core.journal.JournalBatch;
@@ -35,12 +33,19 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Makes the data directory of a peer out of a backup. The peer is the only member of a new ensemble, which others join with empty
- * directories: so there is one copy of the past to go on with, whatever became of the ensemble that the backup is of.
+ * Makes the data directory of a peer out of a backup. The directory belongs to no ensemble until its peers have met, as new peers
+ * do ({@link io.fluxkeeper.core.consensus.Founding}). The same backup may be restored on several peers: the entries written here
+ * are uncommitted, and depend only on the backup and their epoch, so the first leader can replace or confirm them.
  */
 public final class Restoration {
-    /** Further than an ensemble comes after a backup: its clients insist on what they have seen there, and fences must grow. */
-    private static final long EPOCHS_AHEAD = 1_000;
+    /**
+     * The journal's format, which older programs refuse, also as peers: they would let empty founders elect a leader without
+     * the backup.
+     */
+    private static final int FORMAT_MIN = 6;
+
+    /** The same at every peer, so that equal zxids have equal transactions. */
+    private static final Transaction.Origin ORIGIN = new Transaction.Origin(new PeerId(1), 0, 0);
 
     /** Of Multi-Paxos; nobody else proposes in this ensemble yet. */
     private static final long FIRST_BALLOT = 1L << Byte.SIZE;
@@ -57,10 +62,14 @@ public final class Restoration {
     /**
      * What a peer is told once.
      *
-     * @param ensembleId drawn at random
+     * @param ensembleId not used: the id is chosen when the peers meet
      * @param startBits drawn at random
      */
-    public record Options(PeerId self, Algorithm consensus, long ensembleId, long nowMillis, int startBits) {}
+    public record Options(PeerId self, Algorithm consensus, long ensembleId, long nowMillis, int startBits) {
+        public Options(PeerId self, Algorithm consensus, long nowMillis, int startBits) {
+            this(self, consensus, 0, nowMillis, startBits);
+        }
+    }
 
     public Restoration(FileSystemPort files, StateDirectory stores, Options options) {
         this.files = files;
@@ -107,22 +116,9 @@ public final class Restoration {
                 receiver.abort();
                 throw failed;
             }
-            StateMeta base = options.consensus == Algorithm.ZAB ? meta : ahead(meta);
-            begin(peer, receiver.finish(base), base, state);
+            begin(peer, receiver, meta, state);
             return meta;
         }
-    }
-
-    /**
-     * The slots of Multi-Paxos have no gaps, so the state itself moves ahead, as if all slots up to there had been empty. Nobody asks
-     * for those: the log begins behind them, and whoever joins copies the state.
-     */
-    private static StateMeta ahead(StateMeta meta) {
-        Zxid slot = Zxid.of(meta.applied().epoch() + EPOCHS_AHEAD, 1);
-        return new StateMeta(
-                slot,
-                Entry.after(meta.applied(), meta.chain(), slot, new byte[0]).chain(),
-                meta.digest());
     }
 
     private static StateMachine load(Source backup) throws IOException {
@@ -139,25 +135,36 @@ public final class Restoration {
         }
     }
 
-    /** The journal of a founded peer that has that state, and goes on behind it. */
-    private void begin(PeerRecovery.Recovered peer, String file, StateMeta meta, StateMachine state)
+    /** Writes the journal of a peer that has that state and belongs to no ensemble. */
+    private void begin(PeerRecovery.Recovered peer, StateReceiver receiver, StateMeta backup, StateMachine state)
             throws IOException {
-        EnsembleMemory memory = peer.log().memory().with(Members.first(Set.of(options.self)));
-        List<DurableRecord> records = new ArrayList<>(List.of(
-                new DurableRecord.MembershipMark(Membership.FOUNDED, options.ensembleId),
-                new DurableRecord.StateInstalled(file, meta.applied(), meta.chain(), meta.digest())));
+        long epoch = EpochLeap.after(backup.applied().epoch(), options.nowMillis - state.lastTimeMillis());
         List<byte[]> first = firstTransactions(state);
-        records.addAll(options.consensus == Algorithm.ZAB ? zabLog(meta, first) : paxosLog(meta, first));
-        records.add(new DurableRecord.Remembered(memory));
+        boolean zab = options.consensus == Algorithm.ZAB;
+        // Peers compare backups by this chain. It includes the digest, since imported backups have no chain of their
+        // own.
+        long chain = ChainHash.extend(backup.chain() ^ backup.digest(), backup.applied(), new byte[0]);
+        StateMeta base = new StateMeta(zab ? backup.applied() : paxosBase(epoch, first.size()), chain, backup.digest());
+        List<DurableRecord> records = new ArrayList<>();
+        records.add(new DurableRecord.StateInstalled(receiver.finish(base), base.applied(), chain, base.digest()));
+        records.addAll(zab ? zabLog(base, epoch, first) : paxosLog(base, first));
+        int format = Math.max(FORMAT_MIN, state.semanticsVersion());
         long batch = peer.lastBatch();
         for (int from = 0; from < records.size(); from += BATCH_RECORDS_MAX) {
             List<DurableRecord> part = records.subList(from, Math.min(records.size(), from + BATCH_RECORDS_MAX));
-            peer.journal().append(List.of(new JournalBatch(++batch, state.semanticsVersion(), meta.applied(), part)));
+            peer.journal().append(List.of(new JournalBatch(++batch, format, base.applied(), part)));
         }
     }
 
-    private static List<DurableRecord> zabLog(StateMeta meta, List<byte[]> transactions) {
-        long epoch = meta.applied().epoch() + EPOCHS_AHEAD;
+    /**
+     * The slots of Multi-Paxos have no gaps, so the state itself moves ahead, as if all slots before had been empty. The last
+     * entry gets the first slot of the epoch: a peer whose log has reached the epoch then has all entries.
+     */
+    private static Zxid paxosBase(long epoch, int entries) {
+        return Zxid.of(epoch - 1, Zxid.COUNTER_MAX - (entries - 1));
+    }
+
+    private static List<DurableRecord> zabLog(StateMeta meta, long epoch, List<byte[]> transactions) {
         List<DurableRecord> records = new ArrayList<>(List.of(new DurableRecord.Epochs(epoch, epoch)));
         entries(meta, Zxid.of(epoch, 1), transactions).forEach(entry -> records.add(new DurableRecord.Append(entry)));
         return records;
@@ -167,7 +174,6 @@ public final class Restoration {
         List<DurableRecord> records = new ArrayList<>(List.of(new DurableRecord.Promised(FIRST_BALLOT)));
         for (Entry entry : entries(meta, AcceptedTail.next(meta.applied()), transactions)) {
             records.add(new DurableRecord.Accepted(FIRST_BALLOT, entry.zxid(), entry.payload()));
-            records.add(new DurableRecord.Decided(entry.zxid(), entry.chain()));
         }
         return records;
     }
@@ -186,18 +192,17 @@ public final class Restoration {
      * Forgets where ZooKeeper's clients found the old ensemble, and ends all sessions. A client that returned to its session would
      * not learn that its later writes are gone, and would hold again the locks that it has released since.
      */
-    private List<byte[]> firstTransactions(StateMachine state) {
+    private static List<byte[]> firstTransactions(StateMachine state) {
         Operation forget = new Operation.SetData(ZnodePath.of(PlanAccess.CONFIG), new byte[0], -1);
         List<byte[]> transactions = new ArrayList<>();
-        transactions.add(encode(new Transaction.Write(null, 0, true, List.of(forget), List.of(Identity.SUPER))));
+        transactions.add(encode(state, new Transaction.Write(null, 0, true, List.of(forget), List.of(Identity.SUPER))));
         for (StateMachine.SessionView session : state.sessions()) {
-            transactions.add(encode(new Transaction.ExpireSession(session.id(), session.generation())));
+            transactions.add(encode(state, new Transaction.ExpireSession(session.id(), session.generation())));
         }
         return transactions;
     }
 
-    private byte[] encode(Transaction.Body body) {
-        return TransactionCodec.encode(
-                new Transaction(options.nowMillis, new Transaction.Origin(options.self, 0, 0), body));
+    private static byte[] encode(StateMachine state, Transaction.Body body) {
+        return TransactionCodec.encode(new Transaction(state.lastTimeMillis(), ORIGIN, body));
     }
 }

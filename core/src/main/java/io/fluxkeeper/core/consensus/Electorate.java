@@ -122,6 +122,16 @@ public final class Electorate {
         change(memory.withWritten(), port);
     }
 
+    /** Whether the state has a member list that the replica has not passed on yet. */
+    boolean awaitsMemberList() {
+        return memory.written() && !ensemble.isWritten();
+    }
+
+    /** Whether this peer is a quorum by itself. */
+    boolean isSoleVoter() {
+        return quorum.isReachedWhere(ensemble.self()::equals);
+    }
+
     /** What each linked peer said last. */
     SortedMap<PeerId, Greeting> heardAll() {
         return heard;

@@ -22,6 +22,8 @@ public final class Ensemble {
     private Quorum quorum;
     private NavigableMap<PeerId, String> addresses;
     private boolean written;
+    private boolean atListedAddress = true;
+    private final ForeignContacts foreign = new ForeignContacts();
 
     /** @throws IllegalArgumentException if {@code self} is not among {@code peers} */
     public Ensemble(PeerId self, Collection<PeerId> peers) {
@@ -58,6 +60,20 @@ public final class Ensemble {
         addresses = Collections.unmodifiableNavigableMap(new TreeMap<>(everybody));
     }
 
+    /** Records whether this peer runs at the address that the member list has for it; a copy does not. */
+    public void setAtListedAddress(boolean atListedAddress) {
+        this.atListedAddress = atListedAddress;
+    }
+
+    /** Whether this peer can reach no other: it knows none, or its {@code --ensemble} names none and the list is not usable. */
+    boolean isIsolated() {
+        return others().isEmpty() || startedWith.size() == 1 && !atListedAddress;
+    }
+
+    public ForeignContacts foreign() {
+        return foreign;
+    }
+
     /** Whether an operator has written them down, so that it does not matter with whom peers are started. */
     public boolean isWritten() {
         return written;
@@ -75,7 +91,7 @@ public final class Ensemble {
         }
         StringBuilder places = new StringBuilder();
         for (PeerId peer : others()) {
-            String place = addresses.get(peer);
+            String place = (atListedAddress ? addresses : startedAt).get(peer);
             if (place != null) {
                 places.append(places.isEmpty() ? "" : ", ")
                         .append(peer)
@@ -83,7 +99,7 @@ public final class Ensemble {
                         .append(forPeers(place));
             }
         }
-        return note + " (peers: " + places + ")";
+        return places.isEmpty() ? note : note + " (peers: " + places + ")";
     }
 
     /** Where other peers reach it, of {@code HOST:PEERPORT:CLIENTPORT}. */

@@ -44,6 +44,11 @@ public record EnsembleMemory(
         return accepted == lossAccepted ? this : new EnsembleMemory(members, starts, met, accepted, written);
     }
 
+    /** Whether there is a member list, and that peer is no quorum by itself. */
+    public boolean listsVotersOtherThan(PeerId self) {
+        return written && members != null && !members.quorum().isReachedWhere(self::equals);
+    }
+
     /** An operator has written down the members. */
     public EnsembleMemory withWritten() {
         return written ? this : new EnsembleMemory(members, starts, met, lossAccepted, true);

@@ -4,8 +4,11 @@ import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.PeerId;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -23,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * founded before its disk was wiped, then the leader it acknowledged to is founded still and says so. For founders that
  * are named, the operator answers for those that are not: that there is no ensemble yet. A peer that is no founder
  * waits until one is founded, and learns.
+ *
+ * <p>A restore is a bootstrap with an {@link InitialState}: each founder is empty or has the same backup, and the latest restore
+ * among them counts. A restored peer never joins an existing ensemble, which would discard either its data or theirs.
  */
 public final class Founding {
     private final Ensemble ensemble;
@@ -32,6 +38,9 @@ public final class Founding {
     private final TreeMap<PeerId, Introduction> heard = new TreeMap<>();
     private Membership membership;
     private long ensembleId;
+    /** The backup that this peer's directory was restored from, if that was before this start and any bootstrap. */
+    private @Nullable InitialState restored;
+
     /** Whether those that are not named as founders had time to say that there is an ensemble already. */
     private boolean waited;
 
@@ -69,6 +78,16 @@ public final class Founding {
         this.freshEnsembleId = freshEnsembleId;
     }
 
+    /** Call before {@link #start}. */
+    void restoredWith(@Nullable InitialState state) {
+        restored = state;
+    }
+
+    /** Whether this peer has a restored backup and belongs to no ensemble yet. */
+    boolean holdsBackup() {
+        return restored != null && membership == Membership.NONE;
+    }
+
     public Membership membership() {
         return membership;
     }
@@ -86,6 +105,13 @@ public final class Founding {
      * @param whoHasMost of the peers that are here, as the end of a sentence
      */
     public @Nullable String note(String reason, Quorum quorum, Supplier<String> whoHasMost) {
+        if (membership == Membership.NONE && !ensemble.foreign().allowsBootstrap()) {
+            return ensemble.foreign().whyNoBootstrap();
+        }
+        String conflict = membership == Membership.NONE ? backupConflict() : null;
+        if (conflict != null) {
+            return conflict;
+        }
         String waiting = otherFounders.isEmpty() ? "" : waiting(quorum, whoHasMost);
         String note = waiting + (waiting.isEmpty() || reason.isEmpty() ? "" : "; ") + reason;
         return note.isEmpty() ? null : note;
@@ -136,7 +162,7 @@ public final class Founding {
     }
 
     public Introduction introduction() {
-        return new Introduction(membership, ensembleId);
+        return new Introduction(membership, restored != null && holdsBackup() ? restored.ensembleId(0) : ensembleId);
     }
 
     /** Only then does this peer vote, promise and acknowledge so that it counts. */
@@ -150,7 +176,7 @@ public final class Founding {
         return introduction != null && introduction.membership() == Membership.FOUNDED;
     }
 
-    /** Once, at the beginning: a one-peer ensemble founds itself. */
+    /** At the beginning, and at each tick until this peer belongs to an ensemble: a one-peer ensemble founds itself. */
     public void start(Port port) {
         advance(port);
     }
@@ -164,7 +190,8 @@ public final class Founding {
     }
 
     public void heard(PeerId from, Introduction introduction, Port port) {
-        if (ensembleId != 0 && introduction.ensembleId() != 0 && introduction.ensembleId() != ensembleId) {
+        boolean belongs = introduction.membership() != Membership.NONE && introduction.ensembleId() != 0;
+        if (ensembleId != 0 && belongs && introduction.ensembleId() != ensembleId) {
             port.refuse(
                     from,
                     "peer " + from + " belongs to ensemble " + Long.toHexString(introduction.ensembleId())
@@ -209,7 +236,7 @@ public final class Founding {
         long proposed = 0;
         boolean othersAreNew = heard.keySet().containsAll(otherFounders);
         for (Introduction introduction : heard.values()) {
-            if (introduction.membership() == Membership.FOUNDED) {
+            if (introduction.membership() == Membership.FOUNDED && restored == null) {
                 become(Membership.LEARNER, introduction.ensembleId(), port);
                 return;
             }
@@ -220,7 +247,12 @@ public final class Founding {
                 proposed = introduction.ensembleId();
             }
         }
-        if (!othersAreNew || !founders.contains(ensemble.self())) {
+        if (!othersAreNew
+                || !founders.contains(ensemble.self())
+                || !ensemble.foreign().allowsBootstrap()) {
+            return;
+        }
+        if (backupConflict() != null) {
             return;
         }
         if (!waited && !heard.keySet().containsAll(ensemble.others())) {
@@ -229,8 +261,65 @@ public final class Founding {
         if (proposed != 0) {
             become(Membership.FOUNDING, proposed, port);
         } else if (ensemble.self().equals(founders.first())) {
-            become(Membership.FOUNDING, freshEnsembleId, port);
+            InitialState initial = foundersBackup();
+            become(Membership.FOUNDING, initial == null ? freshEnsembleId : initial.ensembleId(freshEnsembleId), port);
         }
+    }
+
+    /** The restored backups of this peer and of those it has heard, as far as they are still bootstrapping. */
+    private SortedMap<PeerId, InitialState> backups() {
+        SortedMap<PeerId, InitialState> backups = new TreeMap<>();
+        heard.forEach((peer, introduction) -> {
+            InitialState state = InitialState.ofEnsemble(introduction.ensembleId());
+            Membership stage = introduction.membership();
+            if (state != null && (stage == Membership.NONE || stage == Membership.FOUNDING)) {
+                backups.put(peer, state);
+            }
+        });
+        if (restored != null) {
+            backups.put(ensemble.self(), restored);
+        }
+        return backups;
+    }
+
+    /** The latest restore among the founders; null if all are empty. */
+    private @Nullable InitialState foundersBackup() {
+        return backups().entrySet().stream()
+                .filter(backup -> founders.contains(backup.getKey()))
+                .map(Map.Entry::getValue)
+                .max(Comparator.comparingLong(InitialState::epoch))
+                .orElse(null);
+    }
+
+    /** Why restored data keeps this peer, which belongs to no ensemble, from bootstrapping one; null if it does not. */
+    private @Nullable String backupConflict() {
+        List<PeerId> elsewhere = heard.entrySet().stream()
+                .filter(peer -> excludesOwnBackup(peer.getValue()))
+                .map(Map.Entry::getKey)
+                .toList();
+        if (!elsewhere.isEmpty()) {
+            return "this peer was restored from a backup, but peers " + elsewhere + " belong to an ensemble already. To"
+                    + " go back to the backup, stop all of them, empty their data directories and start them again. To"
+                    + " keep their data, empty this peer's data directory";
+        }
+        SortedMap<PeerId, InitialState> backups = backups();
+        if (backups.values().stream().map(InitialState::fingerprint).distinct().count() > 1) {
+            return "peers " + backups.keySet()
+                    + " were not all restored from the same backup. Stop those with the wrong"
+                    + " one, empty their data directories and start them again";
+        }
+        return backups.isEmpty() || foundersBackup() != null
+                ? null
+                : "peers " + backups.keySet() + " were restored from a backup, but --found names only " + founders
+                        + ". Start all peers with a --found that names a restored peer";
+    }
+
+    private boolean excludesOwnBackup(Introduction other) {
+        if (restored == null || other.membership() == Membership.NONE) {
+            return false;
+        }
+        InitialState theirs = InitialState.ofEnsemble(other.ensembleId());
+        return other.membership() != Membership.FOUNDING || theirs == null || !theirs.supersedes(restored);
     }
 
     private boolean heardFounded() {

@@ -8,7 +8,7 @@ import io.fluxkeeper.core.binary.MalformedBytesException;
  * The first message of a link, and again whenever it changes: how far the sender's membership has come. Each
  * algorithm's codec gives it a tag of its own family.
  *
- * @param ensembleId 0 with membership NONE
+ * @param ensembleId with membership NONE 0, or the {@link InitialState} of a restored directory
  */
 public record Introduction(Membership membership, long ensembleId) implements PeerMessage {
     @Override

@@ -43,6 +43,9 @@ public abstract class LinkedPeer implements Founding.Port, Electorate.Port {
     /** The batch with what this peer remembers of its ensemble. */
     private long memoryBatch = -1;
 
+    /** Whether this peer, the only voter, has stopped serving because another ensemble claims it. */
+    private boolean suspended;
+
     private Effects effects = NO_EFFECTS;
     private long now;
 
@@ -50,6 +53,7 @@ public abstract class LinkedPeer implements Founding.Port, Electorate.Port {
     protected LinkedPeer(Ensemble ensemble, Founding founding, RecoveredLog recovered, int patienceTicks) {
         this.ensemble = ensemble;
         this.founding = founding;
+        founding.restoredWith(InitialState.of(recovered));
         this.electorate = new Electorate(ensemble, recovered.memory());
         this.toldMembers = recovered.memory().members();
         this.wasLearner = recovered.membership() == Membership.LEARNER;
@@ -80,6 +84,7 @@ public abstract class LinkedPeer implements Founding.Port, Electorate.Port {
 
     final void tick() {
         now++;
+        ensemble.foreign().tick();
         log().begin(effects, now);
     }
 
@@ -140,6 +145,7 @@ public abstract class LinkedPeer implements Founding.Port, Electorate.Port {
         PeerId peer = up.peer();
         links.put(peer, up.link());
         second.linkedWith(peer);
+        ensemble.foreign().linked(peer);
         if (up.greets()) {
             greeted.add(peer);
             greet(peer);
@@ -161,7 +167,20 @@ public abstract class LinkedPeer implements Founding.Port, Electorate.Port {
 
     /** Whether this peer takes part in elections. */
     public final boolean mayElect() {
-        return founding.isVoter() && !second.isKnown(now) && electorate.counts(self());
+        return founding.isVoter() && !suspended && !second.isKnown(now) && electorate.counts(self());
+    }
+
+    /**
+     * Whether this peer must not lead because it lacks the restored backup that its ensemble began with. Founders that start
+     * empty vote at once, so a majority may lack it. After a change of members, a majority has it or its loss was accepted.
+     */
+    protected final boolean lacksInitialState() {
+        InitialState initial = InitialState.ofEnsemble(founding.ensembleId());
+        Members members = electorate.members();
+        return initial != null
+                && position().last().epoch() < initial.epoch()
+                && (members == null || members.settled().leadership() == 0)
+                && !electorate.isSoleVoter();
     }
 
     /** Whether that peer has a vote or is to get one; an observer has not. */
@@ -176,8 +195,10 @@ public abstract class LinkedPeer implements Founding.Port, Electorate.Port {
     }
 
     private void greet(PeerId peer) {
+        // A restored backup is no part of the receiver's history, so --accept-loss must not choose it there.
+        Position position = founding.holdsBackup() ? new Position(0, Zxid.ZERO) : position();
         Greeting greeting =
-                electorate.greetingTo(peer, founding.isVoter(), promised(), serves, position(), rescue.isAccepted());
+                electorate.greetingTo(peer, founding.isVoter(), promised(), serves, position, rescue.isAccepted());
         send(peer, greeting, Effect.When.DURABLE);
     }
 
@@ -197,7 +218,9 @@ public abstract class LinkedPeer implements Founding.Port, Electorate.Port {
     }
 
     final void greeted(PeerId from, Greeting greeting) {
-        electorate.heard(from, greeting, founding.isVoter(), serves, this);
+        if (!founding.holdsBackup()) { // else it would adopt the members of the ensemble that it is to replace
+            electorate.heard(from, greeting, founding.isVoter(), serves, this);
+        }
     }
 
     /** The role serves from now on, or does not any more. */
@@ -217,7 +240,23 @@ public abstract class LinkedPeer implements Founding.Port, Electorate.Port {
         if (now >= patienceTicks) {
             founding.hasWaited(this);
         }
+        heedClaims();
         rescue.advance(serves);
+    }
+
+    /** A majority protects other peers from a split; the only voter of an ensemble has just the claims to go by. */
+    private void heedClaims() {
+        if (founding.membership() == Membership.NONE) {
+            founding.start(this);
+            if (founding.isVoter()) {
+                look("");
+            }
+        }
+        boolean claimed = founding.isVoter() && ensemble.foreign().isClaimed() && electorate.isSoleVoter();
+        if (claimed != suspended) {
+            suspended = claimed;
+            look(claimed ? ensemble.foreign().whySuspended() : "");
+        }
     }
 
     /** What was lost is given up, as the operator said. */
@@ -232,7 +271,11 @@ public abstract class LinkedPeer implements Founding.Port, Electorate.Port {
     }
 
     final String rescueNote() {
-        return rescue.note();
+        String note = rescue.note();
+        return note.isEmpty() && lacksInitialState()
+                ? "waiting for a peer that has the restored backup. If none is left, stop all peers, empty their data"
+                        + " directories and restore again"
+                : note;
     }
 
     // ---- what this peer remembers of its ensemble

@@ -37,7 +37,10 @@ final class Rescue {
             leaderSeenAt = peer.now();
             return;
         }
-        boolean alone = peer.ensemble.others().isEmpty();
+        if (peer.electorate.awaitsMemberList() && peer.now() == 0) {
+            return; // the stored list may name peers that --ensemble does not, and arrives with the first drain
+        }
+        boolean alone = peer.ensemble.isIsolated();
         boolean waited = alone || peer.now() - leaderSeenAt >= patienceTicks;
         if (waited && isWanted() && hasMost() && !decidesAlone()) {
             peer.goOnAlone();
@@ -49,7 +52,7 @@ final class Rescue {
     }
 
     private boolean decidesAlone() {
-        return peer.founding.isVoter() && peer.electorate.quorum().isReachedWhere(peer.self()::equals);
+        return peer.founding.isVoter() && peer.electorate.isSoleVoter();
     }
 
     private boolean hasMost() {
@@ -57,7 +60,7 @@ final class Rescue {
             return false;
         }
         boolean isEmpty = peer.position().last().value() == 0;
-        return (!isEmpty || peer.ensemble.others().isEmpty()) && most().peer().equals(peer.self());
+        return (!isEmpty || peer.ensemble.isIsolated()) && most().peer().equals(peer.self());
     }
 
     /** Whose history the word would keep, of those that are linked; empty if nobody has one. */
@@ -86,7 +89,7 @@ final class Rescue {
 
     /** What an operator should know meanwhile; empty for nothing. */
     String note() {
-        boolean waits = accepted && !peer.ensemble.others().isEmpty() && peer.now() < leaderSeenAt + patienceTicks;
+        boolean waits = accepted && !peer.ensemble.isIsolated() && peer.now() < leaderSeenAt + patienceTicks;
         return waits
                 ? "whoever of the peers here has most goes on alone if no leader is found for a while, as --accept-loss says"
                 : "";

@@ -71,6 +71,15 @@ public final class EnsembleFile {
         }
     }
 
+    /** Whether the stored member list gives this peer other voters, whatever {@code --ensemble} says; false if damaged. */
+    public static boolean listsOtherVoters(FileSystemPort files, PeerId self) throws IOException {
+        try {
+            return read(files).listsVotersOtherThan(self);
+        } catch (Damaged unknown) {
+            return false;
+        }
+    }
+
     /** Makes it durable. */
     public static void write(FileSystemPort files, EnsembleMemory memory) throws IOException {
         String lines = text(memory);

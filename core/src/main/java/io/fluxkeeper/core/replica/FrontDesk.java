@@ -73,15 +73,35 @@ final class FrontDesk implements ClientRequest.Handler<Requested> {
     public void onTreeWrite(Requested from, ClientRequest.TreeWrite request) {
         WriteStamp stamp = request.stamp();
         if (stamp == null) {
-            if (isOpen(from)) {
+            if (isOpen(from) && !rejectsAddresses(from, null, null, request.operations())) {
                 writes.write(from, null, null, request.listsResults(), request.operations());
             }
             return;
         }
         Attachment attachment = attachedOrRefuse(from.connection(), from.handle(), stamp.session());
-        if (attachment != null && !isAnswered(from.connection(), from.handle(), stamp)) {
+        if (attachment != null
+                && !isAnswered(from.connection(), from.handle(), stamp)
+                && !rejectsAddresses(from, stamp, attachment, request.operations())) {
             writes.write(from, stamp, attachment, request.listsResults(), request.operations());
         }
+    }
+
+    /** Refuses a member list that has a running peer at a wrong address. Missing permissions are reported first. */
+    private boolean rejectsAddresses(
+            Caller caller, @Nullable WriteStamp stamp, @Nullable Attachment attachment, List<Operation> operations) {
+        String conflict = members.addressConflict(operations);
+        if (conflict == null || !context.operators.allows(Action.CHANGE_MEMBERS, caller.identities())) {
+            return false;
+        }
+        if (stamp == null || attachment == null) {
+            refuse(caller.handle(), ErrorCode.BAD_ARGUMENTS, conflict);
+        } else {
+            writes.refuseForGood(
+                    new ReplicaInput.InvalidWrite(
+                            caller.connection(), caller.handle(), stamp, ErrorCode.BAD_ARGUMENTS, conflict),
+                    attachment);
+        }
+        return true;
     }
 
     @Override
@@ -233,7 +253,9 @@ final class FrontDesk implements ClientRequest.Handler<Requested> {
 
     void write(Caller caller, WriteStamp stamp, boolean multi, List<Operation> operations) {
         Attachment attachment = attachedOrMoved(caller, stamp.session());
-        if (attachment != null && !wasExecuted(caller.handle(), stamp)) {
+        if (attachment != null
+                && !wasExecuted(caller.handle(), stamp)
+                && !rejectsAddresses(caller, stamp, attachment, operations)) {
             writes.write(caller, stamp, attachment, multi, operations);
         }
     }

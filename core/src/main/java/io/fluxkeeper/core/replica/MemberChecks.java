@@ -38,6 +38,17 @@ final class MemberChecks {
         return wrong == null ? null : new Refusal(ErrorCode.BAD_ARGUMENTS, path, wrong);
     }
 
+    /** The list that an operation on the member list writes; null if it writes none, or an invalid one. */
+    static @Nullable MemberList listIn(Operation operation) {
+        if (whatIsWrong(operation) != null) {
+            return null;
+        }
+        if (operation instanceof Operation.SetData set) {
+            return MemberList.of(set.data());
+        }
+        return operation instanceof Operation.Create create ? MemberList.of(create.data()) : null;
+    }
+
     private static @Nullable String whatIsWrong(Operation operation) {
         byte[] data;
         if (operation instanceof Operation.SetData set) {

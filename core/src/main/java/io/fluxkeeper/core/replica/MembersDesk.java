@@ -3,13 +3,18 @@ package io.fluxkeeper.core.replica;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Ensemble;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.MemberSet;
 import io.fluxkeeper.core.consensus.Members;
+import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.Role;
+import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.replica.contract.AddressAnnouncement;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
+import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.znode.MemberList;
 import java.util.ArrayList;
@@ -26,44 +31,178 @@ import org.jspecify.annotations.Nullable;
  * links with all that belong to it now or will.
  */
 final class MembersDesk implements Desk {
+    /** The first programs that know {@link AddressAnnouncement} know this semantics version. */
+    private static final int ANNOUNCEMENTS_SINCE = 6;
+
+    /** How long a peer without a leader dials one of two possible addresses before it tries the other. */
+    private static final int ADDRESS_TURN_MILLIS = 3_000;
+
+    /** How long a refused connection with another ensemble counts; several times the longest pause between dials. */
+    private static final int FOREIGN_CONTACT_MILLIS = 10_000;
+
     private final ReplicaContext context;
     private final Consumer<ReplicaEffect> effects;
+    private final AddressBook addresses;
+
+    /** The links with peers that know announcements. */
+    private final SortedMap<PeerId, Long> announcing = new TreeMap<>();
+
     /** The transaction that wrote the list which was read last; zero for none. */
     private Zxid read = Zxid.ZERO;
 
     private @Nullable MemberList wanted;
+
+    /** A connected peer's list, if it is newer than the one in this peer's state. */
+    private @Nullable MemberList learned;
+
     private @Nullable Known told;
+    private @Nullable String warning;
 
     MembersDesk(ReplicaContext context, Consumer<ReplicaEffect> effects) {
         this.context = context;
         this.effects = effects;
+        this.addresses = new AddressBook(context.config.ensemble());
+    }
+
+    void linkUp(Input.LinkUp up) {
+        forget(up.peer());
+        if (up.knows() >= ANNOUNCEMENTS_SINCE) {
+            announcing.put(up.peer(), up.link());
+            announce(up.peer(), up.link());
+        }
+    }
+
+    void linkDown(Input.LinkDown down) {
+        if (isCurrent(down.peer(), down.link())) {
+            forget(down.peer());
+        }
+    }
+
+    private boolean isCurrent(PeerId peer, long link) {
+        return announcing.getOrDefault(peer, 0L) == link;
+    }
+
+    private void forget(PeerId peer) {
+        announcing.remove(peer);
+        if (addresses.disconnected(peer)) {
+            addressesChanged();
+        }
+    }
+
+    private void announce(PeerId to, long link) {
+        Ensemble ensemble = context.config.ensemble();
+        String own = ensemble.startedAt().get(ensemble.self());
+        if (own != null) {
+            context.effects.emit(
+                    new Effect.Send(to, link, new AddressAnnouncement(own, read, wanted), Effect.When.NOW));
+        }
+    }
+
+    void announced(PeerId from, long link, AddressAnnouncement announcement) {
+        if (isCurrent(from, link)) {
+            addresses.announced(from, announcement);
+            addressesChanged();
+        }
+    }
+
+    private void addressesChanged() {
+        learned = addresses.announcedListAfter(read);
+        if (told != null) {
+            told = Known.OUTDATED;
+        }
+        updateWarning();
+    }
+
+    void foreignPeer(ReplicaInput.ForeignPeer peer) {
+        context.config
+                .ensemble()
+                .foreign()
+                .met(peer.peer(), peer.ensembleId(), peer.claims(), ticksOf(FOREIGN_CONTACT_MILLIS));
+        updateWarning();
+    }
+
+    private int ticksOf(int millis) {
+        return Math.max(1, millis / context.config.tickMillis());
+    }
+
+    @Override
+    public void tick() {
+        if (warning != null) { // contacts expire
+            updateWarning();
+        }
+    }
+
+    private void updateWarning() {
+        String foreign = context.config.ensemble().foreign().warning();
+        String mismatch = wanted == null ? null : addresses.mismatchWarning(wanted);
+        warning = foreign == null ? mismatch : mismatch == null ? foreign : foreign + "; " + mismatch;
+    }
+
+    @Nullable String warning() {
+        return warning;
+    }
+
+    /** Why these operations must be refused: they list a running peer at a wrong address. Null if they do not. */
+    @Nullable String addressConflict(List<Operation> operations) {
+        for (Operation operation : operations) {
+            MemberList next = operation.target().equals(MemberList.PATH) ? MemberChecks.listIn(operation) : null;
+            String conflict = next == null ? null : addresses.conflictWith(next, wanted);
+            if (conflict != null) {
+                return conflict;
+            }
+        }
+        return null;
     }
 
     @Override
     public void endOfDrain() {
         Znode znode = context.state.tree().get(MemberList.PATH);
-        if (znode == null || context.state.semanticsVersion() < SemanticsVersion.MEMBERS) {
+        if (znode != null && context.state.semanticsVersion() >= SemanticsVersion.MEMBERS) {
+            readList(znode);
+        } else if (learned == null && told == null) {
             return; // nearly always
         }
-        if (!znode.mzxid().equals(read)) {
-            read = znode.mzxid();
-            wanted = MemberList.of(znode.data()); // it was checked before it was logged
-            context.broadcast.handle(new Input.MembersWritten(wanted.voters(), wanted.addresses()), context.effects);
-        }
-        PeerId followed = context.status.role() == Role.FOLLOWING ? context.status.leader() : null;
-        Known now = new Known(wanted, context.broadcast.members(), context.status.serving(), followed);
+        boolean serves = context.status.serving();
+        // A peer outside any ensemble may be connected with one that it will never join.
+        boolean learns = learned != null && !serves && context.status.membership() != Membership.NONE;
+        Known now = new Known(
+                learns ? learned : wanted,
+                context.broadcast.members(),
+                serves,
+                context.status.role() == Role.FOLLOWING ? context.status.leader() : null,
+                !serves && (context.tick - context.notServingSinceTick) / ticksOf(ADDRESS_TURN_MILLIS) % 2 == 1);
         if (!now.isThatOf(told)) {
             told = now;
             effects.accept(new ReplicaEffect.PeersWanted(links(now)));
         }
     }
 
-    /** What links follow from. */
+    private void readList(Znode znode) {
+        if (!znode.mzxid().equals(read)) {
+            read = znode.mzxid();
+            MemberList list = MemberList.of(znode.data()); // it was checked before it was logged
+            wanted = list;
+            context.config.ensemble().setAtListedAddress(addresses.isSelfAtListedAddress(list));
+            context.broadcast.handle(new Input.MembersWritten(list.voters(), list.addresses()), context.effects);
+            announcing.forEach(this::announce);
+            addressesChanged();
+        }
+    }
+
+    /**
+     * What links follow from.
+     *
+     * @param fallback whether it is the turn of the second choice among a peer's addresses
+     */
     private record Known(
             @Nullable MemberList list,
             @Nullable Members members,
             boolean serves,
-            @Nullable PeerId followed) {
+            @Nullable PeerId followed,
+            boolean fallback) {
+        /** Equals no real one, since a peer that serves uses no fallback. */
+        static final Known OUTDATED = new Known(null, null, true, null, true);
+
         /** Compares what is there, not what it says: this is asked all the time. */
         @SuppressWarnings("ReferenceEquality")
         boolean isThatOf(@Nullable Known other) {
@@ -71,29 +210,34 @@ final class MembersDesk implements Desk {
                     && list == other.list
                     && members == other.members
                     && serves == other.serves
-                    && Objects.equals(followed, other.followed);
+                    && Objects.equals(followed, other.followed)
+                    && fallback == other.fallback;
         }
     }
 
     /**
-     * Whoever is leaving has a say until the others have settled it, and a leader until it has handed over; where it is, the
-     * host knows. A peer that does not serve may have missed who is there now, so it also tries those that it was started with.
+     * A leaving voter stays linked until the change is committed, and a leader until it has handed over; both keep the address
+     * that the host has. A peer that does not serve may have missed changes, so it also tries the peers in its
+     * {@code --ensemble}.
      */
     private SortedMap<PeerId, String> links(Known known) {
-        Ensemble ensemble = context.config.ensemble();
+        TreeSet<PeerId> peers = new TreeSet<>();
+        if (!known.serves || known.list == null) {
+            peers.addAll(context.config.ensemble().startedWith());
+        }
+        if (known.list != null) {
+            peers.addAll(known.list.peers().keySet());
+        }
         SortedMap<PeerId, String> links = new TreeMap<>();
-        if (!known.serves) {
-            ensemble.startedWith().forEach(peer -> links.put(peer, ""));
-            ensemble.startedAt().forEach((peer, place) -> links.put(peer, Ensemble.forPeers(place)));
+        for (PeerId peer : peers) {
+            String address = addresses.dialAddress(peer, known.list, known.fallback);
+            links.put(peer, address == null ? "" : Ensemble.forPeers(address));
         }
         if (known.members != null) {
             known.members.quorum().voters().forEach(voter -> links.putIfAbsent(voter, ""));
         }
         if (known.followed != null) {
             links.putIfAbsent(known.followed, "");
-        }
-        if (known.list != null) {
-            known.list.peers().forEach((peer, member) -> links.put(peer, member.forPeers()));
         }
         return links;
     }
@@ -109,8 +253,10 @@ final class MembersDesk implements Desk {
         }
         List<ServerReply.Member> listed = new ArrayList<>();
         for (PeerId peer : all) {
-            String place = ensemble.addresses().get(peer);
-            String wish = ensemble.voters().contains(peer) ? "voter" : place == null ? "none" : "observer";
+            String place = addresses.clientAddress(peer, wanted);
+            String wish = ensemble.voters().contains(peer)
+                    ? "voter"
+                    : ensemble.addresses().containsKey(peer) ? "observer" : "none";
             boolean votes = members != null && votes(members.settled(), members.begun(), peer);
             listed.add(new ServerReply.Member(peer, place, wish, votes));
         }

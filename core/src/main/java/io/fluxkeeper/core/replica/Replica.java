@@ -16,6 +16,7 @@ import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
 import io.fluxkeeper.core.protocol.WatchItem;
+import io.fluxkeeper.core.replica.contract.AddressAnnouncement;
 import io.fluxkeeper.core.replica.contract.Caller;
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
@@ -254,12 +255,21 @@ public final class Replica {
                 watches.size() + lines.watches(),
                 context.state.znodeCount(),
                 context.config.version(),
-                withWarning(status.note()));
+                withWarning(withWarning(status.note(), membershipWarning()), securityWarning()));
     }
 
-    private @Nullable String withWarning(@Nullable String note) {
-        String warning = securityWarning();
+    private static @Nullable String withWarning(@Nullable String note, @Nullable String warning) {
         return warning == null ? note : note == null || note.isEmpty() ? warning : note + "; " + warning;
+    }
+
+    /** Null unless this peer meets another ensemble, or a running peer is not where the member list says. */
+    public @Nullable String membershipWarning() {
+        return members.warning();
+    }
+
+    /** How many peers of other ensembles this one has met recently. */
+    public int foreignPeers() {
+        return context.config.ensemble().foreign().count();
     }
 
     /** Null unless access control is in use and the peer port bypasses it. */
@@ -293,6 +303,10 @@ public final class Replica {
             }
             return;
         }
+        if (input instanceof Input.Received received && received.message() instanceof AddressAnnouncement address) {
+            members.announced(received.from(), received.link(), address);
+            return;
+        }
         if (input instanceof Input.Tick) {
             tick();
         } else if (input instanceof Input.LinkUp up) {
@@ -300,9 +314,11 @@ public final class Replica {
                 return;
             }
             gate.linkUp(up.peer(), up.link());
+            members.linkUp(up);
         } else if (input instanceof Input.LinkDown down) {
             versions.linkDown(down.peer(), down.link());
             gate.linkDown(down.peer(), down.link());
+            members.linkDown(down);
         } else if (input instanceof Input.StateCommitted committed) {
             trimmable = stored;
             stored = committed.zxid();
@@ -445,6 +461,11 @@ public final class Replica {
         @Override
         public void onInLine(ReplicaInput.InLine input) {
             lines.requested(input);
+        }
+
+        @Override
+        public void onForeignPeer(ReplicaInput.ForeignPeer input) {
+            members.foreignPeer(input);
         }
 
         @Override

@@ -168,8 +168,8 @@ public final class PeerRecovery {
         PeerRecovery recovery = null;
         try {
             boolean acceptLoss = options.acceptLoss() && !EnsembleFile.saysLossWasAccepted(files);
-            JournalRecovery journal =
-                    JournalRecovery.read(files, options.self(), options.alone(), acceptLoss, options.knows());
+            boolean alone = options.alone() && !EnsembleFile.listsOtherVoters(files, options.self());
+            JournalRecovery journal = JournalRecovery.read(files, options.self(), alone, acceptLoss, options.knows());
             AlgorithmFile.require(files, options.consensus(), journal);
             recovery = new PeerRecovery(files, stores, journal, acceptLoss, options);
             return recovery.finish(options, lock);
@@ -197,8 +197,8 @@ public final class PeerRecovery {
             throw new DataDirectoryException(
                     "The data directory " + files.location() + " belongs to an ensemble of the peers "
                             + members.inWords() + ", and this peer is started with " + inWords(configured)
-                            + ": no majority of them would be there. Start it with the ensemble it had, or give it another data"
-                            + " directory.");
+                            + ": no majority of them would be there. Start it with all of these peers in --ensemble, and keep the"
+                            + " directory. If the others are lost for good, start it once with --accept-loss.");
         }
         if (journal.membership() == Membership.FOUNDED) {
             memory = memory.belongingTo(configured);
@@ -214,9 +214,19 @@ public final class PeerRecovery {
         return memory;
     }
 
-    /** Whether that many others are named that this peer can be of use. @param written whether those need not be the members */
+    /** Whether this peer can find a majority. @param written whether the state has a member list, with addresses */
     private static boolean canFind(Members members, SortedSet<PeerId> configured, boolean written) {
-        return written && configured.size() > 1 || members.quorum().isReachedBy(configured);
+        return written || members.quorum().isReachedBy(configured);
+    }
+
+    /** Only a restore writes a promise without a membership. Going on would bootstrap an ensemble without the backup. */
+    private void refuseDamagedRestore() throws DataDirectoryException {
+        if (journal.membership() == Membership.NONE
+                && journal.acceptedEpoch() > 0
+                && !journal.note().isEmpty()) {
+            throw new DataDirectoryException("The data directory " + files.location()
+                    + " was restored from a backup and is damaged: empty it and restore again. " + journal.note());
+        }
     }
 
     private EnsembleMemory remembered() throws IOException {
@@ -243,6 +253,7 @@ public final class PeerRecovery {
         StateStore opened = valued.with(chooseState());
         boolean replaced = !opened.fileName().equals(before);
         store = opened;
+        refuseDamagedRestore();
         journal.raiseFormat(state.semanticsVersion());
         FileJournal written = FileJournal.start(files, options.journal(), journal, values);
         try {

@@ -78,15 +78,15 @@ class EnsembleFileTest {
                 .isInstanceOf(DataDirectoryException.class)
                 .hasMessage(
                         "The data directory memory belongs to an ensemble of the peers 1, 2, 3, and this peer is started"
-                                + " with peer 1 alone: no majority of them would be there. Start it with the ensemble it had, or give"
-                                + " it another data directory.");
+                                + " with peer 1 alone: no majority of them would be there. Start it with all of these peers in"
+                                + " --ensemble, and keep the directory. If the others are lost for good, start it once with --accept-loss.");
         start(false, 1, 2).close();
         start(true, 1).close();
     }
 
-    /** Command lines are older than what is written in the tree; but alone a peer would never meet the others. */
+    /** Command lines are older than the member list, which has the addresses. */
     @Test
-    void whereMembersAreWrittenOneOtherIsEnough() throws IOException {
+    void whereMembersAreWrittenAnyFlagIsEnough() throws IOException {
         try (StartedPeer peer = start(false, 1, 2, 3)) {
             peer.found();
             Members members = new Members(new MemberSet(7, 1, peers(1, 4, 5)), List.of());
@@ -97,7 +97,9 @@ class EnsembleFileTest {
             assertThat(members(peer)).containsExactlyElementsOf(peers(1, 4, 5));
             assertThat(peer.log().memory().written()).isTrue();
         }
-        assertThatThrownBy(() -> start(false, 1)).isInstanceOf(DataDirectoryException.class);
+        try (StartedPeer peer = start(false, 1)) {
+            assertThat(members(peer)).containsExactlyElementsOf(peers(1, 4, 5));
+        }
     }
 
     @Test

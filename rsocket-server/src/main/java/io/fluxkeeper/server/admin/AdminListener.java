@@ -56,8 +56,8 @@ public final class AdminListener {
     public AdminListener(Vitals vitals, Exposition metrics, LoopResources loops, PortTls tls) {
         this.loops = loops;
         this.tls = tls;
-        pages.put("/livez", new ProbePage(vitals::live));
-        pages.put("/readyz", new ProbePage(vitals::ready));
+        pages.put("/livez", new ProbePage(vitals::live, () -> null));
+        pages.put("/readyz", new ProbePage(vitals::ready, vitals::warning));
         pages.put("/metrics", new MetricsPage(metrics));
     }
 

@@ -3,18 +3,23 @@ package io.fluxkeeper.server.admin;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Map;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
-/** {@code /livez} and {@code /readyz}: 200, or 503 with the reason. */
-record ProbePage(Supplier<Vitals.Verdict> verdict) implements Page {
+/** {@code /livez} and {@code /readyz}: 200, perhaps with a warning, or 503 with the reason. */
+record ProbePage(Supplier<Vitals.Verdict> verdict, Supplier<@Nullable String> warnings) implements Page {
     @Override
     public Mono<Answer> answer(Query query) {
         String why = verdict.get().why();
-        return Mono.just(
-                why == null
-                        ? Answer.json(Map.of("ok", true))
-                        : Answer.json(HttpResponseStatus.SERVICE_UNAVAILABLE, new Unwell(false, why)));
+        String warning = warnings.get();
+        if (why != null) {
+            String reason = warning == null ? why : why + "; " + warning;
+            return Mono.just(Answer.json(HttpResponseStatus.SERVICE_UNAVAILABLE, new Unwell(false, reason)));
+        }
+        return Mono.just(Answer.json(warning == null ? Map.of("ok", true) : new Warned(true, warning)));
     }
+
+    private record Warned(boolean ok, String warning) {}
 
     private record Unwell(boolean ok, String why) {}
 

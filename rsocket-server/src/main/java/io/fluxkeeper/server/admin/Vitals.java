@@ -3,6 +3,7 @@ package io.fluxkeeper.server.admin;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +50,8 @@ public final class Vitals {
 
     private volatile @Nullable LongSupplier lastTurnNanos;
 
+    private volatile Supplier<@Nullable String> warnings = () -> null;
+
     public Vitals() {
         this(TURN_MAX);
     }
@@ -79,6 +82,16 @@ public final class Vitals {
     public synchronized void changed(boolean serving, String words) {
         long until = now.serving && !serving ? notZero(nanoTime.getAsLong()) : now.servedUntilNanos;
         now = new Condition(now.stage, serving, until, words);
+    }
+
+    /** Sets the source of {@link #warning}; it is asked on any thread. */
+    public void warnWith(Supplier<@Nullable String> source) {
+        warnings = source;
+    }
+
+    /** A problem that needs an operator but is no reason to take this peer out of service; null for none. */
+    public @Nullable String warning() {
+        return warnings.get();
     }
 
     public synchronized void stopping() {

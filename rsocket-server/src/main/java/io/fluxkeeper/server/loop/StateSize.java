@@ -1,6 +1,7 @@
 package io.fluxkeeper.server.loop;
 
 import io.fluxkeeper.core.replica.Replica;
+import org.jspecify.annotations.Nullable;
 
 /** The size of the state, for meters: written by the replica's thread at the end of each drain, read by any. */
 public final class StateSize {
@@ -9,6 +10,8 @@ public final class StateSize {
     private volatile int sessions;
     private volatile long sessionsExpired;
     private volatile int quotasExceeded;
+    private volatile int foreignPeers;
+    private volatile @Nullable String membershipWarning;
 
     void publish(Replica replica) {
         znodes = replica.znodes();
@@ -16,6 +19,8 @@ public final class StateSize {
         sessions = replica.sessions();
         sessionsExpired = replica.sessionsExpired();
         quotasExceeded = replica.quotasExceeded();
+        foreignPeers = replica.foreignPeers();
+        membershipWarning = replica.membershipWarning();
     }
 
     public long znodes() {
@@ -39,5 +44,13 @@ public final class StateSize {
     /** Paths with more than a soft limit allows. */
     public int quotasExceeded() {
         return quotasExceeded;
+    }
+
+    public int foreignPeers() {
+        return foreignPeers;
+    }
+
+    public @Nullable String membershipWarning() {
+        return membershipWarning;
     }
 }

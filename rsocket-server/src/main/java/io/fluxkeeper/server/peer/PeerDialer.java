@@ -183,6 +183,7 @@ final class PeerDialer {
         long itsEnsembleId = Introduction.ensembleOfRefusing(reason);
         if (itsEnsembleId != 0) {
             foreign.heard(slot.peer(), itsEnsembleId);
+            slot.foreign(itsEnsembleId);
         }
         if (Introduction.isOfSecondProcess(reason)) {
             slot.runsTwice(reason);

@@ -2,7 +2,9 @@ package io.fluxkeeper.server.peer;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.binary.MalformedBytesException;
+import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.link.LiveConnection;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.util.concurrent.Future;
 import io.rsocket.ConnectionSetupPayload;
@@ -12,6 +14,7 @@ import io.rsocket.exceptions.RejectedSetupException;
 import io.rsocket.frame.decoder.PayloadDecoder;
 import io.rsocket.transport.netty.RSocketLengthCodec;
 import io.rsocket.transport.netty.TcpDuplexConnection;
+import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -123,6 +126,9 @@ final class PeerListener {
             String refusal = introduction.refusal(config.self(), partners.peers(), config.consensus());
             PeerSlot slot = refusal == null ? partners.slot(new PeerId(introduction.peer())) : null;
             if (slot == null) {
+                if (reportClaim(introduction, connection.channel()) && introduction.isForeign(foreign.ensembleId())) {
+                    refusal = introduction.foreignRefusal(foreign.ensembleId());
+                }
                 return refuse(
                         introduction.peer(), refusal == null ? "peer " + introduction.peer() + " has gone" : refusal);
             }
@@ -159,6 +165,7 @@ final class PeerListener {
         if (introduction.isForeign(ours)) {
             if (current == null) { // or that peer is one of ours, and this caller a second process of its id
                 foreign.heard(slot.peer(), introduction.ensembleId());
+                slot.foreign(introduction.ensembleId());
             }
             return introduction.foreignRefusal(ours);
         }
@@ -167,6 +174,30 @@ final class PeerListener {
             return introduction.secondProcessRefusal(current.remote());
         }
         return null;
+    }
+
+    /**
+     * Tells the replica if the caller, which this peer is not configured with, counts this peer as a member of another
+     * ensemble. A claim can stop a peer that has data, so with TLS it then needs a certificate for the caller's address.
+     *
+     * @return whether it does
+     */
+    private boolean reportClaim(Introduction caller, Channel channel) {
+        long ours = foreign.ensembleId();
+        if (caller.target() != config.self().value()
+                || caller.peer() <= caller.target()
+                || partners.peers().contains(new PeerId(caller.peer()))
+                || caller.ensembleId() == 0
+                || caller.ensembleId() == ours
+                || config.tls().isMissing(channel)) {
+            return false;
+        }
+        String host = channel.remoteAddress() instanceof InetSocketAddress remote ? remote.getHostString() : null;
+        boolean claims = ours == 0 || config.tls().whyNot(channel, host) == null;
+        // The live lane is bounded, and a report that is dropped comes again with the next call.
+        boolean unused = shared.mailbox()
+                .live(new ReplicaInput.ForeignPeer(new PeerId(caller.peer()), caller.ensembleId(), claims));
+        return true;
     }
 
     private Mono<RSocket> refuse(int claimedPeer, String reason) {

@@ -106,6 +106,12 @@ final class PeerSlot {
         mailbox.internal(new ReplicaInput.Consensus(new Input.RunsTwice(peer, why)));
     }
 
+    /** The other peer belongs to that ensemble, which is not this peer's. */
+    void foreign(long ensembleId) {
+        // The live lane is bounded, and a report that is dropped comes again with the next attempt.
+        boolean unused = mailbox.live(new ReplicaInput.ForeignPeer(peer, ensembleId, false));
+    }
+
     /** That connection has closed, whether it ever was up or not. */
     synchronized void gone(PeerLink link, String reason) {
         if (successor == link) {

@@ -52,6 +52,11 @@ public final class PeerTls implements AutoCloseable {
         port.begin(channel, patience);
     }
 
+    /** Whether a connection lacks the TLS that this port requires. */
+    public boolean isMissing(Channel channel) {
+        return PortTls.isMissing(channel);
+    }
+
     /** Why a connection is not that of the peer at a host; null if it is. @param host as the configuration has it */
     public @Nullable String whyNot(Channel channel, @Nullable String host) {
         if (PortTls.isMissing(channel)) {

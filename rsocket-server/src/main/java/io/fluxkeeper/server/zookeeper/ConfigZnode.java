@@ -114,7 +114,11 @@ final class ConfigZnode implements Disposable {
         if (reply instanceof ServerReply.Members list) {
             members = list.version() == null
                     ? null
-                    : list.members().stream().map(ServerReply.Member::peer).collect(Collectors.toSet());
+                    : list.members().stream()
+                            .filter(member ->
+                                    member.address() != null || member.wanted().equals("none"))
+                            .map(ServerReply.Member::peer)
+                            .collect(Collectors.toSet());
             ask(new ClientRequest.GetData(ZNODE, ReadStamp.NONE), thisTry);
         } else if (reply instanceof ServerReply.Data data) {
             String before = text(data.data());

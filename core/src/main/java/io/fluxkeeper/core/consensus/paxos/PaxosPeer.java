@@ -141,7 +141,9 @@ final class PaxosPeer extends LinkedPeer {
     }
 
     void propose(boolean takeOver) {
-        roleChange().propose(takeOver);
+        if (!lacksInitialState()) {
+            roleChange().propose(takeOver);
+        }
     }
 
     void lead(Ballot ballot) {

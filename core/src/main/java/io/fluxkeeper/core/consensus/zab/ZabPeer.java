@@ -7,6 +7,7 @@ import io.fluxkeeper.core.consensus.DurableRecord.MembershipMark;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Ensemble;
 import io.fluxkeeper.core.consensus.Founding;
+import io.fluxkeeper.core.consensus.InitialState;
 import io.fluxkeeper.core.consensus.LinkedPeer;
 import io.fluxkeeper.core.consensus.PeerMessage;
 import io.fluxkeeper.core.consensus.Position;
@@ -114,12 +115,13 @@ final class ZabPeer extends LinkedPeer {
     /**
      * Beyond everything that anybody told of. The first one after a start leaves out some at random: a peer that was set back to
      * a copy would otherwise give the numbers that its other history had to other transactions, and whoever saw those could not
-     * tell. A new ensemble begins with 1.
+     * tell. A new ensemble begins with 1, a restored one right after the restore.
      */
     long nextEpoch() {
         long next = Math.max(epochSeen, log.acceptedEpoch()) + 1;
         Invariant.check(next <= Zxid.EPOCH_MAX, "epochs are used up: there is none after %d", Zxid.EPOCH_MAX);
-        if (hasBegunEpoch || next == 1) {
+        InitialState initial = InitialState.ofEnsemble(founding.ensembleId());
+        if (hasBegunEpoch || next == (initial == null ? 0 : initial.epoch()) + 1) {
             return next;
         }
         hasBegunEpoch = true;
@@ -161,7 +163,9 @@ final class ZabPeer extends LinkedPeer {
     }
 
     void lead() {
-        roleChange().lead();
+        if (!lacksInitialState()) {
+            roleChange().lead();
+        }
     }
 
     void statusChanged() {

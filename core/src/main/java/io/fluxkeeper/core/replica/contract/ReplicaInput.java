@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.replica.contract;
 
+import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.DiskRoom;
 import io.fluxkeeper.core.consensus.Input;
@@ -27,6 +28,8 @@ public sealed interface ReplicaInput {
         void onInLine(InLine input);
 
         void onInvalidWrite(InvalidWrite input);
+
+        void onForeignPeer(ForeignPeer input);
 
         void onSubscribed(Subscribed input);
 
@@ -189,6 +192,18 @@ public sealed interface ReplicaInput {
         @Override
         public void handledBy(Handler handler) {
             handler.onAnswersTaken(this);
+        }
+    }
+
+    /**
+     * A connection with a peer of another ensemble was refused.
+     *
+     * @param claims whether that peer called this one, which is not configured with it
+     */
+    record ForeignPeer(PeerId peer, long ensembleId, boolean claims) implements ReplicaInput {
+        @Override
+        public void handledBy(Handler handler) {
+            handler.onForeignPeer(this);
         }
     }
 

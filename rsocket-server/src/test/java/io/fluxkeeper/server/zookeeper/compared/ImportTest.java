@@ -210,6 +210,8 @@ class ImportTest {
                         "takes 1 MiB of the heap: each peer needs -Xmx171m");
         try (RestoredPeers peers = new RestoredPeers(directory, "multi-paxos")) {
             peers.restore(1, backup);
+            peers.start(2);
+            peers.start(3);
             peers.start(1).ready().block(SOON);
             assertThat(peers.ask(1, client -> client.children("/")).names()).containsExactly("closed", "zookeeper");
             assertThatThrownBy(() -> peers.ask(1, client -> client.get("/closed")))

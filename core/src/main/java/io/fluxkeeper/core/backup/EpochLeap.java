@@ -1,0 +1,26 @@
+package io.fluxkeeper.core.backup;
+
+import io.fluxkeeper.core.Zxid;
+
+/**
+ * Chooses the epoch at which a restored ensemble begins. Clients insist on the zxids that they have seen, and fencing tokens must
+ * grow, also when the same backup is restored a second time. Only the clock tells two such restores apart, so the leap grows
+ * with the backup's age. There are only 2^23 epochs, so it grows with the square root, and takes under a quarter of those left.
+ */
+final class EpochLeap {
+    /** Further than the original ensemble comes soon after a backup. */
+    private static final long EPOCHS_MIN = 1_000;
+
+    private static final double EPOCHS_PER_ROOT_SECOND = 200;
+    private static final int SHARE_OF_REMAINING = 4;
+
+    private EpochLeap() {}
+
+    /** @param ageMillis since the backup's last transaction; negative if a clock is wrong */
+    static long after(long backupEpoch, long ageMillis) {
+        long least = backupEpoch + EPOCHS_MIN;
+        double room = Math.max(1.0, (double) (Zxid.EPOCH_MAX - least) / SHARE_OF_REMAINING);
+        double wanted = EPOCHS_PER_ROOT_SECOND * Math.sqrt(Math.max(0, ageMillis) / 1_000.0);
+        return least + (long) (room * wanted / (room + wanted));
+    }
+}

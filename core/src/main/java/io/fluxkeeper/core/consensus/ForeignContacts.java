@@ -1,0 +1,88 @@
+package io.fluxkeeper.core.consensus;
+
+import io.fluxkeeper.core.PeerId;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Peers of other ensembles that this peer has recently refused, or that have refused it. A caller that this peer is not
+ * configured with <em>claims</em> it: the caller's ensemble has a member with this id at this address. Used on the replica's
+ * thread.
+ */
+public final class ForeignContacts {
+    private record Contact(long ensembleId, boolean claims, long expiresAt) {}
+
+    /** At most one entry for each possible id. */
+    private final Map<PeerId, Contact> contacts = new TreeMap<>();
+
+    private long now;
+    private long bootstrapNotBefore;
+
+    /** Gives the members of an existing ensemble that many ticks to call before this peer bootstraps a new one. */
+    public void delayBootstrap(int ticks) {
+        bootstrapNotBefore = now + ticks;
+    }
+
+    /** @param ticks how long the contact counts unless it is repeated */
+    public void met(PeerId peer, long ensembleId, boolean claims, int ticks) {
+        contacts.put(peer, new Contact(ensembleId, claims, now + ticks));
+    }
+
+    void linked(PeerId peer) {
+        contacts.remove(peer);
+    }
+
+    void tick() {
+        now++;
+        contacts.values().removeIf(contact -> contact.expiresAt <= now);
+    }
+
+    public int count() {
+        return contacts.size();
+    }
+
+    boolean isClaimed() {
+        return !contacts.isEmpty() && contacts.values().stream().anyMatch(Contact::claims);
+    }
+
+    boolean allowsBootstrap() {
+        return now >= bootstrapNotBefore && !isClaimed();
+    }
+
+    /** Why {@link #allowsBootstrap} is false. */
+    String whyNoBootstrap() {
+        return isClaimed()
+                ? claim() + ", so it does not start a new one. To rejoin them, restart it with all members in"
+                        + " --ensemble. To start a new ensemble, stop them first"
+                : "waiting briefly for calls from an existing ensemble before starting a new one";
+    }
+
+    /** Why a claimed peer that is the only voter of its ensemble does not serve. */
+    String whySuspended() {
+        return claim() + ", but its data belongs to another one, so it has stopped serving. To rejoin them, move its"
+                + " data directory away and restart it with all members in --ensemble. To keep its data, stop them";
+    }
+
+    private String claim() {
+        List<PeerId> claimants = contacts.entrySet().stream()
+                .filter(contact -> contact.getValue().claims)
+                .map(Map.Entry::getKey)
+                .toList();
+        return "peers " + claimants + " count this peer as a member of their ensemble";
+    }
+
+    /** Null without contacts. */
+    public @Nullable String warning() {
+        if (contacts.isEmpty()) {
+            return null;
+        }
+        List<String> peers = contacts.entrySet().stream()
+                .map(contact ->
+                        "peer " + contact.getKey() + " of ensemble " + Long.toHexString(contact.getValue().ensembleId))
+                .toList();
+        return "in contact with another ensemble (" + String.join(", ", peers)
+                + "): check --ensemble and the data directory of each peer";
+    }
+}

@@ -1,0 +1,149 @@
+package io.fluxkeeper.core.replica;
+
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.Ensemble;
+import io.fluxkeeper.core.replica.contract.AddressAnnouncement;
+import io.fluxkeeper.core.znode.MemberList;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reconciles the three sources of a peer's address: the stored member list, this peer's {@code --ensemble}, and what connected
+ * peers announce. A copied data directory contains the original's list, so stored addresses are used only with evidence that the
+ * list describes the network that this process runs in. Addresses are {@code HOST:PEERPORT:CLIENTPORT}.
+ */
+final class AddressBook {
+    private final PeerId self;
+    private final SortedMap<PeerId, String> configured;
+
+    /** By connected peer. */
+    private final SortedMap<PeerId, AddressAnnouncement> announced = new TreeMap<>();
+
+    AddressBook(Ensemble ensemble) {
+        this.self = ensemble.self();
+        this.configured = ensemble.startedAt();
+    }
+
+    void announced(PeerId peer, AddressAnnouncement announcement) {
+        announced.put(peer, announcement);
+    }
+
+    /** @return whether that peer had announced anything */
+    boolean disconnected(PeerId peer) {
+        return announced.remove(peer) != null;
+    }
+
+    /** The newest list that a connected peer has announced, if it was written after that transaction. */
+    @Nullable MemberList announcedListAfter(Zxid known) {
+        Zxid newest = known;
+        MemberList list = null;
+        for (AddressAnnouncement announcement : announced.values()) {
+            if (announcement.listZxid().isAfter(newest)) {
+                newest = announcement.listZxid();
+                list = announcement.list();
+            }
+        }
+        return list;
+    }
+
+    /** Whether this peer runs where the list says. Without configured addresses, as in simulations, it does. */
+    boolean isSelfAtListedAddress(MemberList list) {
+        String own = configured.get(self);
+        return own == null || isListedAt(list, self, own);
+    }
+
+    /** Whether this peer, or a connected one, runs where the list says. */
+    boolean trusts(MemberList list) {
+        return isSelfAtListedAddress(list)
+                || announced.entrySet().stream()
+                        .anyMatch(peer ->
+                                isListedAt(list, peer.getKey(), peer.getValue().address()));
+    }
+
+    private static boolean isListedAt(MemberList list, PeerId peer, String address) {
+        MemberList.Member member = list.peers().get(peer);
+        return member != null && member.forPeers().equalsIgnoreCase(Ensemble.forPeers(address));
+    }
+
+    /**
+     * Where to dial a peer; null if no usable address is known.
+     *
+     * @param fallback whether to try the second choice, if the list and {@code --ensemble} disagree and both may be used
+     */
+    @Nullable String dialAddress(PeerId peer, @Nullable MemberList list, boolean fallback) {
+        String flag = configured.get(peer);
+        MemberList.Member listed = list == null ? null : list.peers().get(peer);
+        if (list == null || listed == null || !trusts(list)) {
+            return flag;
+        }
+        return flag == null || isSelfAtListedAddress(list) != fallback ? listed.address() : flag;
+    }
+
+    /** The address to give to clients, which would follow the stored ones from a copy to the original; null if unknown. */
+    @Nullable String clientAddress(PeerId peer, @Nullable MemberList list) {
+        if (list == null) {
+            return configured.get(peer);
+        }
+        MemberList.Member listed = list.peers().get(peer);
+        if (listed == null) {
+            return null;
+        }
+        return trusts(list) ? listed.address() : configured.get(peer);
+    }
+
+    /** Why a new list must be refused: it gives a running peer an address other than its real one. Null if it does not. */
+    @Nullable String conflictWith(MemberList next, @Nullable MemberList present) {
+        for (Map.Entry<PeerId, String> running : misplacedIn(next).entrySet()) {
+            PeerId peer = running.getKey();
+            String wanted = next.addresses().get(peer);
+            boolean changes = wanted != null && !wanted.equals(clientAddress(peer, present));
+            if (changes && !isWildcard(running.getValue())) {
+                return "peer " + peer + " is running at " + running.getValue() + ", not at " + wanted
+                        + ". Correct the address. To move the peer, stop it or restart it at the new address first";
+            }
+        }
+        return null;
+    }
+
+    /** Null if every running peer is where the list says. */
+    @Nullable String mismatchWarning(MemberList list) {
+        StringJoiner facts = new StringJoiner(", ");
+        StringJoiner arguments = new StringJoiner(" ");
+        misplacedIn(list).forEach((peer, address) -> {
+            facts.add("peer " + peer + " runs at " + address + " and is listed at "
+                    + list.addresses().get(peer));
+            if (!isWildcard(address)) {
+                arguments.add(peer + "=" + address);
+            }
+        });
+        if (facts.length() == 0) {
+            return null;
+        }
+        return "the member list differs from the peers' --ensemble: " + facts + ". Correct --ensemble"
+                + (arguments.length() == 0 ? "" : ", or update the list with `fluxkeeper ensemble " + arguments + "`");
+    }
+
+    /** The real addresses of this peer and the connected ones, where the list has others for them. */
+    private SortedMap<PeerId, String> misplacedIn(MemberList list) {
+        SortedMap<PeerId, String> running = new TreeMap<>();
+        announced.forEach((peer, announcement) -> running.put(peer, announcement.address()));
+        String own = configured.get(self);
+        if (own != null) {
+            running.put(self, own);
+        }
+        SortedMap<PeerId, String> listed = list.addresses();
+        running.entrySet()
+                .removeIf(peer -> !listed.containsKey(peer.getKey())
+                        || peer.getValue().equalsIgnoreCase(listed.get(peer.getKey())));
+        return running;
+    }
+
+    /** Such an address says where a peer listens, and not where others reach it. */
+    private static boolean isWildcard(String address) {
+        return address.startsWith("0.0.0.0:") || address.startsWith("[::]:") || address.matches(".*:0(:\\d+)?");
+    }
+}

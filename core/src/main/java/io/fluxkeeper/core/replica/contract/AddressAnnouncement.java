@@ -1,0 +1,21 @@
+package io.fluxkeeper.core.replica.contract;
+
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.PeerMessage;
+import io.fluxkeeper.core.znode.MemberList;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where the sender runs, and its member list. Sent when a link comes up and when the list changes, but not to released
+ * versions, which do not know this message.
+ *
+ * @param address the sender's entry in its {@code --ensemble}, as {@code HOST:PEERPORT:CLIENTPORT}
+ * @param listZxid the transaction that wrote the list; zero without a list
+ */
+public record AddressAnnouncement(
+        String address, Zxid listZxid, @Nullable MemberList list) implements PeerMessage {
+    @Override
+    public Lane lane() {
+        return Lane.LIVE;
+    }
+}

@@ -1,0 +1,156 @@
+package io.fluxkeeper.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fluxkeeper.core.Zxid;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A restore is a bootstrap with an initial state: real peers that are restored, empty, or still have their old data. */
+@Timeout(300)
+class RestoreBootstrapTest {
+    @TempDir
+    private Path directory;
+
+    /** Leaves three stopped peers with {@code /a} and {@code /b}. @return a backup with {@code /a} */
+    private static Path runAndBackUp(LocalMachines machines) throws Exception {
+        machines.startAll(1, 2, 3);
+        machines.awaitServing(1, 2, 3);
+        machines.create(1, "/a");
+        Path backup = machines.backUp(1, "backup");
+        machines.create(1, "/b");
+        machines.stop(1, 2, 3);
+        return backup;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"zab", "multi-paxos"})
+    void restoringEveryPeerMakesOneEnsemble(String consensus) throws Exception {
+        try (LocalMachines machines = new LocalMachines(directory, consensus)) {
+            Path backup = runAndBackUp(machines);
+            machines.empty(1, 2, 3);
+            for (int id : List.of(3, 1, 2)) {
+                machines.restore(id, id, backup);
+                machines.start(id, 1, 2, 3);
+            }
+
+            machines.awaitServing(1, 2, 3);
+            machines.create(1, "/c");
+            machines.stop(2); // the latest restore, and so the first leader
+            machines.create(3, "/d");
+            machines.start(2, 1, 2, 3);
+            machines.awaitServing(1, 2, 3);
+
+            for (int machine = 1; machine <= 3; machine++) {
+                assertThat(machines.names(machine)).containsExactly("a", "c", "d");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"zab", "multi-paxos"})
+    void aRestoredPeerWaitsWhileTheOthersKeepTheirOldData(String consensus) throws Exception {
+        try (LocalMachines machines = new LocalMachines(directory, consensus)) {
+            Path backup = runAndBackUp(machines);
+            machines.empty(1);
+            machines.restore(1, 1, backup);
+            machines.start(1, 1, 2, 3);
+            machines.awaitRefusal(1, "not heard yet: 2, 3");
+
+            machines.start(2, 1, 2, 3);
+            machines.start(3, 1, 2, 3);
+            machines.awaitServing(2, 3);
+            machines.awaitRefusal(1, "restored from a backup, but peers [2, 3] belong to an ensemble already");
+            assertThat(machines.names(2)).containsExactly("a", "b");
+
+            machines.empty(2, 3);
+            machines.start(2, 1, 2, 3);
+            machines.start(3, 1, 2, 3);
+            machines.awaitServing(1, 2, 3);
+            assertThat(machines.names(3)).containsExactly("a");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"zab", "multi-paxos"})
+    void aSecondRestoreOfTheSameBackupHasHigherZxids(String consensus) throws Exception {
+        try (LocalMachines machines = new LocalMachines(directory, consensus)) {
+            Path backup = runAndBackUp(machines);
+            Zxid before = Zxid.ZERO;
+            for (int machine : List.of(4, 5)) {
+                machines.restore(machine, 1, backup);
+                machines.start(1, machine);
+                machines.awaitServing(machine);
+                Zxid token = machines.ask(machine, client -> client.create("/lock", null))
+                        .zxid();
+                assertThat(token.epoch()).isGreaterThan(before.epoch());
+                before = token;
+            }
+        }
+    }
+
+    @Test
+    void differentBackupsDoNotBootstrap() throws Exception {
+        try (LocalMachines machines = new LocalMachines(directory, "zab")) {
+            Path older = runAndBackUp(machines);
+            machines.startAll(1, 2, 3);
+            machines.awaitServing(1, 2, 3);
+            Path newer = machines.backUp(1, "newer");
+            machines.empty(1, 2, 3);
+            machines.restore(2, 2, newer);
+            machines.restore(3, 3, older);
+
+            machines.startAll(1, 2, 3);
+            machines.awaitRefusal(1, "peers [2, 3] were not all restored from the same backup");
+
+            machines.empty(3);
+            machines.start(3, 1, 2, 3);
+            machines.awaitServing(1, 2, 3);
+            assertThat(machines.names(3)).containsExactly("a", "b");
+        }
+    }
+
+    @Test
+    void aDamagedRestoreDoesNotBootstrapAnEmptyTree() throws Exception {
+        try (LocalMachines machines = new LocalMachines(directory, "zab")) {
+            machines.restore(4, 1, releasedBackup("zab"));
+            try (Stream<Path> files = Files.list(machines.data(4))) {
+                for (Path state :
+                        files.filter(file -> file.toString().endsWith(".mv")).toList()) {
+                    Files.delete(state);
+                }
+            }
+
+            for (int attempt = 0; attempt < 2; attempt++) {
+                assertThatThrownBy(() -> machines.startWithoutEnsemble(4, 1)).hasMessageContaining("restore again");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"zab", "multi-paxos"})
+    void aBackupOfAReleasedVersionRestores(String consensus) {
+        try (LocalMachines machines = new LocalMachines(directory, consensus)) {
+            machines.restore(2, 2, releasedBackup(consensus));
+
+            machines.startAll(1, 2, 3);
+
+            machines.awaitServing(1, 2, 3);
+            machines.create(3, "/new");
+            assertThat(machines.names(1)).containsExactly("new", "released");
+        }
+    }
+
+    /** Taken from a single peer of {@code 31d7d29} with the znode {@code /released}. */
+    private static Path releasedBackup(String consensus) {
+        return Path.of("src/test/resources/released/31d7d29", consensus + ".backup");
+    }
+}
