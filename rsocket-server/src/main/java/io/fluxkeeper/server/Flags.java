@@ -1,5 +1,6 @@
 package io.fluxkeeper.server;
 
+import io.fluxkeeper.server.config.ConfigException;
 import io.fluxkeeper.server.config.ConfigKey;
 import io.fluxkeeper.server.config.ConfigText;
 import java.nio.file.Path;
@@ -130,6 +131,19 @@ final class Flags {
         set(text, ConfigKey.ACCEPT_LOSS, acceptLoss ? "true" : null);
         set(text, ConfigKey.FOUND, found);
         return config == null ? text : ConfigText.ofFile(config).overlaidBy(text);
+    }
+
+    /** The directory that the file names, if {@code --data} overrides it; else null. */
+    @Nullable Path overriddenData() {
+        if (config == null || data == null) {
+            return null;
+        }
+        ConfigText file = ConfigText.ofFile(config);
+        try {
+            return file.has(ConfigKey.DATA) ? file.get(ConfigKey.DATA) : null;
+        } catch (ConfigException noDirectory) {
+            return null; // the flag makes up for it
+        }
     }
 
     private static void set(ConfigText text, ConfigKey<?> key, @Nullable String value) {

@@ -124,6 +124,10 @@ public final class Main {
                 new TerminalOutput(out).println("fluxkeeper: " + new RestoreCommand(config).run(backup));
                 return OK;
             }
+            Path overridden = flags.overriddenData();
+            if (overridden != null) {
+                DataOverride.check(config, overridden);
+            }
             return run(config, flags.isBare());
         } catch (ParameterException wrong) {
             return say(oneLine(wrong) + " (--help lists all flags)", WRONG_CONFIGURATION);
