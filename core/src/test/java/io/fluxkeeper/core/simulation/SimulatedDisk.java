@@ -2,6 +2,7 @@ package io.fluxkeeper.core.simulation;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.backup.Restoration;
 import io.fluxkeeper.core.consensus.Algorithm;
 import io.fluxkeeper.core.consensus.DurableRecord;
 import io.fluxkeeper.core.consensus.EnsembleMemory;
@@ -21,6 +22,7 @@ import io.fluxkeeper.core.state.PeerRecovery;
 import io.fluxkeeper.core.state.PeerRecovery.Recovered;
 import io.fluxkeeper.core.store.VersionedStateFiles;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashSet;
@@ -131,6 +133,15 @@ final class SimulatedDisk implements Disk {
         setBack &= membership == Membership.FOUNDED;
         memory = log.memory();
         return open;
+    }
+
+    /** Fills this disk, which is empty, from a backup. */
+    void restore(Restoration.Source backup, long nowMillis) {
+        try {
+            new Restoration(files, states, new Restoration.Options(self, algorithm, nowMillis, 0)).run(backup);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private void rememberLost() {

@@ -25,6 +25,9 @@ final class SimulatedNetwork {
         /** Whether its line names that peer: else neither calls the other, nor lets it in. */
         boolean isConfiguredWith(PeerId peer);
 
+        /** Whether it dials the address where that peer, which is up, runs. */
+        boolean reaches(PeerId peer);
+
         /** Counts its processes: what was meant for one is not for the next. */
         int incarnation();
 
@@ -138,6 +141,7 @@ final class SimulatedNetwork {
             for (PeerId b : endpoints.tailMap(a, false).keySet()) {
                 boolean possible = endpoint(a).isUp()
                         && endpoint(b).isUp()
+                        && endpoint(b).reaches(a)
                         && endpoint(a).isConfiguredWith(b)
                         && endpoint(b).isConfiguredWith(a)
                         && !isBlocked(a, b)

@@ -122,6 +122,11 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
     }
 
     @Override
+    public boolean reaches(PeerId peer) {
+        return simulation.relocations().reaches(id, peer);
+    }
+
+    @Override
     public int incarnation() {
         return incarnation;
     }
@@ -181,6 +186,7 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         Recovered recovered = recover();
         Ensemble ensemble = simulation.ensembleOf(id);
         line = ensemble.peers();
+        simulation.relocations().started(ensemble);
         places = new TreeMap<>();
         replica = new Replica(
                 new ReplicaConfig(
@@ -289,6 +295,12 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         disk.setBackTo(copy);
         damaged = true;
         event(10, () -> "'s disk is set back to start " + copy.memory().starts().newest());
+    }
+
+    /** Of a peer that is down. */
+    void loseDirectory() {
+        disk.wipe();
+        damaged = true;
     }
 
     /** From the n-th effect on nothing is done any more. */
@@ -462,6 +474,7 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
             simulation.network().disconnect(id, disconnect.peer(), disconnect.link());
         } else if (effect instanceof ReplicaEffect.PeersWanted wanted) {
             places = wanted.peers();
+            simulation.relocations().wants(id, places);
             linkWith(wanted.peers().keySet());
         } else if (effect instanceof ReplicaEffect.VersionNeeded needed) {
             event(needed.semanticsVersion(), needed::toString);

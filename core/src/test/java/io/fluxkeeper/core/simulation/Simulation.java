@@ -82,6 +82,7 @@ final class Simulation {
     private final Operator operator;
     private final Mistakes mistakes;
     private final WrittenMembers writtenMembers;
+    private final Relocations relocations;
     private final AcceptedLoss acceptedLoss;
     private final Permissions permissions;
     private final TreeMap<PeerId, SimulatedPeer> peers = new TreeMap<>();
@@ -154,6 +155,7 @@ final class Simulation {
         model = new Model(operator.foundingVersion(), permissions.isAtWork());
         mistakes = new Mistakes(this, seed);
         writtenMembers = new WrittenMembers(this, seed);
+        relocations = new Relocations(this, seed);
         acceptedLoss = new AcceptedLoss(this, seed);
         for (int i = 1; i <= options.peers(); i++) {
             PeerId id = new PeerId(i);
@@ -199,6 +201,7 @@ final class Simulation {
             all.add(acceptedLoss.histories());
         }
         checkers = new Checkers(all);
+        Restores.prepare(this, seed);
     }
 
     /** Two seeds of four have one or two clients of ZooKeeper's kind. */
@@ -219,6 +222,7 @@ final class Simulation {
             operator.end();
             mistakes.end();
             writtenMembers.end();
+            relocations.end();
             if (acceptedLoss.isAtWork()) {
                 trace.event("phase", 7, () -> "peers are parted, and the operator accepts what is lost");
                 acceptedLoss.partAndMeet();
@@ -239,6 +243,10 @@ final class Simulation {
                 trace.event("phase", 5, () -> "a client speaks while its session ends");
                 faults.lateWord();
                 runUntilDone("behind the end of a session", List.of());
+            }
+            if (relocations.isAtWork()) {
+                relocations.afterHealing();
+                runUntilDone("after the operator's mistakes", List.of());
             }
             if (seed % OTHER_HISTORIES == 0) {
                 trace.event("phase", 6, () -> "clients of a service come that was emptied, or restored from a copy");
@@ -311,6 +319,7 @@ final class Simulation {
         operator.tick();
         mistakes.tick();
         writtenMembers.tick();
+        relocations.tick();
         permissions.tick();
         events.runUntil(tick * TICK);
     }
@@ -496,7 +505,7 @@ final class Simulation {
 
     /** The peers that it is started with, this time or the next. */
     Ensemble ensembleOf(PeerId id) {
-        return new Ensemble(id, mistakes.lineOf(id));
+        return relocations.isAtWork() ? relocations.flagsOf(id) : new Ensemble(id, mistakes.lineOf(id));
     }
 
     /** A replica handles an input. */
@@ -561,7 +570,11 @@ final class Simulation {
 
     /** Whether what is there without that peer decides, and will. */
     boolean canSpare(PeerId peer) {
-        return mistakes.canSpare(peer) && writtenMembers.canSpare(peer);
+        return mistakes.canSpare(peer) && writtenMembers.canSpare(peer) && relocations.canSpare(peer);
+    }
+
+    Relocations relocations() {
+        return relocations;
     }
 
     Mistakes mistakes() {

@@ -92,6 +92,20 @@ class SimulationTest {
         assertThat(totals.memberSets()).isGreaterThan(2 * totals.seeds());
     }
 
+    /** The ensemble is bootstrapped from a backup that some of its peers have. */
+    @ParameterizedTest
+    @ValueSource(strings = {"zab", "multi-paxos"})
+    void noSeedLosesARestoredBackup(String consensus) throws InterruptedException {
+        new SimulationRun(consensus, false, each -> {}).run(Restores.FIRST_SEED + 1, Restores.FIRST_SEED + 20);
+    }
+
+    /** An operator renumbers all peers, starts copies at other addresses, and leaves stale flags. */
+    @ParameterizedTest
+    @ValueSource(strings = {"zab", "multi-paxos"})
+    void noSeedSplitsAnEnsembleWhoseFlagsAndListDisagree(String consensus) throws InterruptedException {
+        new SimulationRun(consensus, false, each -> {}).run(Relocations.FIRST_SEED + 1, Relocations.FIRST_SEED + 12);
+    }
+
     /** Values stay in the journal, are read from there and moved: in runs of every other kind. */
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})

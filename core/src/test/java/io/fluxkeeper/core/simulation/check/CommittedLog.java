@@ -4,6 +4,7 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.ChainHash;
 import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.RecoveredLog;
 import java.util.HashMap;
 import java.util.Map;
@@ -23,12 +24,23 @@ public final class CommittedLog implements Checker {
     private final Map<PeerId, Zxid> positions = new HashMap<>();
     private final First first;
 
+    /** Where the history begins: at nothing, or at the latest restore of a backup. */
+    private Zxid origin = Zxid.ZERO;
+
+    private long originChain = ChainHash.EMPTY;
+
     public CommittedLog(First first) {
         this.first = first;
     }
 
     @Override
     public void started(PeerId peer, RecoveredLog log) {
+        if (entries.isEmpty()
+                && log.membership() == Membership.NONE
+                && log.base().isAfter(origin)) {
+            origin = log.base();
+            originChain = log.baseChain();
+        }
         for (Entry entry : log.entries()) {
             if (!entry.zxid().isAfter(log.applied())) {
                 agree(peer, entry);
@@ -62,10 +74,9 @@ public final class CommittedLog implements Checker {
             }
             return;
         }
-        Zxid last = entries.isEmpty() ? Zxid.ZERO : entries.lastKey();
-        long chain = entries.isEmpty()
-                ? ChainHash.EMPTY
-                : entries.lastEntry().getValue().chain();
+        Zxid last = entries.isEmpty() ? origin : entries.lastKey();
+        long chain =
+                entries.isEmpty() ? originChain : entries.lastEntry().getValue().chain();
         if (!entry.isChainedTo(last, chain)) {
             throw new Violation("delivered prefix", "%s hands over %s, others end at %s", peer, entry, last);
         }

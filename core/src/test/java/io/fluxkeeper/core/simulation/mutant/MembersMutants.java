@@ -131,6 +131,48 @@ final class MembersMutants {
                             "counts && !other.isNewerThan(ours.settled())")
                     .whereLossIsAccepted(),
             Mutant.of(
+                            "restore: a founder without the backup may lead",
+                            DISAGREEMENT + ", liveness",
+                            "consensus/LinkedPeer",
+                            "return initial != null\n",
+                            "return false && initial != null\n")
+                    .whereABackupIsRestored(),
+            Mutant.of(
+                            "restore: the earliest restore counts",
+                            DISAGREEMENT + ", liveness",
+                            "consensus/Founding",
+                            ".max(Comparator.comparingLong(InitialState::epoch))",
+                            ".min(Comparator.comparingLong(InitialState::epoch))")
+                    .whereABackupIsRestored(),
+            Mutant.of(
+                            "addresses: a claimed peer founds an ensemble",
+                            "a claimed peer founds nothing, " + DISAGREEMENT,
+                            "consensus/ForeignContacts",
+                            "now >= bootstrapNotBefore && !isClaimed()",
+                            "now >= bootstrapNotBefore")
+                    .wherePeersAreRelocated(),
+            Mutant.of(
+                            "addresses: every peer uses the stored ones",
+                            "a copy finds nobody, liveness",
+                            "replica/AddressBook",
+                            "return own == null || isListedAt(list, self, own);",
+                            "return true;")
+                    .wherePeersAreRelocated(),
+            Mutant.of(
+                            "addresses: a peer does not learn the members from others",
+                            "liveness",
+                            "replica/MembersDesk",
+                            "learned = addresses.announcedListAfter(read);",
+                            "learned = null;")
+                    .wherePeersAreRelocated(),
+            Mutant.of(
+                            "addresses: the list may contradict a running peer",
+                            "addresses are checked",
+                            "replica/AddressBook",
+                            "if (changes && !isWildcard(running.getValue())) {",
+                            "if (false) {")
+                    .wherePeersAreRelocated(),
+            Mutant.of(
                             "a full tree takes no other members",
                             "liveness",
                             "admission/TreeBudget",

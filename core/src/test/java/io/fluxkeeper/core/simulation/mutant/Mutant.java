@@ -66,6 +66,16 @@ public record Mutant(String name, List<String> checkers, List<Edit> edits, long 
         return new Mutant(name, checkers, edits, 6_000_001);
     }
 
+    /** The same, looked for where an ensemble is restored from a backup. */
+    Mutant whereABackupIsRestored() {
+        return new Mutant(name, checkers, edits, 8_000_001);
+    }
+
+    /** The same, looked for where flags and member list disagree. */
+    Mutant wherePeersAreRelocated() {
+        return new Mutant(name, checkers, edits, 9_000_001);
+    }
+
     /** The same, looked for where an operator accepts losses. */
     Mutant whereLossIsAccepted() {
         return new Mutant(name, checkers, edits, 3_000_000);
