@@ -178,3 +178,24 @@ tests:
         exp_alerts:
           - exp_labels: {job: a, severity: warning}
             exp_annotations: {summary: "The clocks of the peers of a are 1.5s apart."}
+  - interval: 30s
+    input_series:
+      - {series: 'fluxkeeper_role{job="a", instance="1"}', values: '2x10'}
+      - {series: 'fluxkeeper_serving{job="a", instance="1"}', values: '1x10'}
+      - {series: 'fluxkeeper_role{job="a", instance="2"}', values: '2x10'}
+      - {series: 'fluxkeeper_serving{job="a", instance="2"}', values: '0x4 1x6'}
+      - {series: 'fluxkeeper_peers_foreign{job="a", instance="1"}', values: '0x4 2x6'}
+      - {series: 'fluxkeeper_peers_foreign{job="a", instance="2"}', values: '0x10'}
+    alert_rule_test:
+      - {eval_time: 3m, alertname: FluxkeeperTwoLeaders, exp_alerts: []}
+      - {eval_time: 3m, alertname: FluxkeeperForeignPeer, exp_alerts: []}
+      - eval_time: 4m
+        alertname: FluxkeeperTwoLeaders
+        exp_alerts:
+          - exp_labels: {job: a, severity: critical}
+            exp_annotations: {summary: "a has 2 leaders that accept writes."}
+      - eval_time: 4m
+        alertname: FluxkeeperForeignPeer
+        exp_alerts:
+          - exp_labels: {job: a, instance: "1", severity: critical}
+            exp_annotations: {summary: "1 is in contact with peers of another ensemble."}

@@ -18,6 +18,18 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: No peer of {{ $labels.job }} leads, so nothing can be written.
+      - alert: FluxkeeperTwoLeaders
+        expr: count by (job) (fluxkeeper_role == 2 and fluxkeeper_serving == 1) > 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.job }} has {{ $value }} leaders that accept writes."
+      - alert: FluxkeeperForeignPeer
+        expr: fluxkeeper_peers_foreign > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} is in contact with peers of another ensemble."
       - alert: FluxkeeperPeerDown
         expr: fluxkeeper:up == 0 or (fluxkeeper:up unless on (job, instance) fluxkeeper_serving == 1)
         for: 5m

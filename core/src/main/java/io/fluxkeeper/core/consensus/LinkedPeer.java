@@ -272,7 +272,7 @@ public abstract class LinkedPeer implements Founding.Port, Electorate.Port {
 
     final String rescueNote() {
         String note = rescue.note();
-        return note.isEmpty() && lacksInitialState()
+        return note.isEmpty() && founding.isVoter() && lacksInitialState()
                 ? "waiting for a peer that has the restored backup. If none is left, stop all peers, empty their data"
                         + " directories and restore again"
                 : note;

@@ -18,6 +18,7 @@ public interface ReplicaSteps {
         size.publish(replica);
         SecurityWarning warning = new SecurityWarning();
         warning.check(replica);
+        MembershipWarning members = new MembershipWarning();
         return new ReplicaSteps() {
             @Override
             public void handle(ReplicaInput input, long nowMillis, List<ReplicaEffect> effects) {
@@ -28,6 +29,7 @@ public interface ReplicaSteps {
             public void endOfDrain(List<ReplicaEffect> effects) {
                 replica.endOfDrain(effects);
                 warning.check(replica);
+                members.check(replica);
                 size.publish(replica);
             }
 
