@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.consensus.Ensemble;
+import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -101,7 +102,7 @@ class ForeignPeersTest {
                     .containsExactly("belongs to the ensemble abc, and the peers " + others + " to the ensemble 7:"
                             + " correct the ensemble or the data directory.");
             assertThat(peers).allSatisfy(peer -> assertThat(peer.outvoted).isEmpty());
-            assertThat(stray.mailbox.all()).isEmpty();
+            assertThat(stray.mailbox.all()).isNotEmpty().hasOnlyElementsOfType(ReplicaInput.ForeignPeer.class);
             stray.close();
             peers.forEach(TestPeer::close);
         }

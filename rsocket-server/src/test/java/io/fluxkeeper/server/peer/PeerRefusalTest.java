@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.consensus.Input;
+import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.rsocket.Payload;
 import io.rsocket.RSocket;
 import io.rsocket.core.RSocketConnector;
@@ -88,7 +89,24 @@ class PeerRefusalTest {
 
     @Test
     void whoBelongsToAnotherEnsembleIsRefused() {
-        assertRefused(new Introduction(3, 2, 0xabc, "zab", 1), "peer 3 belongs to the ensemble abc, but peer 2 to 7");
+        assertRefused(
+                new Introduction(3, 2, 0xabc, "zab", 1).toBytes(),
+                "peer 3 belongs to the ensemble abc, but peer 2 to 7",
+                new ReplicaInput.ForeignPeer(new PeerId(3), 0xabc, false));
+    }
+
+    @Test
+    void anUnknownCallerOfAnotherEnsembleClaimsThisPeer() {
+        assertRefused(
+                new Introduction(9, 2, 0xabc, "zab", 1).toBytes(),
+                "peer 9 belongs to the ensemble abc, but peer 2 to 7",
+                new ReplicaInput.ForeignPeer(new PeerId(9), 0xabc, true));
+    }
+
+    @Test
+    void anUnknownCallerWithoutAnEnsembleClaimsNothing() {
+        assertRefused(
+                new Introduction(9, 2, 0, "zab", 1), "peer 9 is not one of the ensemble [1, 2, 3] that peer 2 knows");
     }
 
     @Test
@@ -227,12 +245,12 @@ class PeerRefusalTest {
         assertRefused(introduction.toBytes(), sentence);
     }
 
-    private void assertRefused(byte[] introduction, String sentence) {
+    private void assertRefused(byte[] introduction, String sentence, ReplicaInput... reported) {
         RSocket caller = connector(introduction).connect(transport()).block(TestPeer.WAIT);
         assertThatThrownBy(() -> caller.onClose().block(TestPeer.WAIT))
                 .isInstanceOf(RejectedSetupException.class)
                 .hasMessage(sentence);
-        assertThat(two.mailbox.all()).isEmpty();
+        assertThat(two.mailbox.all()).containsExactly(reported);
     }
 
     private RSocketConnector connector(byte[] introduction) {
