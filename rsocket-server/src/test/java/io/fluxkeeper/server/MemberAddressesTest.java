@@ -176,7 +176,9 @@ class MemberAddressesTest {
                 Files.move(machines.data(machine), machines.data(machine + 3));
             }
 
-            machines.startAll(4, 5, 6);
+            for (int id = 3; id >= 1; id--) { // so that the first dial, before the list is read, finds nobody
+                machines.start(id, 4, 5, 6);
+            }
 
             machines.awaitServing(4, 5, 6);
             assertThat(machines.names(5)).containsExactly("a");
