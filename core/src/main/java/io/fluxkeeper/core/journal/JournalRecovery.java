@@ -146,6 +146,11 @@ public final class JournalRecovery {
         return damageFound;
     }
 
+    /** Whether there is no other peer that could heal this one. */
+    public boolean isAlone() {
+        return alone;
+    }
+
     /** Whether nothing was there at all. */
     public boolean isNew() {
         return contents.isEmpty() && slots.isEmpty();

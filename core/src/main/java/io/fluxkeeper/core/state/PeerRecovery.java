@@ -58,7 +58,7 @@ public final class PeerRecovery {
     private @Nullable StateStore store;
     private final EnsembleSettings founding;
     private final boolean acceptLoss;
-    private final boolean alone;
+
     private final Algorithm consensus;
     private final int knows;
     private StateMachine state;
@@ -152,7 +152,7 @@ public final class PeerRecovery {
         this.journal = journal;
         this.founding = options.founding();
         this.acceptLoss = acceptLoss;
-        this.alone = options.alone();
+
         this.consensus = options.consensus();
         this.knows = options.knows();
         this.state = emptyStateMachine();
@@ -407,12 +407,12 @@ public final class PeerRecovery {
         if (check.isPassed()) {
             return;
         }
-        if (alone) {
+        if (journal.isAlone()) {
             journal.loseVote(check.inWords()); // refuses to start unless the loss is accepted
         } else {
             journal.note(check.inWords() + ": fetching them from the other peers.");
         }
-        if (alone && acceptLoss) {
+        if (journal.isAlone() && acceptLoss) {
             check.giveUp();
         } else {
             check.requestRepair();
