@@ -220,7 +220,7 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
                 leader,
                 leader == null ? 0 : peer.linkTo(leader),
                 serving,
-                serving ? null : stalled ? stall : noteOf(present),
+                serving ? null : stalled ? stall + (note.isEmpty() ? "" : " (" + note + ")") : noteOf(present),
                 stalled);
     }
 
