@@ -367,7 +367,7 @@ final class Writes {
                 }
                 return;
             }
-            if (code == ErrorCode.DISK_FULL && expired && cxid != 0 && route != Routes.SESSION_CLOSE) {
+            if (code == ErrorCode.DISK_FULL && expired && cxid != 0 && !route.equals(Routes.SESSION_CLOSE)) {
                 givenUp = lastFailure; // the deletes that would free space must not wait behind it
             }
             if (code == ErrorCode.SESSION_EXPIRED && attempt == 1) {
