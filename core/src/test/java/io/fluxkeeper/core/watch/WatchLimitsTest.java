@@ -7,6 +7,7 @@ import io.fluxkeeper.core.memory.WatchBudget;
 import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.WatchItem;
 import io.fluxkeeper.core.protocol.WatchScope;
 import io.fluxkeeper.core.tree.Change;
 import io.fluxkeeper.core.tree.ChangeType;
@@ -114,6 +115,7 @@ class WatchLimitsTest {
 
     @Test
     void resumingAtADeepPathThatDoesNotExistCostsAFewCopiesOfIt() {
+        scene.creates("/a", "/b");
         ClientRequest.Observe request = new ClientRequest.Observe(
                 ZnodePath.ROOT, null, ChangePosition.after(scene.last()), ZnodePath.of(DEEP), false, null, null);
         long bytes = allocatedBy(() -> {
@@ -122,6 +124,11 @@ class WatchLimitsTest {
             scene.watches.cancel(1);
         });
         assertThat(bytes).isLessThan(50L * DEEP.length());
+        assertThat(scene.items(1).stream()
+                        .filter(WatchItem.Present.class::isInstance)
+                        .map(item -> ((WatchItem.Present) item).path().value()))
+                .contains("/b")
+                .doesNotContain("/a");
     }
 
     /** In its second run; the first loads classes. */
