@@ -47,7 +47,7 @@ final class ValueMutants {
                             ""),
                     Mutant.of(
                             "a damaged value is not fetched",
-                            HEALS,
+                            HEALS + ", only expected refusals",
                             "replica/ValueRepair",
                             "source.unasked.addFirst(name)",
                             "source.unasked.size()"),
