@@ -10,6 +10,7 @@ import io.fluxkeeper.core.journal.DamagedValues;
 import io.fluxkeeper.core.journal.DataDirectoryException;
 import io.fluxkeeper.core.journal.FaultyFiles;
 import io.fluxkeeper.core.journal.FileJournal;
+import io.fluxkeeper.core.journal.FileSystemPort;
 import io.fluxkeeper.core.journal.JournalBatch;
 import io.fluxkeeper.core.journal.JournalRecovery;
 import io.fluxkeeper.core.journal.ValueFile;
@@ -417,6 +418,23 @@ class ValuesOnDiskTest {
         FaultyFiles uncovered = files.copy();
         uncovered.flipBit(segment, 70, 1);
         assertThatThrownBy(() -> new LoneDisk(uncovered, false)).hasMessageContaining("--accept-loss");
+    }
+
+    /** The sidecar is not fsynced after each batch, so a power loss can leave it behind the journal. */
+    @Test
+    void aSidecarThatIsBehindTheJournalExcusesNoDamage() throws IOException {
+        peer.put("/small", new byte[] {1});
+        peer.commit();
+        byte[] atCheckpoint = files.bytes("journal.state");
+        String segment = peer.recovered.values().segments().get(0).name();
+        peer.put("/small", new byte[] {2});
+
+        FaultyFiles disk = files.copy();
+        try (FileSystemPort.OpenFile sidecar = disk.open("journal.state")) {
+            sidecar.write(0, ByteBuffer.wrap(atCheckpoint));
+        }
+        disk.flipBit(segment, 70, 1);
+        assertThatThrownBy(() -> new LoneDisk(disk, false)).hasMessageContaining("--accept-loss");
     }
 
     @Test

@@ -88,11 +88,11 @@ final class ValueMutants {
                             "!recovery.restartAtCheckpoint(damage, checkpoints)",
                             "true"),
                     Mutant.of(
-                            "an older checkpoint excuses damage to the journal",
-                            LOST + ", defect",
-                            "state/PeerRecovery",
-                            "candidate.meta().applied().equals(applied)",
-                            "true"),
+                            "a checkpoint at the commit point excuses damage to later entries",
+                            LOST,
+                            "journal/JournalRecovery",
+                            "Zxid highest = slot == null ? null : slot.highest();",
+                            "Zxid highest = slot == null ? null : slot.state().committed();"),
                     Mutant.of(
                             "an answer overtakes one that waits for its value",
                             "replies in order, one-shot watches",
