@@ -9,6 +9,8 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * list describes the network that this process runs in. Addresses are {@code HOST:PEERPORT:CLIENTPORT}.
  */
 final class AddressBook {
+    private static final Pattern HOST_AND_PORTS =
+            Pattern.compile("(?:\\[.*]|[0-9.]+|(?<name>[^:]+)):(?<ports>[0-9:]+)");
+
     private final PeerId self;
     private final SortedMap<PeerId, String> configured;
 
@@ -100,8 +105,10 @@ final class AddressBook {
         for (Map.Entry<PeerId, String> running : misplacedIn(next).entrySet()) {
             PeerId peer = running.getKey();
             String wanted = next.addresses().get(peer);
-            boolean changes = wanted != null && !wanted.equals(clientAddress(peer, present));
-            if (changes && !isWildcard(running.getValue())) {
+            if (wanted != null
+                    && !wanted.equals(clientAddress(peer, present))
+                    && !isWildcard(running.getValue())
+                    && !mayBeAliases(running.getValue(), wanted)) {
                 return "peer " + peer + " is running at " + running.getValue() + ", not at " + wanted
                         + ". Correct the address. To move the peer, stop it or restart it at the new address first";
             }
@@ -140,6 +147,16 @@ final class AddressBook {
                 .removeIf(peer -> !listed.containsKey(peer.getKey())
                         || peer.getValue().equalsIgnoreCase(listed.get(peer.getKey())));
         return running;
+    }
+
+    /** Whether only the hosts differ, and one is a name. Names are not resolved here, since that would block the replica. */
+    private static boolean mayBeAliases(String one, String other) {
+        Matcher first = HOST_AND_PORTS.matcher(one);
+        Matcher second = HOST_AND_PORTS.matcher(other);
+        return first.matches()
+                && second.matches()
+                && first.group("ports").equals(second.group("ports"))
+                && (first.group("name") != null || second.group("name") != null);
     }
 
     /** Such an address says where a peer listens, and not where others reach it. */

@@ -123,7 +123,11 @@ final class RawClient implements AutoCloseable {
     String readLine() throws IOException {
         StringBuilder line = new StringBuilder();
         while (line.indexOf("\r\n") < 0) {
-            line.append((char) socket.getInputStream().read());
+            int next = socket.getInputStream().read();
+            if (next < 0) {
+                throw new EOFException("closed after: " + line);
+            }
+            line.append((char) next);
         }
         return line.substring(0, line.length() - 2);
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxkeeper.server.EmbeddedEnsemble;
 import io.fluxkeeper.server.operator.CommandLines.Run;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -54,6 +55,15 @@ class EnsembleCommandTest {
 
         assertThat(row(commands.run("ensemble", "3=" + address + ":voter"), 3))
                 .containsSequence(address, "voter", "yes");
+    }
+
+    @Test
+    void aRunningPeerKeepsItsIpAddressAndItsPorts() {
+        String address = row(commands.run("ensemble"), 2)[1];
+        for (String wrong : List.of(address.replace("127.0.0.1", "127.0.0.2"), "localhost:1:2")) {
+            assertThat(commands.run("ensemble", "2=" + wrong).err())
+                    .contains("peer 2 is running at " + address + ", not at " + wrong);
+        }
     }
 
     @ParameterizedTest
