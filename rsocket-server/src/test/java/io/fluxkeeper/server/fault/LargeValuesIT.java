@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.client.FluxkeeperClient;
-import io.fluxkeeper.client.FluxkeeperException;
 import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.client.NotFreshEnoughException;
 import io.fluxkeeper.client.ObserveSpec;
@@ -115,7 +114,7 @@ class LargeValuesIT {
         }
     }
 
-    /** One peer loses a value while it runs: it serves nothing wrong, stops, and gets all of the tree from another. */
+    /** One peer repairs a value that is damaged while it runs. Then it loses its disk, and copies the whole tree. */
     @Test
     @Tag("slow")
     void aTreeLargerThanTheHeapIsServedAndHealed() throws IOException {
@@ -137,20 +136,17 @@ class LargeValuesIT {
             try (FileChannel file = FileChannel.open(valueFiles(follower).get(0), StandardOpenOption.WRITE)) {
                 file.write(ByteBuffer.allocate(4_096), file.size() / 2);
             }
-            FluxkeeperClient impatient = follower.connect();
-            assertThatThrownBy(() -> Flux.range(0, versions.length)
-                            .concatMap(i -> check(impatient, i, 0))
-                            .blockLast(PATIENCE))
-                    .isInstanceOf(FluxkeeperException.class);
-            impatient.close().block(PATIENCE);
-            assertThat(follower.exitCode()).isEqualTo(70);
-            assertThat(follower.outputSinceStart()).contains("are damaged or missing on the disk");
+            checkAll(follower, versions);
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(follower.outputSinceStart()).contains("Repaired"));
 
+            follower.kill();
+            Files.move(follower.data(), directory.resolve("replaced-disk"));
             follower.start();
             await().atMost(PATIENCE)
                     .until(() -> follower.outputSinceStart().contains(" by SNAP of ") || !follower.isAlive());
             ensemble.awaitServing(follower);
-            assertThat(follower.outputSinceStart()).contains("they lack the data of /v");
+            assertThat(follower.outputSinceStart()).contains(" by SNAP of ");
             checkAll(follower, versions);
         }
     }

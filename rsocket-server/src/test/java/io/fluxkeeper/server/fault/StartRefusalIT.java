@@ -132,7 +132,7 @@ class StartRefusalIT {
         assertThat(run("--data", data(), "--client", ANYWHERE))
                 .isEqualTo(new Ended(
                         1,
-                        "fluxkeeper: journal.state in " + data() + " has format 2; this version reads up to 1: start"
+                        "fluxkeeper: journal.state in " + data() + " has format 3; this version reads up to 2: start"
                                 + " a newer version.\n"));
     }
 
@@ -186,7 +186,7 @@ class StartRefusalIT {
         for (int at = 0; at + slotBytes <= bytes.length; at += slotStride) {
             ByteBuffer slot = ByteBuffer.wrap(bytes, at, slotBytes).slice();
             if (slot.getInt(0) != 0) {
-                slot.putInt(4, 2 << 16 | slot.getInt(4) & 0xffff);
+                slot.putInt(4, 3 << 16 | slot.getInt(4) & 0xffff);
                 CRC32C crc = new CRC32C();
                 crc.update(bytes, at, slotBytes - 4);
                 slot.putInt(slotBytes - 4, (int) crc.getValue());
