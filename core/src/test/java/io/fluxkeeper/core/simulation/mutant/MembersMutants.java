@@ -169,8 +169,8 @@ final class MembersMutants {
                             "addresses: the list may contradict a running peer",
                             "addresses are checked",
                             "replica/AddressBook",
-                            "if (changes && !isWildcard(running.getValue())) {",
-                            "if (false) {")
+                            "!mayBeAliases(running.getValue(), wanted)",
+                            "false")
                     .wherePeersAreRelocated(),
             Mutant.of(
                             "a full tree takes no other members",
