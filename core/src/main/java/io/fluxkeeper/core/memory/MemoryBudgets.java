@@ -37,8 +37,12 @@ public record MemoryBudgets(long heap) {
     /** Budgets that do not shrink with the heap are paid for by the tree. */
     private static final long TREE_DEDUCTION = 64 * MIB;
 
+    /** Read once: under the parallel collector, {@link Runtime#maxMemory} changes as the survivor spaces are resized. */
+    private static final MemoryBudgets OF_THIS_JVM =
+            new MemoryBudgets(Runtime.getRuntime().maxMemory());
+
     public static MemoryBudgets ofThisJvm() {
-        return new MemoryBudgets(Runtime.getRuntime().maxMemory());
+        return OF_THIS_JVM;
     }
 
     /** Znodes. Less than half of the heap, because a peer holds two trees while it receives a snapshot. */

@@ -4,6 +4,7 @@ import com.sun.management.HotSpotDiagnosticMXBean;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.consensus.Algorithm;
 import io.fluxkeeper.core.consensus.Ensemble;
+import io.fluxkeeper.core.memory.MemoryBudgets;
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
 import io.fluxkeeper.link.tls.TlsFiles;
 import io.fluxkeeper.server.audit.AuditSettings;
@@ -232,7 +233,7 @@ public record ServerConfig(
     private static int requestBytes(ConfigText text, ConfigKey<Integer> key) {
         int bytes = text.get(key);
         long needed = (long) bytes * HEAP_A_REQUEST;
-        if (needed > Runtime.getRuntime().maxMemory()) {
+        if (needed > MemoryBudgets.ofThisJvm().heap()) {
             throw new ConfigException(key.name() + ": requests of " + bytes + " bytes need a heap of more than "
                     + (needed >> 20) + " MiB; use a smaller size, or give every peer a larger heap (-Xmx)");
         }
@@ -292,7 +293,7 @@ public record ServerConfig(
 
     /** They are objects first, and then buffers outside of the heap. */
     private static long answerBytesMax() {
-        long heap = Runtime.getRuntime().maxMemory();
+        long heap = MemoryBudgets.ofThisJvm().heap();
         long direct = Long.parseLong(ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
                 .getVMOption("MaxDirectMemorySize")
                 .getValue());

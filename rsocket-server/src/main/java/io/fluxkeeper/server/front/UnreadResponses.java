@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.front;
 
+import io.fluxkeeper.core.memory.MemoryBudgets;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFuture;
@@ -47,7 +48,7 @@ public final class UnreadResponses {
     /** With a quarter of the direct memory, where responses wait. */
     static UnreadResponses ofThisJvm() {
         long memory = Math.min(
-                PlatformDependent.maxDirectMemory(), Runtime.getRuntime().maxMemory());
+                PlatformDependent.maxDirectMemory(), MemoryBudgets.ofThisJvm().heap());
         return new UnreadResponses(Math.max(32 << 20, memory / 4));
     }
 

@@ -3,6 +3,7 @@ package io.fluxkeeper.server.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fluxkeeper.core.memory.MemoryBudgets;
 import io.fluxkeeper.server.front.ClientLimits;
 import io.netty.util.internal.PlatformDependent;
 import java.lang.reflect.RecordComponent;
@@ -34,11 +35,11 @@ class LimitsDocumentTest {
                     limit.getName(),
                     limit.getAccessor().invoke(ClientLimits.DEFAULT).toString());
         }
-        long shareOfTheHeap = Math.max(4 << 20, Runtime.getRuntime().maxMemory() / 32);
+        long shareOfTheHeap = Math.max(4 << 20, MemoryBudgets.ofThisJvm().heap() / 32);
         assertThat(defaults.put("unansweredBytesMax", "heap/32")).isEqualTo(String.valueOf(shareOfTheHeap));
         long shareOfDirectMemory = Math.max(4 << 20, PlatformDependent.maxDirectMemory() / 8);
         assertThat(defaults.put("unfinishedBytesMax", "direct/8")).isEqualTo(String.valueOf(shareOfDirectMemory));
-        long eighthOfTheHeap = Math.max(32 << 20, Runtime.getRuntime().maxMemory() / 8);
+        long eighthOfTheHeap = Math.max(32 << 20, MemoryBudgets.ofThisJvm().heap() / 8);
         assertThat(defaults.put("watchBytesMax", "heap/8")).isEqualTo(String.valueOf(eighthOfTheHeap));
         assertThat(documented).isEqualTo(defaults);
     }

@@ -1,5 +1,7 @@
 package io.fluxkeeper.core.replica.contract;
 
+import io.fluxkeeper.core.memory.MemoryBudgets;
+
 /**
  * How much a replica keeps from its store at most. Rows that wait cost nothing when they change again.
  *
@@ -10,5 +12,5 @@ package io.fluxkeeper.core.replica.contract;
  */
 public record FoldBounds(int fewRows, int rowsMax, long bytesMax, long loggedBytesMax) {
     public static final FoldBounds DEFAULT = new FoldBounds(
-            1_000, 32_768, 4 << 20, Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 16));
+            1_000, 32_768, 4 << 20, Math.min(32 << 20, MemoryBudgets.ofThisJvm().heap() / 16));
 }

@@ -114,7 +114,7 @@ public record ReplicaConfig(
                     subscriberStallTicks,
                     replyBytesMax,
                     treeBytesMax,
-                    answerShare(Runtime.getRuntime().maxMemory()),
+                    answerShare(MemoryBudgets.ofThisJvm().heap()),
                     MemoryBudgets.ofThisJvm().valueCache());
         }
 
