@@ -12,7 +12,10 @@ import java.util.function.LongSupplier;
  */
 public final class PauseMonitor implements PlainThread.Work {
 
-    private static final long SLEEP_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    /** Waking up 50 times a second costs a busy peer one percent of its CPU time, so this is used only after a late wake-up. */
+    private static final long SHORT_SLEEP_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private static final long LONG_SLEEP_NANOS = TimeUnit.MILLISECONDS.toNanos(330);
 
     /** Waking up less late than this is ordinary scheduling delay. */
     private static final long LATE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(20);
@@ -23,6 +26,7 @@ public final class PauseMonitor implements PlainThread.Work {
     private final LongSupplier nanoTime;
     private long windowStart;
     private long lastWakeUp;
+    private long sleepNanos = LONG_SLEEP_NANOS;
     private long pausedNanos;
     private boolean wasNotable;
 
@@ -45,15 +49,18 @@ public final class PauseMonitor implements PlainThread.Work {
         long now = nanoTime.getAsLong();
         long elapsed = now - lastWakeUp;
         lastWakeUp = now;
-        if (elapsed >= SLEEP_NANOS + LATE_NANOS_MIN) {
-            pausedNanos += elapsed - SLEEP_NANOS / 2; // on average, a pause begins in the middle of the sleep
+        if (elapsed >= sleepNanos + LATE_NANOS_MIN) {
+            // On average, a pause begins in the middle of a short sleep. Of a long one, only the delay is certain.
+            pausedNanos += elapsed - (sleepNanos == SHORT_SLEEP_NANOS ? sleepNanos / 2 : sleepNanos);
+            sleepNanos = SHORT_SLEEP_NANOS;
         }
         if (now - windowStart >= WINDOW_NANOS) {
             report((int) (100 * pausedNanos / (now - windowStart)));
+            sleepNanos = pausedNanos == 0 ? LONG_SLEEP_NANOS : SHORT_SLEEP_NANOS;
             windowStart = now;
             pausedNanos = 0;
         }
-        return SLEEP_NANOS;
+        return sleepNanos;
     }
 
     private void report(int percent) {

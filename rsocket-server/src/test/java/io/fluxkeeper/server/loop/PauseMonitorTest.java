@@ -6,6 +6,7 @@ import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongUnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -16,10 +17,13 @@ class PauseMonitorTest {
     private long nanos;
     private final PauseMonitor monitor = new PauseMonitor(mailbox, () -> nanos);
 
-    private void wakeEvery(int millis, int seconds) {
-        for (int i = 0; i < seconds * 1_000 / millis; i++) {
-            nanos += TimeUnit.MILLISECONDS.toNanos(millis);
-            monitor.turn();
+    private int wakeUps;
+
+    /** @param wakeUpAt when the thread runs again, given when it wants to; in milliseconds */
+    private void run(int seconds, LongUnaryOperator wakeUpAt) {
+        for (long end = nanos + TimeUnit.SECONDS.toNanos(seconds); nanos < end; wakeUps++) {
+            long wanted = TimeUnit.NANOSECONDS.toMillis(nanos + monitor.turn());
+            nanos = TimeUnit.MILLISECONDS.toNanos(wakeUpAt.applyAsLong(wanted));
         }
     }
 
@@ -31,18 +35,20 @@ class PauseMonitorTest {
 
     @Test
     void schedulingDelaysOfABusyMachineAreNoPauses() {
-        wakeEvery(35, 10);
+        run(10, wanted -> wanted + 15);
 
         assertThat(reports()).isEmpty();
+        assertThat(wakeUps).isLessThan(40);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {50, 100, 1_000})
     void pulsesOfAnyPeriodAreReportedAndSoIsTheirEnd(int periodMillis) {
-        wakeEvery(periodMillis, 3);
-        assertThat(reports()).hasSize(3).allMatch(percent -> percent >= 80);
+        run(6, wanted -> (wanted + periodMillis - 1) / periodMillis * periodMillis);
+        assertThat(reports()).hasSizeGreaterThanOrEqualTo(5);
+        assertThat(reports().subList(1, reports().size())).allMatch(percent -> percent >= 80);
 
-        wakeEvery(20, 3);
-        assertThat(reports()).hasSize(4).endsWith(0);
+        run(4, wanted -> wanted);
+        assertThat(reports()).endsWith(0).containsOnlyOnce(0);
     }
 }
