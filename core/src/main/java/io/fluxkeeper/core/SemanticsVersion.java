@@ -57,8 +57,8 @@ public final class SemanticsVersion {
     /** From this version on, the recorded replies of all sessions together are limited. */
     public static final int REPLY_EVICTION = 6;
 
-    /** Programs that know this version give each other single values, whichever version is in force. */
-    public static final int VALUE_REPAIR = 6;
+    /** Programs that know this version give each other values, rows and entries for repair, whichever version is in force. */
+    public static final int REPAIR = 6;
 
     /** From this version on, the journal's files do not end in {@code .log}, which cleanup jobs take for disposable. */
     public static final int DATA_SUFFIX = 6;
@@ -68,6 +68,9 @@ public final class SemanticsVersion {
 
     /** Peers that know this version understand each other's health reports, whichever version is in force. */
     public static final int HEALTH_REPORTS = 6;
+
+    /** Peers that know this version announce their addresses to each other, whichever version is in force. */
+    public static final int ADDRESS_ANNOUNCEMENTS = 6;
 
     /** The setting that says which one is in force; it rises and never falls. */
     public static final String SETTING = "semanticsVersion";

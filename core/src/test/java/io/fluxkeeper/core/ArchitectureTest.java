@@ -67,6 +67,16 @@ class ArchitectureTest {
     }
 
     @Test
+    void allBudgetsDeriveFromOneReadingOfTheHeapSize() {
+        noClasses()
+                .that()
+                .doNotHaveSimpleName("MemoryBudgets")
+                .should()
+                .callMethod(Runtime.class, "maxMemory")
+                .check(CORE);
+    }
+
+    @Test
     void consensusKnowsNothingOfZnodesSessionsAndClients() {
         noClasses()
                 .that()
@@ -133,6 +143,7 @@ class ArchitectureTest {
                 "watch",
                 "valuestore",
                 "state",
+                "repair",
                 "scrub",
                 "backup",
                 "admission",

@@ -27,13 +27,13 @@ import reactor.core.publisher.Mono;
  * <p>Thread-safe. The {@code Mono}s complete on threads of the peer: do not block there.
  */
 public final class FluxkeeperServer {
-    private final RunningPeer peer;
+    private final PeerSupervisor supervisor;
     private final Mono<Void> terminated;
 
-    private FluxkeeperServer(RunningPeer peer, @Nullable TemporaryDirectory temporary) {
-        this.peer = peer;
+    private FluxkeeperServer(PeerSupervisor supervisor, @Nullable TemporaryDirectory temporary) {
+        this.supervisor = supervisor;
         this.terminated = Mono.fromFuture(
-                peer.terminated().whenComplete((done, failed) -> {
+                supervisor.terminated().whenComplete((done, failed) -> {
                     if (temporary != null) {
                         temporary.delete();
                     }
@@ -47,40 +47,40 @@ public final class FluxkeeperServer {
     }
 
     public PeerId id() {
-        return peer.config().id();
+        return supervisor.current().config().id();
     }
 
     /** The address for clients, with the actual port. */
     public HostPort clientAddress() {
-        return peer.addresses().clients();
+        return supervisor.current().addresses().clients();
     }
 
     /** The address for ZooKeeper's clients, with the actual port; empty if disabled. */
     public Optional<HostPort> zooKeeperAddress() {
-        return Optional.ofNullable(peer.addresses().zooKeeper());
+        return Optional.ofNullable(supervisor.current().addresses().zooKeeper());
     }
 
     /** The address for WebSocket clients, with the actual port; empty if disabled. */
     public Optional<HostPort> webSocketAddress() {
-        return Optional.ofNullable(peer.addresses().webSocket());
+        return Optional.ofNullable(supervisor.current().addresses().webSocket());
     }
 
     /** The address for other peers; empty if it is alone. */
     public Optional<HostPort> peerAddress() {
-        return Optional.ofNullable(peer.addresses().peers());
+        return Optional.ofNullable(supervisor.current().addresses().peers());
     }
 
     /** The address for probes, monitoring and operators; empty if disabled. */
     public Optional<HostPort> adminAddress() {
-        return Optional.ofNullable(peer.addresses().admin());
+        return Optional.ofNullable(supervisor.current().addresses().admin());
     }
 
     public Path dataDirectory() {
-        return peer.config().data();
+        return supervisor.current().config().data();
     }
 
     public PeerStatus status() {
-        return peer.status();
+        return supervisor.current().status();
     }
 
     /**
@@ -88,7 +88,7 @@ public final class FluxkeeperServer {
      * stops before.
      */
     public Mono<Void> ready() {
-        return Mono.fromFuture(peer.serving(), true);
+        return Mono.fromFuture(supervisor.serving(), true);
     }
 
     /**
@@ -97,7 +97,7 @@ public final class FluxkeeperServer {
      */
     public Mono<Void> stop() {
         return Mono.defer(() -> {
-            peer.stop();
+            supervisor.end(RunningPeer::stop);
             return terminated.onErrorComplete();
         });
     }
@@ -108,7 +108,7 @@ public final class FluxkeeperServer {
      */
     public Mono<Void> kill() {
         return Mono.defer(() -> {
-            peer.kill();
+            supervisor.end(RunningPeer::kill);
             return terminated.onErrorComplete();
         });
     }
@@ -205,9 +205,7 @@ public final class FluxkeeperServer {
                 if (whole == null) {
                     whole = ServerConfig.of(withDefaults(temporary));
                 }
-                RunningPeer peer = new RunningPeer(whole, parts.get(), meters, observations, onHeapExhausted);
-                peer.start();
-                started.complete(new FluxkeeperServer(peer, temporary));
+                started.complete(new FluxkeeperServer(new PeerSupervisor(peersOf(whole)), temporary));
             } catch (Exception | Error cannot) {
                 try {
                     if (temporary != null) {
@@ -218,6 +216,15 @@ public final class FluxkeeperServer {
                 }
                 started.completeExceptionally(cannot instanceof LinkageError misfit ? misfitting(misfit) : cannot);
             }
+        }
+
+        /** Later changes to this builder must not reach a restart. */
+        private Supplier<RunningPeer> peersOf(ServerConfig whole) {
+            Supplier<PeerParts> partsNow = parts;
+            MeterRegistry metersNow = meters;
+            ObservationRegistry observationsNow = observations;
+            Runnable onHeapExhaustedNow = onHeapExhausted;
+            return () -> new RunningPeer(whole, partsNow.get(), metersNow, observationsNow, onHeapExhaustedNow);
         }
 
         /** Reactor throws what is no exception where it stands, and the caller would wait for ever. */

@@ -51,6 +51,8 @@ import io.fluxkeeper.server.front.FrontServices;
 import io.fluxkeeper.server.front.Operators;
 import io.fluxkeeper.server.loop.PeerFailure;
 import io.fluxkeeper.server.loop.PeerMeters;
+import io.fluxkeeper.server.loop.RepairDirectory;
+import io.fluxkeeper.server.loop.RepairThread;
 import io.fluxkeeper.server.loop.ReplicaExecutor;
 import io.fluxkeeper.server.loop.ReplicaSteps;
 import io.fluxkeeper.server.loop.ReplicaThread;
@@ -84,6 +86,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -115,6 +118,8 @@ final class PeerAssembly implements PeerParts {
 
     /** Whether the state had a member list at the start; set when the replica is opened. */
     private boolean hasMemberList;
+    /** Set when the replica is opened. */
+    private volatile @Nullable RepairDirectory directory;
 
     private final boolean delaysBootstrap;
 
@@ -188,6 +193,12 @@ final class PeerAssembly implements PeerParts {
                 });
     }
 
+    @Override
+    public boolean isReplicated() {
+        RepairDirectory opened = directory;
+        return opened != null && !opened.votersIfReplicated().isEmpty();
+    }
+
     /** Without a peer port, a member of a larger ensemble would wait for the others for ever. */
     private static void requirePeerPort(ServerConfig config, PeerRecovery.Recovered recovered) throws IOException {
         if (!hasPeerPort(config)
@@ -221,7 +232,7 @@ final class PeerAssembly implements PeerParts {
                 | new SecureRandom().nextInt(1 << INCARNATION_CHANCE_BITS);
     }
 
-    private static PeerRecovery.Recovered recover(ServerConfig config) throws IOException {
+    private PeerRecovery.Recovered recover(ServerConfig config) throws IOException {
         try {
             DiskFiles files = new DiskFiles(config.data());
             PeerRecovery.Options options = new PeerRecovery.Options(
@@ -233,10 +244,13 @@ final class PeerAssembly implements PeerParts {
                     JournalSettings.DEFAULT,
                     SemanticsVersion.known(),
                     new SecureRandom().nextInt());
-            return PeerRecovery.start(
+            RepairDirectory opened = new RepairDirectory(
                     JournalApart.of(files, config.journalDirectory(), PeerAssembly::inBackground),
                     new MvStateStores(files, config.id()),
-                    options);
+                    config.id(),
+                    config.consensus());
+            directory = opened;
+            return PeerRecovery.start(opened.files(), opened.states(), options);
         } catch (DataDirectoryException refused) {
             throw new StartException(String.valueOf(refused.getMessage()), refused);
         } catch (FileSystemException refused) {
@@ -387,6 +401,8 @@ final class PeerAssembly implements PeerParts {
                 linksConfig.ensemble(),
                 host.ensembleId(),
                 why -> host.misplaced().accept(new StartException("The data directory " + config.data() + " " + why)));
+        RepairDirectory opened = Objects.requireNonNull(directory, "the replica is opened first");
+        Function<byte[], Mono<byte[]>> responder = opened.responder(host.store());
         PeerLinks links = new PeerLinks(
                 linksConfig,
                 foreign,
@@ -394,11 +410,15 @@ final class PeerAssembly implements PeerParts {
                 host.mailbox(),
                 host.store(),
                 host.values(),
+                responder,
                 lastChange -> StateMachine.loader(EnsembleSettings.DEFAULT, lastChange),
                 loops,
                 host.meters());
         InetSocketAddress bound = Listening.listen(List.of(new Listening.Port("peers", own)), links.start());
-        return new Peers(links, Listening.at(own.host(), bound), links.stop().doFinally(ended -> tls.close()));
+        RepairThread repair = new RepairThread(opened, host.repairs(), responder, links::repairSources, host.failure());
+        repair.start();
+        Mono<Void> close = Mono.fromFuture(repair::stop).then(links.stop()).doFinally(ended -> tls.close());
+        return new Peers(links, Listening.at(own.host(), bound), close);
     }
 
     @Override

@@ -15,6 +15,7 @@ import io.fluxkeeper.server.loop.Mailbox;
 import io.fluxkeeper.server.loop.PeerFailure;
 import io.fluxkeeper.server.loop.PeerMeters;
 import io.fluxkeeper.server.loop.PeerPort;
+import io.fluxkeeper.server.loop.RepairThread;
 import io.fluxkeeper.server.loop.ReplicaExecutor;
 import io.fluxkeeper.server.loop.ReplicaSteps;
 import io.fluxkeeper.server.loop.StateSize;
@@ -34,6 +35,11 @@ interface PeerParts {
 
     /** Opens the data directory and recovers. Blocks; called on a plain thread that is never interrupted. */
     Opened open(ServerConfig config) throws Exception;
+
+    /** Whether other voters hold the same data, so that they could repair this peer. Reads the disk; call it after {@link #open}. */
+    default boolean isReplicated() {
+        return false;
+    }
 
     /** Listens for whoever looks after the peer. Blocks until it listens; called first, if {@link ServerConfig#admin} says so. */
     Admin admin(ServerConfig config, Vitals vitals, Exposition metrics) throws Exception;
@@ -87,7 +93,9 @@ interface PeerParts {
             LongSupplier ensembleId,
             PeerMeters meters,
             Oversight oversight,
-            Consumer<StartException> misplaced) {}
+            Consumer<StartException> misplaced,
+            RepairThread.Peer repairs,
+            PeerFailure failure) {}
 
     /**
      * The port for whoever looks after the peer.

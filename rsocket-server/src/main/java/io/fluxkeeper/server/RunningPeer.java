@@ -5,7 +5,10 @@ import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Members;
+import io.fluxkeeper.core.consensus.Membership;
+import io.fluxkeeper.core.repair.Repaired;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.core.store.DamagedStateException;
 import io.fluxkeeper.server.admin.Exposition;
 import io.fluxkeeper.server.admin.Vitals;
 import io.fluxkeeper.server.audit.Oversight;
@@ -17,6 +20,7 @@ import io.fluxkeeper.server.loop.JournalThread;
 import io.fluxkeeper.server.loop.PauseMonitor;
 import io.fluxkeeper.server.loop.PeerMeters;
 import io.fluxkeeper.server.loop.PlainThread;
+import io.fluxkeeper.server.loop.RepairThread;
 import io.fluxkeeper.server.loop.ReplicaExecutor;
 import io.fluxkeeper.server.loop.ReplicaListener;
 import io.fluxkeeper.server.loop.ReplicaLoop;
@@ -29,6 +33,7 @@ import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
+import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.EnumMap;
@@ -72,6 +77,8 @@ final class RunningPeer implements ReplicaListener {
     private final AtomicBoolean ending = new AtomicBoolean();
     /** Why it stops by itself, if it does. Written before {@link #ending} by whoever notices. */
     private volatile @Nullable RuntimeException failure;
+    /** Set before {@link #ending}, if the peer stops in order to be started again. */
+    private volatile @Nullable Restart restart;
 
     private final CompletableFuture<Void> serving = new CompletableFuture<>();
     private final CompletableFuture<Void> readyToStop = new CompletableFuture<>();
@@ -182,7 +189,9 @@ final class RunningPeer implements ReplicaListener {
         ValueThread values = new ValueThread(opened.values(), inputs, meters, this::failed);
         values.start();
         closeLater(crash -> values.stop());
-        new ScrubSchedule(store, opened.values(), config.store().scrub(), meters).start();
+        ScrubSchedule scrubber =
+                new ScrubSchedule(store, opened.values(), config.store().scrub(), meters);
+        scrubber.start();
         replicaThread.start();
         closeLater(crash -> {
             loop.stop();
@@ -194,7 +203,17 @@ final class RunningPeer implements ReplicaListener {
         closeLater(crash -> told.stop());
         oversight = told;
         PeerParts.Host host = new PeerParts.Host(
-                config, opened, inputs, store, values, journal::ensembleId, meters, told, this::failed);
+                config,
+                opened,
+                inputs,
+                store,
+                values,
+                journal::ensembleId,
+                meters,
+                told,
+                this::failed,
+                new Repairs(scrubber),
+                this::failed);
         PeerParts.Peers peers = parts.peers(host);
         closeLater(crash -> peers.close().toFuture());
         PeerParts.Clients clients = parts.clients(host);
@@ -298,7 +317,14 @@ final class RunningPeer implements ReplicaListener {
         if (HeapExhausted.isCauseOf(cause)) {
             onHeapExhausted.run();
         }
-        failed(new PeerFailedException(part, cause));
+        Throwable unwrapped = cause instanceof UncheckedIOException wrapper ? wrapper.getCause() : cause;
+        if (unwrapped instanceof DamagedStateException && parts.isReplicated()) {
+            LOG.error("peer {}: Restarting to repair the state file: {}", config.id(), unwrapped.getMessage());
+            restart = restart == null ? new Restart(null) : restart;
+            end(true);
+        } else {
+            failed(new PeerFailedException(part, cause));
+        }
     }
 
     private void failed(RuntimeException why) {
@@ -522,5 +548,48 @@ final class RunningPeer implements ReplicaListener {
 
     private interface Closing {
         CompletableFuture<Void> close(boolean crash);
+    }
+
+    /** Null unless the peer has stopped in order to be started again. */
+    @Nullable Restart requestedRestart() {
+        return restart;
+    }
+
+    /** @param repaired to be installed before the start; null for nothing */
+    record Restart(@Nullable Repaired repaired) {}
+
+    private final class Repairs implements RepairThread.Peer {
+
+        private final ScrubSchedule scrubber;
+
+        Repairs(ScrubSchedule scrubber) {
+            this.scrubber = scrubber;
+        }
+
+        @Override
+        public Membership membership() {
+            return status.membership();
+        }
+
+        @Override
+        public boolean isServing() {
+            return status.serving();
+        }
+
+        @Override
+        public boolean hasLeader() {
+            return status.leader() != null;
+        }
+
+        @Override
+        public boolean isStateDamaged() {
+            return scrubber.isStateDamaged();
+        }
+
+        @Override
+        public void restart(@Nullable Repaired repaired) {
+            restart = new Restart(repaired);
+            stop();
+        }
     }
 }

@@ -35,6 +35,7 @@ public final class JournalRecovery {
     private HardState state;
     private int format;
     private boolean reset;
+    private boolean voteLost;
     private @Nullable String damageFound;
     private String note = "";
 
@@ -144,6 +145,11 @@ public final class JournalRecovery {
     /** Which acknowledged batches are unreadable, as a clause; null if none are. */
     public @Nullable String damageFound() {
         return damageFound;
+    }
+
+    /** Whether the peer had its vote until this start. */
+    public boolean hasJustLostVote() {
+        return voteLost;
     }
 
     /** Whether there is no other peer that could heal this one. */
@@ -334,6 +340,8 @@ public final class JournalRecovery {
             throw new DataDirectoryException(why + " (data directory " + files.location()
                     + "): restore a backup, or start once with --accept-loss to go on with what is left.");
         } else {
+            voteLost |= state.membership() != Membership.LEARNER
+                    || slots.stream().limit(1).anyMatch(slot -> slot.state().membership() == Membership.FOUNDED);
             state = state.with(Membership.LEARNER, state.ensembleId());
             note(why
                     + (acceptLoss

@@ -31,8 +31,6 @@ import org.jspecify.annotations.Nullable;
  * links with all that belong to it now or will.
  */
 final class MembersDesk implements Desk {
-    /** The first programs that know {@link AddressAnnouncement} know this semantics version. */
-    private static final int ANNOUNCEMENTS_SINCE = 6;
 
     /** How long a peer without a leader dials one of two possible addresses before it tries the other. */
     private static final int ADDRESS_TURN_MILLIS = 3_000;
@@ -66,7 +64,7 @@ final class MembersDesk implements Desk {
 
     void linkUp(Input.LinkUp up) {
         forget(up.peer());
-        if (up.knows() >= ANNOUNCEMENTS_SINCE) {
+        if (up.knows() >= SemanticsVersion.ADDRESS_ANNOUNCEMENTS) {
             announcing.put(up.peer(), up.link());
             announce(up.peer(), up.link());
         }
@@ -117,12 +115,8 @@ final class MembersDesk implements Desk {
         context.config
                 .ensemble()
                 .foreign()
-                .met(peer.peer(), peer.ensembleId(), peer.claims(), ticksOf(FOREIGN_CONTACT_MILLIS));
+                .met(peer.peer(), peer.ensembleId(), peer.claims(), context.ticksOf(FOREIGN_CONTACT_MILLIS));
         updateWarning();
-    }
-
-    private int ticksOf(int millis) {
-        return Math.max(1, millis / context.config.tickMillis());
     }
 
     @Override
@@ -170,7 +164,9 @@ final class MembersDesk implements Desk {
                 context.broadcast.members(),
                 serves,
                 context.status.role() == Role.FOLLOWING ? context.status.leader() : null,
-                !serves && (context.tick - context.notServingSinceTick) / ticksOf(ADDRESS_TURN_MILLIS) % 2 == 1);
+                !serves
+                        && (context.tick - context.notServingSinceTick) / context.ticksOf(ADDRESS_TURN_MILLIS) % 2
+                                == 1);
         if (!now.isThatOf(told)) {
             told = now;
             effects.accept(new ReplicaEffect.PeersWanted(links(now)));

@@ -54,6 +54,11 @@ final class ReplicaContext {
         this.operators = new OperatorPolicy(config.access(), () -> this.state, () -> everServed);
     }
 
+    /** At least one. */
+    int ticksOf(int millis) {
+        return Math.max(1, millis / config.tickMillis());
+    }
+
     boolean isLeading() {
         return status.role() == Role.LEADING && status.serving();
     }

@@ -40,7 +40,7 @@ final class SpaceReclaimer implements Desk {
         }
         if (pending > 0 && context.tick >= dueTick && truncate()) {
             pending--;
-            dueTick = context.tick + Math.max(1, INTERVAL_MILLIS / context.config.tickMillis());
+            dueTick = context.tick + context.ticksOf(INTERVAL_MILLIS);
         }
     }
 

@@ -132,7 +132,7 @@ final class ValueDesk implements Desk {
 
     /**
      * That read has failed. Answers that were made with its array cannot be taken back singly, so their connections are closed;
-     * a client that asks again is refused in words.
+     * a client that retries gets an error that explains it.
      *
      * @param cancel takes the subscriptions that have ended
      */

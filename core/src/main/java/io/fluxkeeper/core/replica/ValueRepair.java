@@ -62,7 +62,7 @@ final class ValueRepair implements Desk {
         links.put(up.peer(), up.link());
         linksChangedTick = context.tick;
         sources.remove(up.peer());
-        if (up.knows() >= SemanticsVersion.VALUE_REPAIR) {
+        if (up.knows() >= SemanticsVersion.REPAIR) {
             Source source = new Source(up.link(), new ArrayDeque<>(damaged));
             source.unasked.addAll(lost);
             sources.put(up.peer(), source);
@@ -106,7 +106,7 @@ final class ValueRepair implements Desk {
 
     @Override
     public void tick() {
-        if (!lost.isEmpty() && context.tick % ticksOf(RETRY_MILLIS) == 0) {
+        if (!lost.isEmpty() && context.tick % context.ticksOf(RETRY_MILLIS) == 0) {
             sources.values().stream()
                     .filter(source -> source.unasked.isEmpty())
                     .forEach(source -> source.unasked.addAll(lost));
@@ -152,7 +152,7 @@ final class ValueRepair implements Desk {
         Quorum quorum = members == null ? context.config.ensemble().quorum() : members.quorum();
         PeerId self = context.config.ensemble().self();
         return quorum.isReachedWhere(peer -> peer.equals(self) || links.containsKey(peer))
-                && context.tick - linksChangedTick >= ticksOf(ABSENT_PEER_WAIT_MILLIS);
+                && context.tick - linksChangedTick >= context.ticksOf(ABSENT_PEER_WAIT_MILLIS);
     }
 
     /** The host confirms each value as lost, unless it has repaired it meanwhile; either way it reports the condition. */
@@ -161,9 +161,5 @@ final class ValueRepair implements Desk {
         lost.addAll(names);
         damaged.clear();
         effects.accept(new ReplicaEffect.GiveUpValues(names, TreeValues.describe(context.state.tree(), names)));
-    }
-
-    private int ticksOf(int millis) {
-        return Math.max(1, millis / context.config.tickMillis());
     }
 }

@@ -126,8 +126,8 @@ public final class Scrubber {
             if (!stateDamaged) {
                 findings.accept("The state file " + store.fileName() + " is damaged ("
                         + (damage == null ? "" : damage.getMessage())
-                        + "). While the other peers serve and report no such damage, restart this one, and it copies the state."
-                        + " Without such peers, keep it running and export the tree, which is intact in memory");
+                        + "). This peer restarts and repairs it once all voters are connected. A single peer cannot: keep it"
+                        + " running, and save the tree, which is intact in memory, with `fluxkeeper export`");
             }
             stateDamaged = true;
         }

@@ -11,7 +11,9 @@ import io.fluxkeeper.core.consensus.Entry;
 import io.fluxkeeper.core.consensus.Members;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.RecoveredLog;
+import io.fluxkeeper.core.journal.AcknowledgedLog;
 import io.fluxkeeper.core.journal.AlgorithmFile;
+import io.fluxkeeper.core.journal.DamagedJournal;
 import io.fluxkeeper.core.journal.DataDirectoryException;
 import io.fluxkeeper.core.journal.DistrustedState;
 import io.fluxkeeper.core.journal.EnsembleFile;
@@ -45,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  * state together, executes what is known committed. The steps are numbered in {@code core/docs/storage.md}.
  */
 public final class PeerRecovery {
-    private static final String LOCK_FILE = "peer.lock";
+    public static final String LOCK_FILE = "peer.lock";
     /** Folded and not committed while the journal is executed; beyond, a commit. */
     private static final long UNCOMMITTED_BYTES_MAX = MemoryBudgets.ofThisJvm().dirtyRows();
     /** Of the change log, once they are committed. */
@@ -65,6 +67,10 @@ public final class PeerRecovery {
 
     /** Of the rows that were read last. */
     private NamedValues named = new NamedValues();
+    /** False once something is wrong that copies of rows and entries cannot put right. */
+    private boolean repairable = true;
+    /** Whether this start has given up the history. */
+    private boolean emptied;
 
     /**
      * What a peer is told once about its data directory.
@@ -243,6 +249,7 @@ public final class PeerRecovery {
         try {
             return EnsembleFile.read(files);
         } catch (EnsembleFile.Damaged damaged) {
+            repairable = false;
             journal.loseVote(String.valueOf(damaged.getMessage()));
             return EnsembleMemory.NONE;
         }
@@ -258,12 +265,13 @@ public final class PeerRecovery {
 
     private Recovered finish(Options options, Closeable lock) throws IOException {
         EnsembleMemory memory = begin(options);
-        String before = journal.stateFile();
+        String listed = journal.stateFile();
         ValuedStores valued = new ValuedStores(stores, values);
-        StateStore opened = valued.with(chooseState());
-        boolean replaced = !opened.fileName().equals(before);
+        StateStore opened = valued.with(salvageIfEmpty(chooseState(), options.self()));
         store = opened;
         refuseDamagedRestore();
+        boolean replaced = !opened.fileName().equals(listed);
+        String before = keepDamagedJournal(options.self(), listed, replaced);
         if (journal.membership() == Membership.LEARNER) {
             valued.keepAllUntilInService();
         }
@@ -272,7 +280,7 @@ public final class PeerRecovery {
         try {
             if (acceptLoss) {
                 stores.keepAllBut(opened.fileName());
-            } else if (replaced) {
+            } else if (!opened.fileName().equals(before)) {
                 stores.keepDamaged(before);
             }
             stores.deleteAllBut(opened.fileName());
@@ -309,6 +317,23 @@ public final class PeerRecovery {
         }
     }
 
+    /**
+     * Copies the journal before this start cuts it short, so that the peer can be repaired from other peers' copies.
+     *
+     * @param listed the state file that the journal names; empty if that is lost
+     * @return the state file that was in use when the peer last had its vote
+     */
+    private String keepDamagedJournal(PeerId self, String listed, boolean replaced) throws IOException {
+        DamagedJournal copy = new DamagedJournal(files);
+        if (journal.membership() != Membership.LEARNER || !repairable) {
+            copy.invalidate();
+        } else if (journal.hasJustLostVote() && !copy.keep()) {
+            journal.note("The disk has no room for a copy of the journal, so only a leader can repair this peer.");
+        }
+        boolean isKnown = replaced && !listed.isEmpty() || copy.memory() == null;
+        return isKnown ? listed : AcknowledgedLog.read(copy, self).stateFile();
+    }
+
     /** Only its description is read here. If its rows turn out damaged, the peer loses its vote then. */
     private static JournalRecovery.@Nullable Checkpoint checkpointAt(Zxid applied, StateDirectory stores)
             throws IOException {
@@ -339,6 +364,7 @@ public final class PeerRecovery {
             return stores.open(journal.stateFile());
         }
         if (DistrustedState.isNoted(files)) {
+            repairable = false;
             return beginAgain("The state was found to differ from what a quorum has");
         }
         String file = journal.stateFile();
@@ -358,11 +384,46 @@ public final class PeerRecovery {
         }
     }
 
+    /** With {@code --accept-loss}, the intact rows of a damaged state are better than an empty tree. */
+    private StateStore salvageIfEmpty(StateStore chosen, PeerId self) throws IOException {
+        store = chosen;
+        if (!acceptLoss || !repairable || !journal.last().equals(Zxid.ZERO)) {
+            return chosen;
+        }
+        DamagedHistory saved = DamagedHistory.salvage(files, stores, self, journal.isAlone());
+        if (saved == null) {
+            if (emptied) {
+                journal.note(
+                        "No state is sound: history begins with an empty tree, and state files are kept as kept-*.");
+            }
+            return chosen;
+        }
+        closeStore();
+
+        StateStore opened = stores.open(saved.stateFile());
+        store = opened;
+        state = read(opened);
+        checkValues();
+        StateMeta meta = opened.meta();
+        for (Entry entry : saved.entries()) {
+            Entry rechained = Entry.after(meta.applied(), meta.chain(), entry.zxid(), entry.payload());
+            state.apply(entry.zxid(), entry.payload());
+            meta = new StateMeta(entry.zxid(), rechained.chain(), state.digest());
+            fold(opened, rechained);
+        }
+        opened.commit();
+        journal.restartAt(opened.fileName(), meta.applied(), meta.chain());
+        journal.note("History continues at " + meta.applied() + " with the intact rows of the damaged state. Lost: "
+                + saved.losses() + ".");
+        return opened;
+    }
+
     private StateStore load(StateStore opened) throws IOException {
         StateMeta meta = opened.meta();
         state = read(opened);
         checkValues();
         if (meta.applied().isAfter(journal.last()) && !journal.decide(meta.applied(), meta.chain())) {
+            repairable &= journal.damageFound() != null;
             journal.loseVote("The journal ends at " + journal.last() + ", before the state at " + meta.applied());
             journal.restartAt(opened.fileName(), meta.applied(), meta.chain());
             return opened;
@@ -374,6 +435,7 @@ public final class PeerRecovery {
         }
         Long chain = chainAt(meta.applied());
         if (chain == null || chain != meta.chain()) {
+            repairable &= journal.damageFound() != null;
             return beginAgain("Journal and state file are not of one history at " + meta.applied());
         }
         return opened;
@@ -464,9 +526,7 @@ public final class PeerRecovery {
             journal.note("History goes on from the state in " + left + ", at " + meta.applied() + ".");
             return opened;
         }
-        if (acceptLoss) {
-            journal.note("No state is sound: history begins with an empty tree, and state files are kept as kept-*.");
-        }
+        emptied = true;
         state = emptyStateMachine();
         String file = emptyState();
         journal.restartAt(file, Zxid.ZERO, ChainHash.EMPTY);

@@ -16,6 +16,7 @@ import java.io.UncheckedIOException;
 import java.util.EnumMap;
 import java.util.Iterator;
 import java.util.Map;
+import org.h2.mvstore.DataUtils;
 import org.h2.mvstore.MVMap;
 import org.h2.mvstore.MVStore;
 import org.h2.mvstore.MVStoreException;
@@ -63,9 +64,9 @@ final class MvStateStore implements StateStore {
         this.fileName = fileName;
         this.peer = peer;
         for (StateTable table : StateTable.STORED) {
-            tables.put(table, openMap(table.name()));
+            tables.put(table, openMap(store, table.name()));
         }
-        this.metaMap = openMap(META_MAP);
+        this.metaMap = openMap(store, META_MAP);
         this.tidying = new Tidying(file, store, tables);
     }
 
@@ -123,7 +124,7 @@ final class MvStateStore implements StateStore {
         }
     }
 
-    private static MVStore mvStore(StateFile file) {
+    static MVStore mvStore(StateFile file) {
         MVStore store = new MVStore.Builder()
                 .adoptFileStore(file)
                 .autoCommitDisabled()
@@ -138,7 +139,7 @@ final class MvStateStore implements StateStore {
         return files.location() + File.separator + name;
     }
 
-    private MVMap<String, byte[]> openMap(String name) {
+    static MVMap<String, byte[]> openMap(MVStore store, String name) {
         return store.openMap(
                 name,
                 new MVMap.Builder<String, byte[]>()
@@ -242,6 +243,9 @@ final class MvStateStore implements StateStore {
 
     /** MVStore says where in which file; what the operator must know is behind that. */
     private IOException cannotWrite(RuntimeException failure) {
+        if (failure instanceof MVStoreException corrupt && corrupt.getErrorCode() == DataUtils.ERROR_FILE_CORRUPT) {
+            return readError(fileName, corrupt); // a commit reads the pages that it changes
+        }
         Throwable reason = failure;
         while (reason.getCause() != null) {
             reason = reason.getCause();
@@ -287,6 +291,11 @@ final class MvStateStore implements StateStore {
             second.close();
             throw readError(fileName, unreadable);
         }
+    }
+
+    @Override
+    public StateSalvage salvage() {
+        return new MvSalvage(fileName, peer, file.readOnly(), () -> {});
     }
 
     @Override
@@ -349,6 +358,11 @@ final class MvStateStore implements StateStore {
     }
 
     private StateMeta readMeta(int formatMax) throws IOException {
+        return readMeta(metaMap, fileName, peer, formatMax);
+    }
+
+    static StateMeta readMeta(MVMap<String, byte[]> metaMap, String fileName, PeerId peer, int formatMax)
+            throws IOException {
         byte[] stored = metaMap.get(META_KEY);
         if (stored == null) {
             throw new DamagedStateException(fileName + " holds no finished state");

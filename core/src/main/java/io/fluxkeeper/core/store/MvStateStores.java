@@ -21,6 +21,8 @@ public final class MvStateStores implements StateDirectory {
     private final FileSystemPort files;
     private final PeerId peer;
     private final int knows;
+    /** A repair and a snapshot transfer may choose names at the same time. */
+    private final Object naming = new Object();
 
     public MvStateStores(FileSystemPort files, PeerId peer) {
         this(files, peer, SemanticsVersion.known());
@@ -43,9 +45,11 @@ public final class MvStateStores implements StateDirectory {
 
     @Override
     public StateReceiver receive() throws IOException {
-        List<String> names = files.list();
-        String name = StateFileNames.freeReceiving(names::contains);
-        files.create(name).close();
+        String name;
+        synchronized (naming) {
+            name = StateFileNames.freeReceiving(files.list()::contains);
+            files.create(name).close();
+        }
         return new Receiver(name, MvStateStore.create(files, name, peer));
     }
 
@@ -127,6 +131,19 @@ public final class MvStateStores implements StateDirectory {
         files.syncDirectory();
     }
 
+    @Override
+    public List<String> setAside(String fileName) throws IOException {
+        return StateFileNames.setAside(fileName).stream()
+                .filter(files.list()::contains)
+                .toList();
+    }
+
+    @Override
+    public StateSalvage salvage(String fileName) throws IOException {
+        FileSystemPort.OpenFile file = files.open(fileName);
+        return new MvSalvage(fileName, peer, file, file);
+    }
+
     /** Writes into a file that nothing reads before it has its final name. */
     private final class Receiver implements StateReceiver {
         private final String name;
@@ -160,9 +177,11 @@ public final class MvStateStores implements StateDirectory {
         public String finish(StateMeta meta) throws IOException {
             store.finish(meta);
             store.close();
-            List<String> names = files.list();
-            String finalName = StateFileNames.free(meta.applied(), names::contains);
-            files.rename(name, finalName);
+            String finalName;
+            synchronized (naming) {
+                finalName = StateFileNames.free(meta.applied(), files.list()::contains);
+                files.rename(name, finalName);
+            }
             files.syncDirectory();
             return finalName;
         }

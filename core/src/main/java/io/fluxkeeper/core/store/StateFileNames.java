@@ -1,6 +1,7 @@
 package io.fluxkeeper.core.store;
 
 import io.fluxkeeper.core.Zxid;
+import java.util.List;
 import java.util.function.Predicate;
 
 /** How state files are called: by the zxid they begin with, and a number where that name is taken. */
@@ -40,6 +41,10 @@ final class StateFileNames {
 
     static boolean isDamaged(String name) {
         return name.startsWith(DAMAGED_PREFIX) && name.endsWith(SUFFIX);
+    }
+
+    static List<String> setAside(String name) {
+        return List.of(DAMAGED_PREFIX + name, KEPT_PREFIX + name);
     }
 
     static boolean isOurs(String name) {

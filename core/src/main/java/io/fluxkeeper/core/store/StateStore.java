@@ -63,6 +63,9 @@ public interface StateStore extends AutoCloseable {
         return pin();
     }
 
+    /** Reads the last durable version from the file, around any damage. It must be closed before the next commit. */
+    StateSalvage salvage();
+
     /** Name of the state file in the data directory. */
     String fileName();
 

@@ -28,12 +28,20 @@ final class StoredRow {
 
     /** The value without its CRC. */
     static byte[] decode(StateTable table, String key, byte[] stored) throws DamagedStateException {
-        if (stored.length < CRC_BYTES
-                || new BinaryReader(stored).readInt()
-                        != RowCrc.of(table, key, stored, CRC_BYTES, stored.length - CRC_BYTES)) {
+        if (!isIntact(table, key, stored)) {
             throw new DamagedStateException(
                     "the value of " + table + " '" + table.keyOf(key) + "' is not what was written");
         }
-        return Arrays.copyOfRange(stored, CRC_BYTES, stored.length);
+        return valueOf(stored);
+    }
+
+    static boolean isIntact(StateTable table, String key, byte[] stored) {
+        return stored.length >= CRC_BYTES
+                && new BinaryReader(stored).readInt()
+                        == RowCrc.of(table, key, stored, CRC_BYTES, stored.length - CRC_BYTES);
+    }
+
+    static byte[] valueOf(byte[] intact) {
+        return Arrays.copyOfRange(intact, CRC_BYTES, intact.length);
     }
 }

@@ -126,6 +126,14 @@ public final class VersionedStateFiles implements StateDirectory {
         return true;
     }
 
+    /** The stored keys of a file's newest version. */
+    public List<String> keys(String fileName, StateTable table) {
+        return List.copyOf(Objects.requireNonNull(files.get(fileName), fileName)
+                .last()
+                .table(table)
+                .keySet());
+    }
+
     /** @return false when there is no such row */
     public boolean flipBit(String fileName, StateTable table, String key) {
         StateFile file = files.get(fileName);
@@ -213,6 +221,51 @@ public final class VersionedStateFiles implements StateDirectory {
         return files.keySet().stream().anyMatch(StateFileNames::isDamaged);
     }
 
+    @Override
+    public List<String> setAside(String fileName) {
+        return StateFileNames.setAside(fileName).stream()
+                .filter(files::containsKey)
+                .toList();
+    }
+
+    @Override
+    public StateSalvage salvage(String fileName) throws IOException {
+        StateFile file = files.get(fileName);
+        if (file == null) {
+            throw new DamagedStateException("there is no state file " + fileName);
+        }
+        return new Salvage(file);
+    }
+
+    private record Salvage(StateFile file) implements StateSalvage {
+
+        @Override
+        public @Nullable StateMeta meta() {
+            return file.unreadable ? null : file.last().meta();
+        }
+
+        @Override
+        public RowPage read(RowPage.Range range, int bytesMax) {
+            RowPage.Builder page = new RowPage.Builder(range, bytesMax);
+            if (file.unreadable) {
+                page.unreadable();
+                return page.build();
+            }
+            for (Map.Entry<String, byte[]> row :
+                    file.last().table(range.table()).entrySet()) {
+                if (!page.isFull()) {
+                    page.row(row.getKey(), row.getValue());
+                }
+            }
+            return page.build();
+        }
+
+        @Override
+        public void close() {
+            // It holds nothing but memory.
+        }
+    }
+
     private static final class Store implements StateStore {
         private final String fileName;
         private final StateFile file;
@@ -298,6 +351,11 @@ public final class VersionedStateFiles implements StateDirectory {
                     // A version holds nothing but memory.
                 }
             };
+        }
+
+        @Override
+        public StateSalvage salvage() {
+            return new Salvage(file);
         }
 
         @Override

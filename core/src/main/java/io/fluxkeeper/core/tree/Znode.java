@@ -191,6 +191,16 @@ public final class Znode {
         return withChildren(zxid, creates, numChildren - 1);
     }
 
+    /** Stands in for a znode whose row is lost, so that its descendants can stay. */
+    public static Znode placeholder(@Nullable List<Acl> acl) {
+        return new Znode(new byte[0], acl, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
+    }
+
+    /** With as many children as are left after rows were lost. */
+    public Znode withNumChildren(int left) {
+        return withChildren(pzxid(), Math.max(creates, left), left);
+    }
+
     private Znode withChildren(Zxid zxid, int newCreates, int newNumChildren) {
         return new Znode(
                 data,

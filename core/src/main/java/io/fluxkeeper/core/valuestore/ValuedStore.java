@@ -4,6 +4,7 @@ import io.fluxkeeper.core.journal.ValueFiles;
 import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.store.StateDelta;
 import io.fluxkeeper.core.store.StateMeta;
+import io.fluxkeeper.core.store.StateSalvage;
 import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.core.store.StateTable;
 import io.fluxkeeper.core.store.StateVisitor;
@@ -86,6 +87,11 @@ final class ValuedStore implements StateStore {
     @Override
     public Pin pinOnDisk() throws IOException {
         return rows.pinOnDisk();
+    }
+
+    @Override
+    public StateSalvage salvage() {
+        return rows.salvage();
     }
 
     @Override

@@ -63,8 +63,8 @@ final class Corruption {
 
     void run() {
         if (simulation.peers().stream()
-                .anyMatch(peer -> peer.knows() < SemanticsVersion.VALUE_REPAIR
-                        || peer.disk().membership() != Membership.FOUNDED)) {
+                .anyMatch(peer ->
+                        peer.knows() < SemanticsVersion.REPAIR || peer.disk().membership() != Membership.FOUNDED)) {
             return;
         }
         quietFrom = 0;
@@ -91,7 +91,7 @@ final class Corruption {
         await(
                 "a quiet moment",
                 () -> simulation.peers().stream()
-                        .allMatch(peer -> checkpoint(peer)
+                        .allMatch(peer -> peer.transfers().checkpoint().equals(peer.applied())
                                 && peer.isQuiet()
                                 && peer.applied().equals(simulation.model().last())));
     }
@@ -142,15 +142,6 @@ final class Corruption {
         damageAllButOneCopy();
         simulation.faults().bringBack(); // a peer that loses its vote on a disk not known as damaged is a violation
         requireRepairedUnread();
-    }
-
-    private boolean checkpoint(SimulatedPeer peer) {
-        try {
-            peer.transfers().commitNow();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return peer.transfers().committed().equals(peer.applied());
     }
 
     /** All others must refuse the value alike, and have it again when that peer returns. */

@@ -231,6 +231,10 @@ final class Relocations {
                     first.view().status());
         }
 
+        String warning = first.membershipWarning();
+        if (warning == null || !warning.contains("another ensemble")) {
+            throw new Violation("foreign peers are reported", "peer 1 warns of %s", warning);
+        }
         runUntil("a peer follows", () -> follower() != null);
         shortFlags.put(FIRST, Set.of(FIRST, follower()));
         restart(FIRST);

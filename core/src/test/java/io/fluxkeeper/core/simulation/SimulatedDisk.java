@@ -13,6 +13,7 @@ import io.fluxkeeper.core.consensus.RecoveredLog;
 import io.fluxkeeper.core.journal.FaultyFiles;
 import io.fluxkeeper.core.journal.JournalBatch;
 import io.fluxkeeper.core.journal.JournalSettings;
+import io.fluxkeeper.core.repair.Repaired;
 import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.simulation.DamageTally.Kind;
 import io.fluxkeeper.core.simulation.check.Disk;
@@ -56,6 +57,11 @@ final class SimulatedDisk implements Disk {
     private boolean rewriting;
 
     private boolean voteLost;
+    private boolean repaired;
+    /** Whether {@link #rewriting} held when this peer lost its vote. */
+    private boolean lostWhileRewriting;
+    /** A repair restores the earlier copy, which the other peers must then detect again. */
+    private boolean lostWhileSetBack;
 
     private final TreeMap<Zxid, Long> chains = new TreeMap<>();
     /** The last vote for each slot; it stays there when the slot is decided. */
@@ -110,10 +116,15 @@ final class SimulatedDisk implements Disk {
                 new PeerRecovery.Options(self, algorithm, founding, ensemble, acceptLoss, settings, knows, startBits));
         failed = false;
         RecoveredLog log = open.log();
+        if (repaired && log.membership() == Membership.FOUNDED) {
+            recallLost();
+        }
+        repaired = false;
         boolean votesOn = membership == Membership.FOUNDED && log.membership() == Membership.FOUNDED;
         TreeMap<Zxid, Long> chainsBefore = new TreeMap<>(chains);
         TreeMap<Zxid, DurableRecord.Accepted> votesBefore = new TreeMap<>(votes);
         voteLost = membership == Membership.FOUNDED && log.membership() != Membership.FOUNDED;
+        lostWhileSetBack = voteLost ? setBack : lostWhileSetBack;
         if (voteLost && !setBack) {
             rememberLost();
         }
@@ -144,10 +155,30 @@ final class SimulatedDisk implements Disk {
         }
     }
 
+    /** Of a peer that is down. Its next start must have all that was durable when it lost its vote. */
+    boolean install(Repaired repair) throws IOException {
+        files.failForce(Integer.MAX_VALUE);
+        repaired = repair.install(settings);
+        return repaired;
+    }
+
     private void rememberLost() {
         lostChains = new TreeMap<>(chains);
         lostVotes = new TreeMap<>(votes);
         lostMembers = memory.members();
+        lostWhileRewriting = rewriting;
+    }
+
+    private void recallLost() {
+        membership = Membership.FOUNDED;
+        rewriting = lostWhileRewriting;
+        setBack = lostWhileSetBack;
+        if (!setBack) {
+            chains.clear();
+            chains.putAll(lostChains);
+            votes.clear();
+            votes.putAll(lostVotes);
+        }
     }
 
     /** Whether the last start took its vote from it. */
@@ -352,7 +383,7 @@ final class SimulatedDisk implements Disk {
     }
 
     /** Without the zeros at the end. */
-    private int usedBytes(String name) {
+    int usedBytes(String name) {
         byte[] bytes = files.bytes(name);
         int used = bytes.length;
         while (used > 0 && bytes[used - 1] == 0) {

@@ -12,6 +12,7 @@ import io.fluxkeeper.core.consensus.PeerMessage;
 import io.fluxkeeper.core.consensus.Role;
 import io.fluxkeeper.core.journal.DataDirectoryException;
 import io.fluxkeeper.core.journal.JournalBatch;
+import io.fluxkeeper.core.repair.Repaired;
 import io.fluxkeeper.core.replica.Replica;
 import io.fluxkeeper.core.replica.contract.FoldBounds;
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
@@ -63,6 +64,7 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
     private @Nullable Replica replica;
     private @Nullable StateTransfers transfers;
     private @Nullable ValueReads values;
+    private @Nullable Repairs repairs;
     /** The peers that its process was started with. */
     private SortedSet<PeerId> line = new TreeSet<>();
 
@@ -145,6 +147,10 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         replica.audit();
     }
 
+    @Nullable String membershipWarning() {
+        return replica.membershipWarning();
+    }
+
     ReplicaView view() {
         return replica.view();
     }
@@ -223,6 +229,7 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         }
         struck = null;
         transfers = new StateTransfers(simulation, this, random.split(), recovered);
+        repairs = new Repairs(simulation, this);
         values = new ValueReads(simulation, this, recovered.values(), random);
         event(
                 recovered.log().last().value(),
@@ -351,6 +358,22 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
             event(7, () -> "is healed");
         }
         input(new Input.Tick());
+        if (replica != null) {
+            trying(() -> restartWith(repairs.tick(status, links.keySet())));
+        }
+    }
+
+    private void restartWith(@Nullable Repaired repaired) throws IOException {
+        if (repaired != null) {
+            simulation.faults().restart(id, 1);
+            boolean installed = disk.install(repaired);
+            event(installed ? 13 : 14, () -> installed ? "is repaired" : "has moved on, and drops its repair");
+        }
+    }
+
+    /** Its disk is about to be damaged by somebody else. */
+    void markDamaged() {
+        damaged = true;
     }
 
     /** Only the scrubber finds out that a lost value is no longer needed. */

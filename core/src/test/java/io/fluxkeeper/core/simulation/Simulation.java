@@ -87,6 +87,7 @@ final class Simulation {
     private final AcceptedLoss acceptedLoss;
     private final Permissions permissions;
     private final Corruption corruption;
+    private final MajorityDamage majorityDamage;
     private final TreeMap<PeerId, SimulatedPeer> peers = new TreeMap<>();
     private final TreeMap<PeerId, SimulatedDisk> disks = new TreeMap<>();
     private final List<SimulatedClient> clients = new ArrayList<>();
@@ -161,6 +162,7 @@ final class Simulation {
         relocations = new Relocations(this, seed);
         acceptedLoss = new AcceptedLoss(this, seed);
         corruption = new Corruption(this, seed);
+        majorityDamage = new MajorityDamage(this, seed);
         for (int i = 1; i <= options.peers(); i++) {
             PeerId id = new PeerId(i);
             SimulatedPeer peer = new SimulatedPeer(this, id, random.split());
@@ -216,7 +218,8 @@ final class Simulation {
     Result run() {
         try {
             peers.values().forEach(SimulatedPeer::start);
-            while (tick < options.faultTicks()) {
+            majorityDamage.run();
+            for (long end = tick + options.faultTicks(); tick < end; ) {
                 oneTick();
                 faults.cause();
                 grayFailures.cause();
@@ -327,7 +330,7 @@ final class Simulation {
         tick++;
         network.tick();
         peers.values().forEach(SimulatedPeer::tick);
-        if (corruption.needsQuiet()) {
+        if (corruption.needsQuiet() || majorityDamage.needsQuiet()) {
             events.runUntil(tick * TICK);
             return;
         }

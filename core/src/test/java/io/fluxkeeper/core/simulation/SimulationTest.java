@@ -92,6 +92,14 @@ class SimulationTest {
         assertThat(totals.memberSets()).isGreaterThan(2 * totals.seeds());
     }
 
+    /** The state files and journals of a majority, or of all peers, are damaged at once. */
+    @ParameterizedTest
+    @ValueSource(strings = {"zab", "multi-paxos"})
+    void noSeedNeedsAnOperatorWhileEachRowAndEntryHasAnIntactCopy(String consensus) throws InterruptedException {
+        new SimulationRun(consensus, false, each -> {})
+                .run(MajorityDamage.FIRST_SEED + 1, MajorityDamage.FIRST_SEED + 20);
+    }
+
     /** The ensemble is bootstrapped from a backup that some of its peers have. */
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})

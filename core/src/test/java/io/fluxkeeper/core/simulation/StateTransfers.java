@@ -91,10 +91,19 @@ final class StateTransfers {
         } while (scrubber.isInPass());
     }
 
-    /** As an orderly stop does. */
-    void commitNow() throws IOException {
-        store.commit();
+    /** Commits as an orderly stop does. @return the last transaction in the committed state */
+    Zxid checkpoint() {
+        try {
+            store.commit();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
         peer.disk().states().synced();
+        return committed();
+    }
+
+    StateStore store() {
+        return store;
     }
 
     /** The last transaction in the committed state. */

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An operator who writes down other members while there are faults: peers go and come back, with their disk or without, vote or
- * only follow, and move. When the faults end, all are wanted again. In runs of {@link #FIRST_SEED} and above, up to those of {@link Restores}; in lower ones the
+ * only follow, and move. When the faults end, all are wanted again. In runs of {@link #FIRST_SEED} and above, up to those of {@link MajorityDamage}; in lower ones the
  * members are those that peers are started with.
  */
 final class WrittenMembers {
@@ -70,7 +70,7 @@ final class WrittenMembers {
     WrittenMembers(Simulation simulation, long seed) {
         this.simulation = simulation;
         this.random = new SplittableRandom(~seed * 47);
-        this.atWork = seed >= FIRST_SEED && seed < Restores.FIRST_SEED;
+        this.atWork = seed >= FIRST_SEED && seed < MajorityDamage.FIRST_SEED;
     }
 
     private MemberList all() {

@@ -44,15 +44,17 @@ final class StartedPeer implements AutoCloseable {
 
     void openSessions(int count) throws IOException {
         for (int i = 0; i < count; i++) {
-            Zxid next = last.epoch() == 0 ? Zxid.of(1, 1) : last.next();
-            byte[] payload = TransactionCodec.encode(
-                    StateHarness.transaction(1_000, new Transaction.OpenSession(4_000, StateHarness.PASSWORD_HASH)));
-            Entry entry = Entry.after(last, chain, next, payload);
-            append(new DurableRecord.Append(entry));
-            last = next;
-            chain = entry.chain();
-            entries.add(entry);
+            log(new Transaction.OpenSession(4_000, StateHarness.PASSWORD_HASH));
         }
+    }
+
+    void log(Transaction.Body body) throws IOException {
+        Zxid next = last.epoch() == 0 ? Zxid.of(1, 1) : last.next();
+        Entry entry = Entry.after(last, chain, next, TransactionCodec.encode(StateHarness.transaction(1_000, body)));
+        append(new DurableRecord.Append(entry));
+        last = next;
+        chain = entry.chain();
+        entries.add(entry);
     }
 
     /** Executes up to there and commits it to the store, as the store thread would. */

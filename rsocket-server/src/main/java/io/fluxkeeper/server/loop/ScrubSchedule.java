@@ -60,6 +60,11 @@ public final class ScrubSchedule {
                         .count());
     }
 
+    /** From any thread. */
+    public boolean isStateDamaged() {
+        return scrubber.isStateDamaged();
+    }
+
     public void start() {
         if (!settings.interval().isZero()) {
             fileCheckAtNanos = System.nanoTime() + FILE_CHECK_NANOS;

@@ -48,6 +48,7 @@ final class PeerLink implements LiveConnection.Listener {
             PeerLinksConfig.Bounds bounds,
             StateGiver giver,
             ValueTransfer values,
+            RepairTransfer repair,
             VersionCheck versions) {}
 
     private final Shared shared;
@@ -370,9 +371,12 @@ final class PeerLink implements LiveConnection.Listener {
 
             @Override
             public Flux<Payload> requestStream(Payload payload) {
-                BinaryReader request = reader(payload);
                 boolean ofValues = ValueTransfer.isRequest(payload);
-                payload.release();
+                boolean ofRepair = RepairTransfer.isRequest(payload);
+                BinaryReader request = copyAndRelease(payload);
+                if (ofRepair) {
+                    return shared.repair.respond(request);
+                }
                 return ofValues ? shared.values.send(request) : shared.giver.fetch(number, request);
             }
 
@@ -436,5 +440,13 @@ final class PeerLink implements LiveConnection.Listener {
         }
         String message = error.getMessage();
         return message == null || message.isEmpty() ? error.getClass().getSimpleName() : message;
+    }
+
+    static BinaryReader copyAndRelease(Payload payload) {
+        try {
+            return reader(payload);
+        } finally {
+            payload.release();
+        }
     }
 }

@@ -1,6 +1,7 @@
 package io.fluxkeeper.server.peer;
 
 import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.replica.contract.PeerFrameCodec;
@@ -19,6 +20,7 @@ import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -61,6 +63,7 @@ public final class PeerLinks implements PeerPort {
             Mailbox mailbox,
             StoreTasks storeThread,
             ValueTasks valueThread,
+            Function<byte[], Mono<byte[]>> repairResponder,
             Function<Zxid, StateMachine.Loader> loaders,
             LoopResources loops,
             PeerMeters meters) {
@@ -77,7 +80,8 @@ public final class PeerLinks implements PeerPort {
                 storeThread, mailbox, loaders, config.timing().stateTransferMax());
         this.values = new ValueTransfer(valueThread, mailbox);
         this.versions = new VersionCheck(config.self());
-        PeerLink.Shared shared = new PeerLink.Shared(codec, mailbox, config.bounds(), giver, values, versions);
+        PeerLink.Shared shared = new PeerLink.Shared(
+                codec, mailbox, config.bounds(), giver, values, new RepairTransfer(repairResponder), versions);
         this.names = Names.of(config.hosts(), loops);
         this.partners = new Partners(config, foreign, shared, loops, names, meters);
         this.listener = new PeerListener(config, foreign, partners, shared);
@@ -142,6 +146,19 @@ public final class PeerLinks implements PeerPort {
     @Override
     public void stateTransfer(ReplicaEffect.StateTransfer wanted) {
         wanted.step().handledBy(new Steps(wanted.lastChange()));
+    }
+
+    /** For each linked peer that supports repair, a function that sends it a request. From any thread. */
+    public SortedMap<PeerId, Function<byte[], Mono<byte[]>>> repairSources() {
+        SortedMap<PeerId, Function<byte[], Mono<byte[]>>> sources = new TreeMap<>();
+        for (PeerId peer : partners.peers()) {
+            PeerSlot slot = partners.slot(peer);
+            PeerLink link = slot == null ? null : slot.current();
+            if (link != null && link.theirs().knows() >= SemanticsVersion.REPAIR) {
+                sources.put(peer, request -> RepairTransfer.request(link, request));
+            }
+        }
+        return sources;
     }
 
     /** Carries out the steps of state transfers. */

@@ -107,16 +107,8 @@ final class ValueTransfer {
         names.forEach(name -> name.writeTo(request));
         return requester
                 .requestStream(DefaultPayload.create(request.toByteArray(), MARK))
-                .map(ValueTransfer::copyAndRelease)
+                .map(PeerLink::copyAndRelease)
                 .timeout(SILENCE_MAX);
-    }
-
-    private static BinaryReader copyAndRelease(Payload payload) {
-        try {
-            return PeerLink.reader(payload);
-        } finally {
-            payload.release();
-        }
     }
 
     /** Assembles and verifies the values of one fetch, on the value thread. */

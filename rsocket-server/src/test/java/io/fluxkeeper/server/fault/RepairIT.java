@@ -31,6 +31,8 @@ class RepairIT {
     private static final int ZNODES = 40;
 
     private static final int VALUE_BYTES = 600_000;
+    /** Small znodes, which stay in the rows of the state. */
+    private static final int ROWS = 400;
 
     @TempDir
     private Path directory;
@@ -106,6 +108,132 @@ class RepairIT {
             for (ServerProcess peer : running) {
                 await().ignoreExceptions().untilAsserted(() -> assertHasAll(peer));
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"zab", "multi-paxos"})
+    void stoppedPeersWhoseStateFilesAreAllDamagedKeepEverything(String consensus) throws IOException {
+        try (ProcessEnsemble ensemble = withRows(consensus, "store.commitInterval: 100ms")) {
+            awaitTrimmedJournals(ensemble);
+            ensemble.peers.forEach(ServerProcess::terminate);
+            for (ServerProcess peer : ensemble.peers) {
+                damageRow(100 * peer.id, "state-", peer);
+            }
+
+            ensemble.peers.forEach(ServerProcess::start);
+
+            assertHealed(ensemble);
+            assertThat(ensemble.peers).allMatch(peer -> peer.outputSinceStart().contains("is damaged"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"zab", "multi-paxos"})
+    void killedPeersWhoseJournalsAreAllDamagedKeepEverything(String consensus) throws IOException {
+        try (ProcessEnsemble ensemble = withRows(consensus, "store.commitInterval: 10m")) {
+            ensemble.peers.forEach(ServerProcess::pause);
+            ensemble.peers.forEach(ServerProcess::kill);
+            for (ServerProcess peer : ensemble.peers) {
+                damageRow(100 * peer.id, "journal-", peer);
+            }
+
+            ensemble.peers.forEach(ServerProcess::start);
+
+            assertHealed(ensemble);
+            assertThat(ensemble.peers).allMatch(peer -> peer.outputSinceStart().contains("cannot be read"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"zab", "multi-paxos"})
+    void runningPeersRepairTheStateFilesThatTheirScrubbersFindDamaged(String consensus) throws IOException {
+        try (ProcessEnsemble ensemble = withRows(consensus, "store.commitInterval: 100ms", "scrub.interval: 200ms")) {
+            awaitTrimmedJournals(ensemble);
+            ensemble.peers.forEach(ServerProcess::pause);
+            for (ServerProcess peer : ensemble.peers) {
+                damageRow(100 * peer.id, "state-", peer);
+            }
+            ensemble.peers.forEach(ServerProcess::goOn);
+
+            for (ServerProcess peer : ensemble.peers) {
+                await().untilAsserted(() -> assertThat(peer.output()).contains("Restarting to"));
+            }
+            assertHealed(ensemble);
+        }
+    }
+
+    private ProcessEnsemble withRows(String consensus, String... settings) throws IOException {
+        Path file = Files.writeString(directory.resolve("peer.yaml"), String.join("\n", settings));
+        ProcessEnsemble ensemble = ProcessEnsemble.of(consensus, directory, "--config", file.toString());
+        try {
+            ensemble.awaitServing();
+            FluxkeeperClient client = connect(ensemble.addresses());
+            for (int i = 0; i < ROWS; i++) {
+                client.create("/n-" + i, row(i).getBytes(ISO_8859_1)).block(PATIENCE);
+            }
+            client.close().block(PATIENCE);
+            for (ServerProcess peer : ensemble.peers) {
+                read(ROWS - 1, peer);
+            }
+            return ensemble;
+        } catch (RuntimeException | AssertionError failed) {
+            ensemble.close();
+            throw failed;
+        }
+    }
+
+    /** A peer with its whole journal would rebuild the state from that alone. */
+    private static void awaitTrimmedJournals(ProcessEnsemble ensemble) {
+        FluxkeeperClient client = connect(ensemble.addresses());
+        await().until(() -> {
+            client.set("/", value(0)).block(PATIENCE);
+            return ensemble.peers.stream()
+                    .allMatch(peer -> filesOf(peer, "journal-0000000000000001").isEmpty());
+        });
+        client.close().block(PATIENCE);
+    }
+
+    private static String row(int number) {
+        return "<row " + number + ">";
+    }
+
+    /** Old versions of a page stay in the file, so every occurrence is damaged. */
+    private static void damageRow(int number, String prefix, ServerProcess peer) throws IOException {
+        int damaged = 0;
+        for (Path file : filesOf(peer, prefix)) {
+            String content = new String(Files.readAllBytes(file), ISO_8859_1);
+            try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rw")) {
+                for (int at = content.indexOf(row(number)); at >= 0; at = content.indexOf(row(number), at + 1)) {
+                    out.seek(at);
+                    out.write('!');
+                    damaged++;
+                }
+            }
+        }
+        assertThat(damaged).as("copies of row %d in %s*", number, prefix).isPositive();
+    }
+
+    private static void assertHealed(ProcessEnsemble ensemble) {
+        for (ServerProcess peer : ensemble.peers) {
+            await().ignoreExceptions().untilAsserted(() -> {
+                assertThat(filesOf(peer, "damaged-")).isEmpty();
+                assertHasAllRows(peer);
+            });
+        }
+    }
+
+    private static void assertHasAllRows(ServerProcess peer) {
+        FluxkeeperClient client = connect(peer.clientAddress);
+        try {
+            client.sync().block(PATIENCE);
+            for (int i = 0; i < ROWS; i++) {
+                assertThat(client.get("/n-" + i).block(PATIENCE).data())
+                        .asString(ISO_8859_1)
+                        .isEqualTo(row(i));
+            }
+        } finally {
+            client.close().block(PATIENCE);
         }
     }
 

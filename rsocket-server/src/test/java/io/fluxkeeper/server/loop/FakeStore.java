@@ -4,6 +4,7 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.store.StateDelta;
 import io.fluxkeeper.core.store.StateMeta;
+import io.fluxkeeper.core.store.StateSalvage;
 import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.core.store.StateStores;
 import io.fluxkeeper.core.store.StateTable;
@@ -75,6 +76,11 @@ public final class FakeStore implements StateStore, StateStores {
     @Override
     public Pin pin() {
         throw new AssertionError("nobody pins here");
+    }
+
+    @Override
+    public StateSalvage salvage() {
+        throw new AssertionError("nobody repairs here");
     }
 
     @Override

@@ -29,6 +29,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
+import reactor.core.publisher.Mono;
 import reactor.netty.resources.LoopResources;
 
 /** One peer's links, with a mailbox and a store that can be looked into. */
@@ -105,6 +106,7 @@ final class TestPeer implements AutoCloseable {
                 mailbox,
                 stores,
                 new NoValues(),
+                request -> Mono.empty(),
                 lastChange -> new TestLoader(),
                 loops,
                 new PeerMeters(registry, id));

@@ -6,6 +6,7 @@ import io.fluxkeeper.core.store.DamagedStateException;
 import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.store.StateDelta;
 import io.fluxkeeper.core.store.StateMeta;
+import io.fluxkeeper.core.store.StateSalvage;
 import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.core.store.StateStores;
 import io.fluxkeeper.core.store.StateTable;
@@ -230,6 +231,11 @@ final class TestStores implements StoreTasks, StateStores, AutoCloseable {
         @Override
         public void commit() {
             // Nothing is ever folded into it.
+        }
+
+        @Override
+        public StateSalvage salvage() {
+            throw new AssertionError("nobody repairs here");
         }
 
         @Override

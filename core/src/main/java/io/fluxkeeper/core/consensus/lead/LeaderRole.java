@@ -337,7 +337,7 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
     }
 
     private void handOverIfSlow() {
-        // Without a quorum of followers, a successor would have to wait for this peer all the same.
+        // Without a quorum of followers, a successor would still have to wait for this peer.
         long acked = quorumHighest(each -> each.isServing() ? each.acked().value() : Quorum.NONE, Quorum.NONE);
         slowDisk.tick(peer.log().last(), peer.log().heldDurably(), acked);
         if (acked < 0 || !slowDisk.isSlow() && !health.isStarved()) {

@@ -152,6 +152,13 @@ final class MembersMutants {
                             "now >= bootstrapNotBefore")
                     .wherePeersAreRelocated(),
             Mutant.of(
+                            "addresses: contact with another ensemble is not reported",
+                            "foreign peers are reported",
+                            "consensus/ForeignContacts",
+                            "if (contacts.isEmpty()) {",
+                            "if (now >= 0) {")
+                    .wherePeersAreRelocated(),
+            Mutant.of(
                             "addresses: every peer uses the stored ones",
                             "a copy finds nobody, liveness",
                             "replica/AddressBook",

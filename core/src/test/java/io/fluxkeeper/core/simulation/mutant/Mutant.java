@@ -85,4 +85,8 @@ public record Mutant(String name, List<String> checkers, List<Edit> edits, long 
     Mutant whereValuesAreLarge() {
         return new Mutant(name, checkers, edits, 10_000_001);
     }
+
+    Mutant whereAMajorityIsDamaged() {
+        return new Mutant(name, checkers, edits, 7_000_001);
+    }
 }

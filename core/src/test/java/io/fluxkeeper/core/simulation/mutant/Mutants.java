@@ -473,6 +473,7 @@ public final class Mutants {
                     MembersMutants.ALL,
                     AccessMutants.ALL,
                     ValueMutants.ALL,
+                    RepairMutants.ALL,
                     GrayMutants.ALL)
             .flatMap(List::stream)
             .toList();

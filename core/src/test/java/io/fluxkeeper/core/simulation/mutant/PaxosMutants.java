@@ -182,7 +182,7 @@ public final class PaxosMutants {
 
     /** Those of Multi-Paxos itself first. */
     public static final List<Mutant> ALL = Stream.concat(
-                    Stream.of(DURABILITY, AGREEMENT).flatMap(List::stream),
+                    Stream.of(DURABILITY, AGREEMENT, RepairMutants.OF_PAXOS).flatMap(List::stream),
                     Mutants.ALL.stream().filter(PaxosMutants::isShared).map(PaxosMutants::withOurCheckers))
             .toList();
 

@@ -1,0 +1,160 @@
+package io.fluxkeeper.core.journal;
+
+import io.fluxkeeper.core.consensus.EnsembleMemory;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A copy of the journal, made by the start at which damage cost the peer its vote. It records what the peer had acknowledged, and
+ * has entries that other peers may need. Its files have a prefix; as a file system, this class shows them under their old names.
+ */
+public final class DamagedJournal implements FileSystemPort {
+
+    private static final String PREFIX = "damaged-";
+    private static final int COPY_BYTES = 256 << 10;
+    /** The copy must leave room for the journal to go on. */
+    private static final int FREE_BYTES_PER_COPIED_BYTE = 2;
+
+    private final FileSystemPort files;
+
+    public DamagedJournal(FileSystemPort files) {
+        this.files = files;
+    }
+
+    /**
+     * Replaces any earlier copy. The copy of {@code peer.ensemble} comes last, and marks the others as complete.
+     *
+     * @return false if the disk has no room
+     */
+    public boolean keep() throws IOException {
+        discard();
+        List<String> names =
+                files.list().stream().filter(DamagedJournal::isCopied).toList();
+        long bytes = 0;
+        for (String name : names) {
+            try (OpenFile file = files.open(name)) {
+                bytes += file.size();
+            }
+        }
+        if (files.freeBytes() / FREE_BYTES_PER_COPIED_BYTE < bytes) {
+            return false;
+        }
+        for (String name : names) {
+            if (!name.equals(EnsembleFile.NAME)) {
+                copy(name);
+            }
+        }
+        if (names.contains(EnsembleFile.NAME)) {
+            copy(EnsembleFile.NAME);
+        }
+        return true;
+    }
+
+    private void copy(String name) throws IOException {
+        try (OpenFile from = files.open(name);
+                OpenFile to = files.create(PREFIX + name)) {
+            for (long at = 0; at < from.size(); at += COPY_BYTES) {
+                to.write(at, ByteBuffer.wrap(from.read(at, COPY_BYTES)));
+            }
+            to.force();
+        }
+        files.syncDirectory();
+    }
+
+    /** What the peer remembered of its ensemble when it lost its vote; null unless there is a complete copy. */
+    public @Nullable EnsembleMemory memory() throws IOException {
+        try {
+            return list().contains(EnsembleFile.NAME) ? EnsembleFile.read(this) : null;
+        } catch (EnsembleFile.Damaged incomplete) {
+            return null;
+        }
+    }
+
+    /**
+     * Whether there is a complete copy, and it still says what the peer's vote stands for. A peer that has had its vote again has
+     * acknowledged more. One that has adopted other members may have been overruled by {@code --accept-loss}.
+     */
+    public boolean isCurrent() throws IOException {
+        EnsembleMemory then = memory();
+        try {
+            EnsembleMemory now = EnsembleFile.read(files);
+            return then != null
+                    && now.starts().votesSince() == then.starts().votesSince()
+                    && Objects.equals(now.members(), then.members());
+        } catch (EnsembleFile.Damaged unknown) {
+            return false;
+        }
+    }
+
+    /** The copy can no longer give this peer its vote back. Its entries stay, for other peers. */
+    public void invalidate() throws IOException {
+        if (list().contains(EnsembleFile.NAME)) {
+            delete(EnsembleFile.NAME);
+            syncDirectory();
+        }
+    }
+
+    public void discard() throws IOException {
+        invalidate();
+        for (String name : list()) {
+            delete(name);
+        }
+    }
+
+    private static boolean isCopied(String name) {
+        return Segment.isName(name) || name.equals(Sidecar.NAME) || name.equals(EnsembleFile.NAME);
+    }
+
+    @Override
+    public String location() {
+        return files.location();
+    }
+
+    @Override
+    public List<String> list() throws IOException {
+        return files.list().stream()
+                .filter(name -> name.startsWith(PREFIX))
+                .map(name -> name.substring(PREFIX.length()))
+                .filter(DamagedJournal::isCopied)
+                .toList();
+    }
+
+    @Override
+    public OpenFile open(String name) throws IOException {
+        return files.open(PREFIX + name);
+    }
+
+    @Override
+    public OpenFile create(String name) throws IOException {
+        return files.create(PREFIX + name);
+    }
+
+    @Override
+    public void rename(String from, String to) throws IOException {
+        files.rename(PREFIX + from, PREFIX + to);
+    }
+
+    @Override
+    public void delete(String name) throws IOException {
+        files.delete(PREFIX + name);
+    }
+
+    @Override
+    public void syncDirectory() throws IOException {
+        files.syncDirectory();
+    }
+
+    @Override
+    public long freeBytes() throws IOException {
+        return files.freeBytes();
+    }
+
+    @Override
+    public @Nullable Closeable tryLock(String name) throws IOException {
+        return files.tryLock(PREFIX + name);
+    }
+}

@@ -1,0 +1,99 @@
+package io.fluxkeeper.core.repair;
+
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.consensus.Algorithm;
+import io.fluxkeeper.core.consensus.DurableRecord;
+import io.fluxkeeper.core.journal.AcknowledgedLog;
+import io.fluxkeeper.core.journal.DamagedJournal;
+import io.fluxkeeper.core.journal.FileSystemPort;
+import io.fluxkeeper.core.store.RowPage;
+import io.fluxkeeper.core.store.StateMeta;
+import io.fluxkeeper.core.store.StateStores;
+import io.fluxkeeper.core.store.StateTable;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Looks for a checkpoint, at this peer or another, that can be completed together with a log up to the acknowledged end. It runs
+ * beside the peer and changes nothing that the peer uses; {@link Repaired#install} does that once the peer has stopped.
+ */
+public final class DirectoryRepair {
+
+    private final FileSystemPort files;
+    private final StateStores stores;
+    private final PeerId self;
+    private final Algorithm algorithm;
+    private final AcknowledgedLog acknowledged;
+
+    private DirectoryRepair(
+            FileSystemPort files, StateStores stores, PeerId self, Algorithm algorithm, AcknowledgedLog acknowledged) {
+        this.files = files;
+        this.stores = stores;
+        this.self = self;
+        this.algorithm = algorithm;
+        this.acknowledged = acknowledged;
+    }
+
+    /**
+     * @param stores without large values, which are repaired separately
+     * @return null unless damage has cost this peer its vote, and it knows how far it had acknowledged
+     */
+    public static @Nullable DirectoryRepair of(
+            FileSystemPort files, StateStores stores, PeerId self, Algorithm algorithm) throws IOException {
+        DamagedJournal damaged = new DamagedJournal(files);
+        AcknowledgedLog acknowledged = damaged.isCurrent() ? AcknowledgedLog.read(damaged, self) : null;
+        return acknowledged == null || !acknowledged.isEndKnown()
+                ? null
+                : new DirectoryRepair(files, stores, self, algorithm, acknowledged);
+    }
+
+    /**
+     * @param sources this peer's own files first, which are the cheapest to read
+     * @return null if some row or entry is intact in none of them
+     * @throws IOException if a source fails; another attempt may succeed
+     */
+    public @Nullable Repaired attempt(List<RepairSource> sources) throws IOException {
+        List<StateCopy> copies = statesOf(sources);
+        for (StateCopy base : copies) {
+            StateMeta meta = base.meta();
+            if (meta == null) {
+                continue;
+            }
+            List<DurableRecord> log = new LogRebuild(acknowledged, algorithm, meta).from(sources);
+            String file = log == null ? null : new StateRebuild(base, meta, copies).into(stores);
+            if (log != null && file != null) {
+                return new Repaired(files, self, algorithm, acknowledged, file, meta, log);
+            }
+        }
+        return null;
+    }
+
+    /**
+     * Whether other peers have intact copies of all rows that are unreadable in the state file in use. If not, the tree in this
+     * peer's memory may be the only copy, and a restart would lose it.
+     */
+    public static boolean isDamageCovered(RepairSource own, List<RepairSource> others) throws IOException {
+        List<StateCopy> ownCopies = own.states();
+        StateCopy inUse = ownCopies.get(ownCopies.size() - 1);
+        List<StateCopy> copies =
+                statesOf(others).stream().filter(copy -> !copy.isEmpty()).toList();
+        for (StateTable table : StateTable.STORED) {
+            for (RowPage.Range gap : inUse.read(RowPage.Range.of(table), copies, rows -> {})) {
+                if (!StateCopy.merge(copies, gap, rows -> {})) {
+                    return false;
+                }
+            }
+        }
+        return !copies.isEmpty();
+    }
+
+    private static List<StateCopy> statesOf(List<RepairSource> sources) throws IOException {
+        List<StateCopy> copies = new ArrayList<>();
+        for (RepairSource source : sources) {
+            copies.addAll(source.states());
+        }
+        return copies;
+    }
+}

@@ -1,0 +1,126 @@
+package io.fluxkeeper.core.repair;
+
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.AcceptedTail;
+import io.fluxkeeper.core.consensus.Algorithm;
+import io.fluxkeeper.core.consensus.DurableRecord;
+import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.journal.AcknowledgedLog;
+import io.fluxkeeper.core.store.StateMeta;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Rebuilds the log from a checkpoint to the acknowledged end, out of the entries and votes that any peer has intact. */
+final class LogRebuild {
+
+    private final AcknowledgedLog acknowledged;
+    private final Algorithm algorithm;
+    private final StateMeta checkpoint;
+
+    private final Map<Zxid, Entry> entries = new HashMap<>();
+    /** Multi-Paxos: once a value is chosen, every higher ballot has that value. */
+    private final Map<Zxid, DurableRecord.Accepted> highestVotes = new HashMap<>();
+    /** Multi-Paxos: the peer may accept these now, and they replace whatever it had accepted before. */
+    private final Map<Zxid, DurableRecord.Accepted> ofPromisedBallot = new HashMap<>();
+
+    LogRebuild(AcknowledgedLog acknowledged, Algorithm algorithm, StateMeta checkpoint) {
+        this.acknowledged = acknowledged;
+        this.algorithm = algorithm;
+        this.checkpoint = checkpoint;
+    }
+
+    /** @return the records that follow the checkpoint; null if one is missing, or the checkpoint is of another history */
+    @Nullable List<DurableRecord> from(List<RepairSource> sources) throws IOException {
+        Zxid highestVote = algorithm == Algorithm.ZAB ? Zxid.ZERO : acknowledged.highestVote();
+        if (highestVote == null) {
+            return null;
+        }
+        Zxid applied = checkpoint.applied();
+        Zxid last = acknowledged.last();
+        for (RepairSource source : sources) {
+            source.entries(Zxid.min(applied, last), Zxid.max(highestVote, Zxid.max(applied, last)), this::add);
+        }
+        List<Entry> history = applied.isAfter(last)
+                ? noEntriesIfDescendant()
+                : chain(applied, checkpoint.chain(), last, acknowledged.chain());
+        if (history == null) {
+            return null;
+        }
+        List<DurableRecord> records = new ArrayList<>();
+        history.forEach(entry -> records.add(new DurableRecord.Append(entry)));
+        return addVotes(Zxid.max(applied, last), highestVote, records) ? records : null;
+    }
+
+    private void add(DurableRecord record) {
+        if (record instanceof DurableRecord.Append append) {
+            entries.putIfAbsent(append.entry().zxid(), append.entry());
+        } else if (record instanceof DurableRecord.Accepted vote) {
+            highestVotes.merge(vote.slot(), vote, (one, other) -> other.ballot() > one.ballot() ? other : one);
+            if (vote.ballot() == acknowledged.promised()) {
+                ofPromisedBallot.putIfAbsent(vote.slot(), vote);
+            }
+        }
+    }
+
+    /**
+     * A checkpoint beyond the acknowledged end needs no entries, if it descends from that end. It must not be of a later epoch or
+     * ballot than the peer had joined, since that may be one which {@code --accept-loss} began.
+     */
+    private @Nullable List<Entry> noEntriesIfDescendant() {
+        Zxid applied = checkpoint.applied();
+        Long chain = acknowledged.chain();
+        DurableRecord.Accepted vote = highestVotes.get(applied);
+        boolean joined = algorithm == Algorithm.ZAB
+                ? applied.epoch() <= acknowledged.currentEpoch()
+                : vote != null && vote.ballot() <= acknowledged.promised();
+        return joined && chain != null && chain(acknowledged.last(), chain, applied, checkpoint.chain()) != null
+                ? List.of()
+                : null;
+    }
+
+    /** @param endChain null if only the zxid is known, which under Zab identifies a history too */
+    private @Nullable List<Entry> chain(Zxid start, long startChain, Zxid end, @Nullable Long endChain) {
+        ArrayDeque<Entry> unchained = new ArrayDeque<>();
+        Zxid at = end;
+        while (at.isAfter(start)) {
+            Entry entry = entryAt(at);
+            if (entry == null || !at.isAfter(entry.previous())) {
+                return null;
+            }
+            unchained.push(entry);
+            at = entry.previous();
+        }
+        List<Entry> chained = new ArrayList<>();
+        long chain = startChain;
+        for (Entry entry : unchained) {
+            Entry next = Entry.after(entry.previous(), chain, entry.zxid(), entry.payload());
+            chained.add(next);
+            chain = next.chain();
+        }
+        return at.equals(start) && (endChain == null || endChain == chain) ? chained : null;
+    }
+
+    private @Nullable Entry entryAt(Zxid zxid) {
+        Entry entry = entries.get(zxid);
+        DurableRecord.Accepted vote = highestVotes.get(zxid);
+        return entry != null || vote == null ? entry : new Entry(zxid, AcceptedTail.previous(zxid), vote.payload(), 0);
+    }
+
+    /** Multi-Paxos: every slot that the peer may have voted for needs that vote, or one at least as new. */
+    private boolean addVotes(Zxid decided, Zxid highestVote, List<DurableRecord> records) {
+        for (Zxid slot = AcceptedTail.next(decided); !slot.isAfter(highestVote); slot = AcceptedTail.next(slot)) {
+            DurableRecord.Accepted own = acknowledged.voteFor(slot);
+            DurableRecord.Accepted vote = own == null ? ofPromisedBallot.get(slot) : own;
+            if (vote == null) {
+                return false;
+            }
+            records.add(vote);
+        }
+        return true;
+    }
+}

@@ -1,0 +1,140 @@
+package io.fluxkeeper.core.repair;
+
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.binary.BinaryReader;
+import io.fluxkeeper.core.binary.BinaryWriter;
+import io.fluxkeeper.core.binary.MalformedBytesException;
+import io.fluxkeeper.core.journal.AcknowledgedLog;
+import io.fluxkeeper.core.journal.DamagedJournal;
+import io.fluxkeeper.core.journal.FileSystemPort;
+import io.fluxkeeper.core.journal.JournalScan;
+import io.fluxkeeper.core.store.ChunkCodec;
+import io.fluxkeeper.core.store.RowPage;
+import io.fluxkeeper.core.store.StateDirectory;
+import io.fluxkeeper.core.store.StateMeta;
+import io.fluxkeeper.core.store.StateSalvage;
+import io.fluxkeeper.core.store.StateStore;
+import io.fluxkeeper.core.store.StateTable;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Answers the requests of a {@link RepairSource} from this peer's files, in use or damaged. Runs on the store's thread. */
+public final class RepairResponder {
+
+    static final int LIST_STATES = 1;
+    static final int READ_ROWS = 2;
+    static final int LIST_SEGMENTS = 3;
+    static final int READ_SEGMENT = 4;
+
+    /** A page ends with the row that reaches this size. */
+    public static final int PAGE_BYTES = 2 << 20;
+
+    private final FileSystemPort files;
+    private final DamagedJournal damaged;
+    private final StateDirectory states;
+    private final PeerId self;
+    private final int pageBytes;
+    /** Of the damaged journal, which does not change while the peer runs; null until it is first needed. */
+    private @Nullable String damagedState;
+
+    public RepairResponder(FileSystemPort files, StateDirectory states, PeerId self, int pageBytes) {
+        this.files = files;
+        this.damaged = new DamagedJournal(files);
+        this.states = states;
+        this.self = self;
+        this.pageBytes = pageBytes;
+    }
+
+    /**
+     * @throws IOException if a file is gone or unreadable; the store in use is not affected
+     * @throws MalformedBytesException if the bytes are no request
+     */
+    public byte[] answer(StateStore inUse, byte[] request) throws IOException {
+        BinaryReader in = new BinaryReader(request);
+        int kind = in.readByte();
+        return switch (kind) {
+            case LIST_STATES -> listStates(inUse);
+            case READ_ROWS -> readRows(inUse, in);
+            case LIST_SEGMENTS -> listSegments(journal(in));
+            case READ_SEGMENT -> readSegment(journal(in), in);
+            default -> throw new MalformedBytesException("no repair request has the number " + kind);
+        };
+    }
+
+    /** Other files that were set aside may be wrong rather than damaged, or of another history. */
+    private List<String> offeredStates(StateStore inUse) throws IOException {
+        if (damagedState == null) {
+            damagedState = damaged.memory() == null
+                    ? ""
+                    : AcknowledgedLog.read(damaged, self).stateFile();
+        }
+        List<String> names = new ArrayList<>(states.setAside(damagedState));
+        names.add(inUse.fileName());
+        return names;
+    }
+
+    private StateSalvage open(StateStore inUse, String name) throws IOException {
+        if (!offeredStates(inUse).contains(name)) {
+            throw new IOException("that state file is gone");
+        }
+        return name.equals(inUse.fileName()) ? inUse.salvage() : states.salvage(name);
+    }
+
+    private byte[] listStates(StateStore inUse) throws IOException {
+        BinaryWriter out = new BinaryWriter();
+        for (String name : offeredStates(inUse)) {
+            try (StateSalvage state = open(inUse, name)) {
+                StateMeta meta = state.meta();
+                out.writeString(name).writeBoolean(meta != null);
+                if (meta != null) {
+                    out.writeLong(meta.applied().value())
+                            .writeLong(meta.chain())
+                            .writeLong(meta.digest());
+                }
+            }
+        }
+        return out.toByteArray();
+    }
+
+    private byte[] readRows(StateStore inUse, BinaryReader in) throws IOException {
+        String name = in.readString();
+        int table = in.readByte();
+        if (table >= StateTable.STORED.size()) {
+            throw new MalformedBytesException("no table has the number " + table);
+        }
+        RowPage.Range range = new RowPage.Range(StateTable.STORED.get(table), in.readString(), in.readNullableString());
+        try (StateSalvage state = open(inUse, name)) {
+            RowPage page = state.read(range, pageBytes);
+            BinaryWriter rows = ChunkCodec.write(page.rows());
+            BinaryWriter out = new BinaryWriter()
+                    .writeBoolean(page.gapFollows())
+                    .writeString(page.next())
+                    .writeInt(page.damaged().size());
+            page.damaged().forEach((key, stored) -> out.writeString(key).writeBytes(stored));
+            return out.writeRaw(rows.array(), 0, rows.size()).toByteArray();
+        }
+    }
+
+    private FileSystemPort journal(BinaryReader in) {
+        return in.readBoolean() ? damaged : files;
+    }
+
+    private static byte[] listSegments(FileSystemPort journal) throws IOException {
+        BinaryWriter out = new BinaryWriter();
+        JournalScan.segments(journal).forEach(out::writeString);
+        return out.toByteArray();
+    }
+
+    private byte[] readSegment(FileSystemPort journal, BinaryReader in) throws IOException {
+        String name = in.readString();
+        Zxid after = new Zxid(in.readNotNegative("a zxid"));
+        Zxid upTo = new Zxid(in.readNotNegative("a zxid"));
+        if (!JournalScan.segments(journal).contains(name)) {
+            throw new IOException("that journal segment is gone");
+        }
+        return JournalScan.entries(journal, name, self, after, upTo);
+    }
+}

@@ -1,0 +1,106 @@
+package io.fluxkeeper.core.repair;
+
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.Algorithm;
+import io.fluxkeeper.core.consensus.DurableRecord;
+import io.fluxkeeper.core.consensus.Membership;
+import io.fluxkeeper.core.journal.AcknowledgedLog;
+import io.fluxkeeper.core.journal.DamagedJournal;
+import io.fluxkeeper.core.journal.FileJournal;
+import io.fluxkeeper.core.journal.FileSystemPort;
+import io.fluxkeeper.core.journal.JournalBatch;
+import io.fluxkeeper.core.journal.JournalRecovery;
+import io.fluxkeeper.core.journal.JournalScan;
+import io.fluxkeeper.core.journal.JournalSettings;
+import io.fluxkeeper.core.journal.ValueFiles;
+import io.fluxkeeper.core.state.PeerRecovery;
+import io.fluxkeeper.core.store.StateMeta;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A verified state file, and a log after it with everything that the peer had acknowledged. Neither counts before it is installed. */
+public final class Repaired {
+
+    private final FileSystemPort files;
+    private final PeerId self;
+    private final Algorithm algorithm;
+    private final AcknowledgedLog acknowledged;
+    private final String stateFile;
+    private final StateMeta state;
+    private final List<DurableRecord> log;
+
+    Repaired(
+            FileSystemPort files,
+            PeerId self,
+            Algorithm algorithm,
+            AcknowledgedLog acknowledged,
+            String stateFile,
+            StateMeta state,
+            List<DurableRecord> log) {
+        this.files = files;
+        this.self = self;
+        this.algorithm = algorithm;
+        this.acknowledged = acknowledged;
+        this.stateFile = stateFile;
+        this.state = state;
+        this.log = log;
+    }
+
+    public String stateFile() {
+        return stateFile;
+    }
+
+    /**
+     * Appends state, log and vote to the stopped peer's journal as one batch. To the ensemble, the peer has then merely been down.
+     *
+     * @return false, with nothing changed, if the peer has moved on since it lost its vote; the next start deletes the state file
+     */
+    public boolean install(JournalSettings settings) throws IOException {
+        try (Closeable lock = files.tryLock(PeerRecovery.LOCK_FILE)) {
+            if (lock == null) {
+                return false;
+            }
+            JournalRecovery found = JournalRecovery.read(files, self, false, false);
+            if (!isStillValid(found)) {
+                new DamagedJournal(files).invalidate();
+                return false;
+            }
+            try (ValueFiles values = ValueFiles.open(files, settings);
+                    FileJournal journal = FileJournal.start(files, settings, found, values)) {
+                Zxid committed = Zxid.max(state.applied(), Zxid.min(acknowledged.committed(), acknowledged.last()));
+                journal.append(List.of(
+                        new JournalBatch(journal.lastNumber() + 1, acknowledged.format(), committed, records(found))));
+            }
+            return true;
+        }
+    }
+
+    private boolean isStillValid(JournalRecovery found) throws IOException {
+        return new DamagedJournal(files).isCurrent()
+                && found.damageFound() == null
+                && found.membership() == Membership.LEARNER
+                && found.ensembleId() == acknowledged.ensembleId()
+                && found.currentEpoch() <= acknowledged.currentEpoch()
+                && !found.last().isAfter(end());
+    }
+
+    private Zxid end() {
+        return log.isEmpty() ? state.applied() : JournalScan.zxidOf(log.get(log.size() - 1));
+    }
+
+    private List<DurableRecord> records(JournalRecovery found) {
+        long promised = Math.max(found.acceptedEpoch(), acknowledged.promised());
+        List<DurableRecord> records = new ArrayList<>();
+        records.add(new DurableRecord.StateInstalled(stateFile, state.applied(), state.chain(), state.digest()));
+        records.addAll(log);
+        records.add(
+                algorithm == Algorithm.ZAB
+                        ? new DurableRecord.Epochs(promised, acknowledged.currentEpoch())
+                        : new DurableRecord.Promised(promised));
+        records.add(new DurableRecord.MembershipMark(Membership.FOUNDED, acknowledged.ensembleId()));
+        return records;
+    }
+}

@@ -1,0 +1,101 @@
+package io.fluxkeeper.core.repair;
+
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.store.RowPage;
+import io.fluxkeeper.core.store.RowSplice;
+import io.fluxkeeper.core.store.StateChunk;
+import io.fluxkeeper.core.store.StateMeta;
+import io.fluxkeeper.core.store.StateTable;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A state file of some peer, perhaps damaged.
+ *
+ * @param meta null if it is unreadable
+ */
+record StateCopy(RepairSource source, String file, @Nullable StateMeta meta) {
+
+    /** After this many gaps, the rest of a range counts as one gap. */
+    static final int GAPS_MAX = 4_096;
+
+    interface RowSink {
+        void accept(StateChunk rows) throws IOException;
+    }
+
+    /** An empty state has no rows, and says nothing about those of any other. */
+    boolean isEmpty() {
+        return meta != null && meta.applied().equals(Zxid.ZERO);
+    }
+
+    /**
+     * Passes on the intact rows of the range.
+     *
+     * @param donors whose bytes may repair single rows of this copy
+     * @return the parts of the range that are unreadable
+     */
+    List<RowPage.Range> read(RowPage.Range range, List<StateCopy> donors, RowSink sink) throws IOException {
+        List<RowPage.Range> gaps = new ArrayList<>();
+        for (RowPage.Range rest = range; rest != null; ) {
+            RowPage page = source.rows(file, rest);
+            sink.accept(page.rows());
+            RowPage.Range gap = page.gapIn(rest);
+            StateChunk spliced = gap == null ? null : splice(gap.table(), page.damaged(), donors);
+            if (spliced != null) {
+                sink.accept(spliced);
+            } else if (gap != null) {
+                gaps.add(gap);
+            }
+            String next = page.next();
+            rest = next == null ? null : rest.startingAt(next);
+            if (rest != null && gaps.size() == GAPS_MAX) {
+                gaps.add(rest);
+                break;
+            }
+        }
+        return gaps;
+    }
+
+    /** Null unless all the rows can be repaired. */
+    private static @Nullable StateChunk splice(StateTable table, Map<String, byte[]> damaged, List<StateCopy> donors)
+            throws IOException {
+        List<byte[]> values = new ArrayList<>();
+        for (Map.Entry<String, byte[]> row : damaged.entrySet()) {
+            byte[] value = splice(table, row.getKey(), row.getValue(), donors);
+            if (value == null) {
+                return null;
+            }
+            values.add(value);
+        }
+        return values.isEmpty() ? null : StateChunk.of(table, List.copyOf(damaged.keySet()), values);
+    }
+
+    private static byte @Nullable [] splice(StateTable table, String key, byte[] damaged, List<StateCopy> donors)
+            throws IOException {
+        for (StateCopy donor : donors) {
+            byte[] other = donor.source
+                    .rows(donor.file, new RowPage.Range(table, key, key + '\0'))
+                    .stored(key);
+            byte[] value = other == null ? null : RowSplice.repair(table, key, damaged, other);
+            if (value != null) {
+                return value;
+            }
+        }
+        return null;
+    }
+
+    /** Reads the range from the first of the copies, its gaps from the second, and so on. @return whether no gap is left */
+    static boolean merge(List<StateCopy> copies, RowPage.Range range, RowSink sink) throws IOException {
+        if (copies.isEmpty()) {
+            return false;
+        }
+        boolean complete = true;
+        for (RowPage.Range gap : copies.get(0).read(range, List.of(), sink)) {
+            complete &= merge(copies.subList(1, copies.size()), gap, sink);
+        }
+        return complete;
+    }
+}

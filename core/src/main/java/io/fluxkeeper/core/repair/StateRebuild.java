@@ -1,0 +1,104 @@
+package io.fluxkeeper.core.repair;
+
+import io.fluxkeeper.core.state.StateDigest;
+import io.fluxkeeper.core.store.RowPage;
+import io.fluxkeeper.core.store.StateMeta;
+import io.fluxkeeper.core.store.StateStores;
+import io.fluxkeeper.core.store.StateTable;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes a complete state file from the intact rows of one copy, filling its gaps from the others. Those may be of other
+ * checkpoints, so a gap can have several candidates. The digest is a sum over rows, and decides which are right.
+ */
+final class StateRebuild {
+
+    /** Combinations of candidates that are tried. */
+    private static final int COMBINATIONS_MAX = 1_024;
+
+    /** How the gaps so far are filled: each by {@link StateCopy#merge}. */
+    private record Choice(
+            RowPage.Range gap,
+            List<StateCopy> order,
+            @Nullable Choice earlier) {}
+
+    private final StateCopy base;
+    private final StateMeta meta;
+    private final List<StateCopy> others;
+
+    StateRebuild(StateCopy base, StateMeta meta, List<StateCopy> all) {
+        this.base = base;
+        this.meta = meta;
+        this.others = all.stream()
+                .filter(copy -> !copy.equals(base) && !copy.isEmpty())
+                .toList();
+    }
+
+    /** @return the name of the new file; null if no combination of rows has the digest */
+    @Nullable String into(StateStores stores) throws IOException {
+        StateStores.StateReceiver file = stores.receive();
+        String name = null;
+        try {
+            name = base.isEmpty() || write(file) ? file.finish(meta) : null;
+            return name;
+        } finally {
+            if (name == null) {
+                file.abort();
+            }
+        }
+    }
+
+    private boolean write(StateStores.StateReceiver file) throws IOException {
+        StateDigest written = new StateDigest();
+        StateCopy.RowSink sink = rows -> {
+            file.accept(rows);
+            written.accept(rows);
+        };
+        List<RowPage.Range> gaps = new ArrayList<>();
+        for (StateTable table : StateTable.STORED) {
+            String end = table == StateTable.CHANGES ? meta.firstKeyAhead() : null;
+            gaps.addAll(base.read(new RowPage.Range(table, "", end), others, sink));
+        }
+        Choice choices = choose(gaps).get(meta.digest() - written.value());
+        for (Choice choice = choices; choice != null; choice = choice.earlier()) {
+            StateCopy.merge(choice.order(), choice.gap(), sink);
+        }
+        return written.value() == meta.digest();
+    }
+
+    /** The ways to fill all gaps, by what they add to the digest. */
+    private Map<Long, @Nullable Choice> choose(List<RowPage.Range> gaps) throws IOException {
+        Map<Long, @Nullable Choice> choices = new LinkedHashMap<>();
+        choices.put(0L, null);
+        for (RowPage.Range gap : gaps) {
+            Map<Long, List<StateCopy>> candidates = candidates(gap);
+            Map<Long, @Nullable Choice> extended = new LinkedHashMap<>();
+            choices.forEach((sum, earlier) -> candidates.forEach((digest, order) -> {
+                if (extended.size() < COMBINATIONS_MAX) {
+                    extended.putIfAbsent(sum + digest, new Choice(gap, order, earlier));
+                }
+            }));
+            choices = extended;
+        }
+        return choices;
+    }
+
+    /** Each other copy comes first once. An incomplete candidate may be right too: a gap may hold no row of this state. */
+    private Map<Long, List<StateCopy>> candidates(RowPage.Range gap) throws IOException {
+        Map<Long, List<StateCopy>> candidates = new LinkedHashMap<>();
+        for (int first = 0; first < others.size(); first++) {
+            List<StateCopy> order = new ArrayList<>(others);
+            Collections.rotate(order, -first);
+            StateDigest digest = new StateDigest();
+            StateCopy.merge(order, gap, digest::accept);
+            candidates.putIfAbsent(digest.value(), order);
+        }
+        return candidates;
+    }
+}

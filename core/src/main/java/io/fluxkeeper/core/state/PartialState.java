@@ -1,0 +1,164 @@
+package io.fluxkeeper.core.state;
+
+import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.binary.BinaryReader;
+import io.fluxkeeper.core.binary.BinaryWriter;
+import io.fluxkeeper.core.consensus.ChainHash;
+import io.fluxkeeper.core.session.Setting;
+import io.fluxkeeper.core.store.RowPage;
+import io.fluxkeeper.core.store.StateChunk;
+import io.fluxkeeper.core.store.StateMeta;
+import io.fluxkeeper.core.store.StateSalvage;
+import io.fluxkeeper.core.store.StateStores;
+import io.fluxkeeper.core.store.StateTable;
+import io.fluxkeeper.core.tree.Znode;
+import io.fluxkeeper.core.tree.ZnodeTree;
+import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.znode.Identity;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+
+/**
+ * Makes a consistent state out of the intact rows of a damaged one, for {@code --accept-loss}. The change log is dropped, so that no
+ * watch resumes as if nothing had been lost.
+ */
+final class PartialState {
+
+    private static final int PAGE_BYTES = 256 << 10;
+    private static final int LOSSES_NAMED_MAX = 10;
+    private static final List<StateTable> OF_SESSIONS =
+            List.of(StateTable.SESSIONS, StateTable.REPLIES, StateTable.ENDED);
+
+    private final StateSalvage damaged;
+    private final StateDigest digest = new StateDigest();
+    private final List<String> losses = new ArrayList<>();
+
+    PartialState(StateSalvage damaged) {
+        this.damaged = damaged;
+    }
+
+    /**
+     * @param meta of the damaged state
+     * @param version the semantics version to assume if that setting is lost
+     * @return the new file; its chain differs, so that no peer takes it for the original
+     */
+    String writeTo(StateStores.StateReceiver file, StateMeta meta, int version) throws IOException {
+        Map<StateTable, TreeMap<String, byte[]>> sessions = new TreeMap<>();
+        boolean hasSessions = true;
+        for (StateTable table : OF_SESSIONS) {
+            TreeMap<String, byte[]> rows = new TreeMap<>();
+            hasSessions &= read(table, rows::put).isEmpty();
+            sessions.put(table, rows);
+        }
+        for (Map.Entry<String, Znode> row : znodes(hasSessions).entrySet()) {
+            BinaryWriter encoded = new BinaryWriter();
+            row.getValue().writeTo(encoded);
+            write(file, StateTable.ZNODES, StateTable.ZNODES.storedKey(row.getKey()), encoded.toByteArray());
+        }
+        if (!hasSessions) {
+            losses.add("all sessions, with their ephemeral znodes");
+            sessions.clear();
+        }
+        for (Map.Entry<StateTable, TreeMap<String, byte[]>> table : sessions.entrySet()) {
+            for (Map.Entry<String, byte[]> row : table.getValue().entrySet()) {
+                write(file, table.getKey(), row.getKey(), row.getValue());
+            }
+        }
+        for (Map.Entry<String, Long> row : settings(version).entrySet()) {
+            write(file, StateTable.SETTINGS, row.getKey(), bytesOf(row.getValue()));
+        }
+        long chain = ChainHash.extend(meta.chain(), meta.applied(), bytesOf(digest.value()));
+        return file.finish(new StateMeta(meta.applied(), chain, digest.value()));
+    }
+
+    /** For the operator, after {@link #writeTo}. */
+    String losses() {
+        List<String> named = new ArrayList<>(List.of("the change log"));
+        named.addAll(losses.subList(0, Math.min(losses.size(), LOSSES_NAMED_MAX)));
+        int more = losses.size() - LOSSES_NAMED_MAX;
+        return String.join("; ", named) + (more > 0 ? "; and " + more + " more" : "");
+    }
+
+    private TreeMap<String, Znode> znodes(boolean withEphemerals) {
+        StateTable table = StateTable.ZNODES;
+        TreeMap<String, Znode> znodes = new TreeMap<>();
+        for (RowPage.Range gap : read(table, (key, row) -> znodes.put(table.keyOf(key), Znode.decode(row)))) {
+            String after = gap.from().isEmpty()
+                    ? "the beginning"
+                    : table.keyOf(gap.from().replace("\0", ""));
+            String before = gap.before() == null ? "the end" : table.keyOf(gap.before());
+            losses.add("the znodes between " + after + " and " + before);
+        }
+        znodes.values().removeIf(znode -> znode.isEphemeral() && !withEphemerals);
+        addMissingParents(znodes);
+        Map<String, Integer> children = new HashMap<>();
+        znodes.tailMap("/", false).keySet().forEach(path -> children.merge(parentOf(path), 1, Integer::sum));
+        znodes.replaceAll((path, znode) -> znode.withNumChildren(children.getOrDefault(path, 0)));
+        return znodes;
+    }
+
+    /** Where ACLs are in use, a lost one must not turn into an open one. */
+    private void addMissingParents(TreeMap<String, Znode> znodes) {
+        boolean hasAcls = znodes.values().stream().anyMatch(znode -> znode.acl() != null);
+        Znode placeholder = Znode.placeholder(hasAcls ? List.of(new Acl(0, Identity.ANYONE)) : null);
+        List<String> needed = new ArrayList<>(ZnodeTree.BUILT_IN);
+        znodes.keySet().stream().map(PartialState::parentOf).distinct().forEach(needed::add);
+        for (String path : needed) {
+            for (String at = path; znodes.putIfAbsent(at, placeholder) == null; at = parentOf(at)) {
+                losses.add("the data and ACL of " + at + ", which is now empty" + (hasAcls ? " and closed" : ""));
+            }
+        }
+    }
+
+    private static String parentOf(String path) {
+        return path.substring(0, Math.max(1, path.lastIndexOf('/')));
+    }
+
+    private Map<String, Long> settings(int version) {
+        TreeMap<String, Long> rows = new TreeMap<>();
+        if (read(StateTable.SETTINGS, (key, row) -> rows.put(key, new BinaryReader(row).readLong()))
+                .isEmpty()) {
+            return rows;
+        }
+        rows.putIfAbsent(SemanticsVersion.SETTING, (long) version);
+        rows.putIfAbsent(StateMachine.TIME_SETTING, 0L);
+        for (Setting setting : Setting.of(Math.toIntExact(rows.getOrDefault(SemanticsVersion.SETTING, 0L)))) {
+            long assumed = setting.name().equals(Setting.ENFORCE_ACLS) ? 1 : setting.initial();
+            if (rows.putIfAbsent(setting.name(), assumed) == null) {
+                losses.add("the setting " + setting.name() + ", which is now " + assumed);
+            }
+        }
+        return rows;
+    }
+
+    /** @return the gaps */
+    private List<RowPage.Range> read(StateTable table, BiConsumer<String, byte[]> rows) {
+        List<RowPage.Range> gaps = new ArrayList<>();
+        for (RowPage.Range rest = RowPage.Range.of(table); rest != null; ) {
+            RowPage page = damaged.read(rest, PAGE_BYTES);
+            page.rows().showTo((ignored, key, row) -> rows.accept(key, row));
+            RowPage.Range gap = page.gapIn(rest);
+            if (gap != null) {
+                gaps.add(gap);
+            }
+            String next = page.next();
+            rest = next == null ? null : rest.startingAt(next);
+        }
+        return gaps;
+    }
+
+    private void write(StateStores.StateReceiver file, StateTable table, String key, byte[] row) throws IOException {
+        StateChunk chunk = StateChunk.of(table, List.of(key), List.of(row));
+        digest.accept(chunk);
+        file.accept(chunk);
+    }
+
+    private static byte[] bytesOf(long number) {
+        return new BinaryWriter(Long.BYTES).writeLong(number).toByteArray();
+    }
+}

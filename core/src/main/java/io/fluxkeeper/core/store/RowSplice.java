@@ -1,0 +1,56 @@
+package io.fluxkeeper.core.store;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Repairs a row from two copies that are damaged in different places. A block of the change log is one row of up to 32 KiB, so in a
+ * small state, damage at different peers often hits the same row.
+ */
+public final class RowSplice {
+
+    /** Every combination of the differences is tried. */
+    private static final int DIFFERENCES_MAX = 10;
+
+    private record Difference(int from, int to) {}
+
+    private RowSplice() {}
+
+    /**
+     * @param damaged the stored bytes, with their checksum
+     * @param other the same row at another peer, perhaps of another checkpoint
+     * @return the value whose checksum is right; null if there is none
+     */
+    public static byte @Nullable [] repair(StateTable table, String key, byte[] damaged, byte[] other) {
+        List<Difference> differences = differences(damaged, other);
+        for (int taken = 1; differences.size() <= DIFFERENCES_MAX && taken < 1 << differences.size(); taken++) {
+            byte[] candidate = damaged.clone();
+            for (int i = 0; i < differences.size(); i++) {
+                Difference each = differences.get(i);
+                if ((taken >> i & 1) == 1) {
+                    System.arraycopy(other, each.from, candidate, each.from, each.to - each.from);
+                }
+            }
+            if (StoredRow.isIntact(table, key, candidate)) {
+                return StoredRow.valueOf(candidate);
+            }
+        }
+        return null;
+    }
+
+    private static List<Difference> differences(byte[] one, byte[] other) {
+        List<Difference> differences = new ArrayList<>();
+        int length = Math.min(one.length, other.length);
+        for (int at = 0; at < length && differences.size() <= DIFFERENCES_MAX; at++) {
+            int from = at;
+            while (at < length && one[at] != other[at]) {
+                at++;
+            }
+            if (at > from) {
+                differences.add(new Difference(from, at));
+            }
+        }
+        return differences;
+    }
+}

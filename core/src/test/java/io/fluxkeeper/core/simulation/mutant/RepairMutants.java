@@ -1,0 +1,45 @@
+package io.fluxkeeper.core.simulation.mutant;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Broken rules of the repair of state files and journals. */
+final class RepairMutants {
+
+    private static final String HEALS = "damage heals";
+    private static final String KEPT = "durable is kept";
+
+    static final List<Mutant> ALL = Stream.of(
+                    Mutant.of(
+                            "repair: a start discards the damaged journal",
+                            HEALS,
+                            "state/PeerRecovery",
+                            "journal.hasJustLostVote() && !copy.keep()",
+                            "false"),
+                    Mutant.of(
+                            "repair: rows come from one peer only",
+                            HEALS,
+                            "repair/StateRebuild",
+                            "!copy.equals(base) && !copy.isEmpty()",
+                            "false"),
+                    Mutant.of(
+                            "repair: the digest is not checked",
+                            HEALS,
+                            "repair/StateRebuild",
+                            "return written.value() == meta.digest();",
+                            "return true;"),
+                    Mutant.of(
+                            "repair: a peer votes with only a checkpoint",
+                            KEPT,
+                            "repair/Repaired",
+                            "records.addAll(log);",
+                            ""))
+            .map(Mutant::whereAMajorityIsDamaged)
+            .toList();
+
+    static final List<Mutant> OF_PAXOS = List.of(
+            Mutant.of("repair: undecided votes are forgotten", KEPT, "repair/LogRebuild", "records.add(vote);", "")
+                    .whereAMajorityIsDamaged());
+
+    private RepairMutants() {}
+}

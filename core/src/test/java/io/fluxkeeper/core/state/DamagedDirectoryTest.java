@@ -1,0 +1,196 @@
+package io.fluxkeeper.core.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.Algorithm;
+import io.fluxkeeper.core.consensus.DurableRecord;
+import io.fluxkeeper.core.consensus.EnsembleMemory;
+import io.fluxkeeper.core.consensus.Members;
+import io.fluxkeeper.core.consensus.Membership;
+import io.fluxkeeper.core.journal.FaultyFiles;
+import io.fluxkeeper.core.journal.JournalScan;
+import io.fluxkeeper.core.journal.TestJournal;
+import io.fluxkeeper.core.repair.DirectoryRepair;
+import io.fluxkeeper.core.repair.RepairResponder;
+import io.fluxkeeper.core.repair.RepairSource;
+import io.fluxkeeper.core.repair.Repaired;
+import io.fluxkeeper.core.session.EnsembleSettings;
+import io.fluxkeeper.core.store.StateTable;
+import io.fluxkeeper.core.store.VersionedStateFiles;
+import io.fluxkeeper.core.znode.Identity;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** When a repair gives a peer its vote back, and what {@code --accept-loss} saves otherwise. The simulation covers the rest. */
+class DamagedDirectoryTest {
+
+    private static final String STATE = "state-0000000000000000.mv";
+    private static final List<PeerId> MEMBERS = List.of(new PeerId(1), new PeerId(2), new PeerId(3));
+    private static final Zxid CHECKPOINT = Zxid.of(1, 64);
+    private static final Zxid LAST = Zxid.of(1, 66);
+
+    private final Directory damaged = new Directory(1);
+    private final Directory intact = new Directory(2);
+
+    private static final class Directory {
+
+        final FaultyFiles files = new FaultyFiles();
+        final VersionedStateFiles states = new VersionedStateFiles();
+        final PeerId id;
+        List<PeerId> members = MEMBERS;
+
+        Directory(int id) {
+            this.id = new PeerId(id);
+        }
+
+        StartedPeer start(boolean acceptLoss) throws IOException {
+            return new StartedPeer(
+                    files,
+                    states,
+                    new PeerRecovery.Options(
+                            id,
+                            Algorithm.ZAB,
+                            EnsembleSettings.DEFAULT,
+                            new TreeSet<>(members),
+                            acceptLoss,
+                            TestJournal.SMALL,
+                            SemanticsVersion.known(),
+                            7));
+        }
+
+        /** Four znodes are in the checkpoint, and two more only in the journal, whose beginning is trimmed. */
+        void fill() throws IOException {
+            try (StartedPeer peer = start(false)) {
+                peer.found();
+                peer.append(new DurableRecord.Epochs(1, 1));
+                peer.openSessions(60);
+                for (String path : List.of("/a", "/a/child", "/b", "/c", "/d", "/c/late")) {
+                    peer.log(new Transaction.Write(
+                            null, 0, false, List.of(StateHarness.create(path)), List.of(Identity.ANYONE)));
+                }
+                peer.commitState(CHECKPOINT);
+                peer.recovered.journal().trim(CHECKPOINT);
+            }
+        }
+
+        void damage(StateTable table, String key) {
+            assertThat(states.flipBit(STATE, table, table.storedKey(key))).isTrue();
+        }
+
+        RepairSource source(StartedPeer running) {
+            RepairResponder responder = new RepairResponder(files, states, id, 1_000);
+            return new RepairSource(request -> responder.answer(running.recovered.store(), request));
+        }
+    }
+
+    @Test
+    void aRepairedPeerVotesWithAllThatItHadAndKeepsLaterPromises() throws IOException {
+        Repaired repaired = Objects.requireNonNull(repairedWhile(peer -> peer.append(new DurableRecord.Epochs(5, 1))));
+
+        assertThat(repaired.install(TestJournal.SMALL)).isTrue();
+
+        try (StartedPeer peer = damaged.start(false)) {
+            assertThat(peer.log().membership()).isEqualTo(Membership.FOUNDED);
+            assertThat(peer.log().last()).isEqualTo(LAST);
+            assertThat(peer.log().acceptedEpoch()).isEqualTo(5);
+            assertThat(peer.recovered.state().tree().get("/b")).isNotNull();
+            assertThat(damaged.states.hasDamaged()).isFalse();
+        }
+    }
+
+    @Test
+    void aPeerThatHasVotedAgainIsNotRepairedToItsOldPosition() throws IOException {
+        assertNotInstalledAfter(memory -> memory.with(memory.starts().withNewVote(0)));
+    }
+
+    @Test
+    void norIsOneThatHasAdoptedOtherMembers() throws IOException {
+        assertNotInstalledAfter(memory -> memory.with(Members.first(List.of(intact.id))));
+    }
+
+    @Test
+    void aJournalThatEndsBeforeItsSidecarMayHaveGoneFurtherAndIsNotRepaired() throws IOException {
+        damaged.fill();
+        List<String> segments = JournalScan.segments(damaged.files);
+        damaged.files.cut(segments.get(segments.size() - 1), 10);
+
+        try (StartedPeer peer = damaged.start(false)) {
+            assertThat(peer.log().membership()).isEqualTo(Membership.LEARNER);
+            assertThat(repair()).isNull();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void acceptingTheLossKeepsTheIntactRowsAndTheJournal(boolean alone) throws IOException {
+        damaged.members = alone ? List.of(damaged.id) : MEMBERS;
+        damaged.fill();
+        damaged.damage(StateTable.ZNODES, "/a");
+        damaged.damage(StateTable.ZNODES, "/b");
+        damaged.damage(StateTable.SETTINGS, "sessionsMax");
+        if (!alone) {
+            damaged.start(false).close();
+        }
+
+        try (StartedPeer peer = damaged.start(true)) {
+            assertThat(peer.log().note())
+                    .contains(
+                            "the znodes between /a/child and /c", "the data and ACL of /a,", "the setting sessionsMax");
+        }
+
+        try (StartedPeer peer = damaged.start(false)) {
+            StateMachine state = peer.recovered.state();
+            state.audit();
+            assertThat(peer.log().last()).isEqualTo(LAST);
+            assertThat(state.sessions()).hasSize(60);
+            assertThat(List.of("/a", "/a/child", "/c", "/d", "/c/late"))
+                    .allMatch(path -> state.tree().get(path) != null);
+            assertThat(state.tree().get("/b")).isNull();
+        }
+    }
+
+    private interface Step {
+        void run(StartedPeer peer) throws IOException;
+    }
+
+    private void assertNotInstalledAfter(UnaryOperator<EnsembleMemory> change) throws IOException {
+        Repaired repaired = Objects.requireNonNull(repairedWhile(peer ->
+                peer.append(new DurableRecord.Remembered(change.apply(peer.log().memory())))));
+
+        assertThat(repaired.install(TestJournal.SMALL)).isFalse();
+
+        try (StartedPeer peer = damaged.start(false)) {
+            assertThat(peer.log().membership()).isEqualTo(Membership.LEARNER);
+            assertThat(repair()).isNull();
+        }
+    }
+
+    /** @param meanwhile what the peer does between the repair and its installation */
+    private @Nullable Repaired repairedWhile(Step meanwhile) throws IOException {
+        damaged.fill();
+        intact.fill();
+        damaged.damage(StateTable.ZNODES, "/b");
+        try (StartedPeer peer = damaged.start(false);
+                StartedPeer other = intact.start(false)) {
+            assertThat(peer.log().membership()).isEqualTo(Membership.LEARNER);
+            Repaired repaired =
+                    Objects.requireNonNull(repair()).attempt(List.of(damaged.source(peer), intact.source(other)));
+            meanwhile.run(peer);
+            return repaired;
+        }
+    }
+
+    private @Nullable DirectoryRepair repair() throws IOException {
+        return DirectoryRepair.of(damaged.files, damaged.states, damaged.id, Algorithm.ZAB);
+    }
+}

@@ -1,0 +1,110 @@
+package io.fluxkeeper.server;
+
+import io.fluxkeeper.core.journal.JournalSettings;
+import io.fluxkeeper.core.repair.Repaired;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Runs a peer, and starts it again in this process when it has stopped in order to repair its data directory. */
+final class PeerSupervisor {
+
+    /** A disk that keeps damaging data must stop the peer, for an operator to see. */
+    static final int RESTARTS_MAX = 5;
+
+    static final Duration RESTART_WINDOW = Duration.ofMinutes(10);
+
+    private final Supplier<RunningPeer> peers;
+    private final CompletableFuture<Void> serving = new CompletableFuture<>();
+    private final CompletableFuture<Void> terminated = new CompletableFuture<>();
+    /** Used by one restart at a time. */
+    private final ArrayDeque<Long> restartNanos = new ArrayDeque<>();
+
+    private volatile RunningPeer current;
+    /** How the owner has asked the peer to end; null while it should run. */
+    private volatile @Nullable Consumer<RunningPeer> ending;
+
+    /** Blocks until the peer listens. */
+    PeerSupervisor(Supplier<RunningPeer> peers) throws Exception {
+        this.peers = peers;
+        this.current = peers.get();
+        current.start();
+        watch(current);
+    }
+
+    RunningPeer current() {
+        return current;
+    }
+
+    CompletableFuture<Void> serving() {
+        return serving;
+    }
+
+    CompletableFuture<Void> terminated() {
+        return terminated;
+    }
+
+    /** @param how applied to the running peer, and to one that is starting just now */
+    void end(Consumer<RunningPeer> how) {
+        ending = how;
+        how.accept(current);
+    }
+
+    private void watch(RunningPeer peer) {
+        CompletableFuture<Void> unusedServing = peer.serving().thenRun(() -> serving.complete(null));
+        CompletableFuture<Void> unusedEnd = peer.terminated().whenComplete((done, failure) -> {
+            RunningPeer.Restart restart = peer.requestedRestart();
+            if (restart == null || ending != null) {
+                finish(failure);
+            } else {
+                Thread starter = new Thread(() -> restart(restart.repaired()), "fluxkeeper-start");
+                starter.setDaemon(true);
+                starter.start();
+            }
+        });
+    }
+
+    private void restart(@Nullable Repaired repaired) {
+        try {
+            countRestart();
+            if (repaired != null) {
+                repaired.install(JournalSettings.DEFAULT);
+            }
+            RunningPeer next = peers.get();
+            next.start();
+            current = next;
+            watch(next);
+            Consumer<RunningPeer> how = ending;
+            if (how != null) {
+                how.accept(next);
+            }
+        } catch (StartException refused) {
+            finish(refused);
+        } catch (Exception | Error cannot) {
+            finish(new PeerFailedException("the repair", cannot));
+        }
+    }
+
+    private void countRestart() throws IOException {
+        long now = System.nanoTime();
+        restartNanos.removeIf(then -> now - then > RESTART_WINDOW.toNanos());
+        if (restartNanos.size() == RESTARTS_MAX) {
+            throw new IOException("the data directory was damaged again after " + RESTARTS_MAX + " repairs in "
+                    + RESTART_WINDOW.toMinutes() + " minutes; replace the disk");
+        }
+        restartNanos.add(now);
+    }
+
+    private void finish(@Nullable Throwable failure) {
+        if (failure == null) {
+            terminated.complete(null);
+        } else {
+            serving.completeExceptionally(failure);
+            terminated.completeExceptionally(failure);
+        }
+    }
+}

@@ -1,0 +1,46 @@
+package io.fluxkeeper.server.loop;
+
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.binary.MalformedBytesException;
+import io.fluxkeeper.core.consensus.Algorithm;
+import io.fluxkeeper.core.consensus.Members;
+import io.fluxkeeper.core.journal.EnsembleFile;
+import io.fluxkeeper.core.journal.FileSystemPort;
+import io.fluxkeeper.core.repair.RepairResponder;
+import io.fluxkeeper.core.store.StateDirectory;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Set;
+import java.util.function.Function;
+import reactor.core.publisher.Mono;
+
+/** A running peer's data directory, as the repair of this and other peers uses it. */
+public record RepairDirectory(FileSystemPort files, StateDirectory states, PeerId self, Algorithm algorithm) {
+
+    private static final Duration STORE_TIMEOUT = Duration.ofSeconds(30);
+
+    /** The voters, if this peer is no quorum by itself; otherwise nobody could repair it, and the set is empty. */
+    public Set<PeerId> votersIfReplicated() {
+        try {
+            Members members = EnsembleFile.read(files).members();
+            return members == null || members.quorum().isReachedWhere(self::equals)
+                    ? Set.of()
+                    : members.quorum().voters();
+        } catch (IOException | EnsembleFile.Damaged unknown) {
+            return Set.of();
+        }
+    }
+
+    /** Answers repair requests on the store's thread. */
+    public Function<byte[], Mono<byte[]>> responder(StoreTasks store) {
+        RepairResponder responder = new RepairResponder(files, states, self, RepairResponder.PAGE_BYTES);
+        return request -> Mono.<byte[]>create(sink -> store.execute((inUse, ignored) -> {
+                    try {
+                        sink.success(responder.answer(inUse, request));
+                    } catch (IOException | MalformedBytesException refused) {
+                        sink.error(refused);
+                    }
+                }))
+                .timeout(STORE_TIMEOUT);
+    }
+}

@@ -1,0 +1,216 @@
+package io.fluxkeeper.server.loop;
+
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.binary.MalformedBytesException;
+import io.fluxkeeper.core.consensus.Membership;
+import io.fluxkeeper.core.journal.DamagedJournal;
+import io.fluxkeeper.core.repair.DirectoryRepair;
+import io.fluxkeeper.core.repair.RepairSource;
+import io.fluxkeeper.core.repair.Repaired;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.publisher.Mono;
+
+/**
+ * Decides when damage to the state file or the journal is repaired, and runs {@link DirectoryRepair}. Either way it ends in a restart
+ * within the process, because recovery is the one place that decides what a data directory is worth.
+ */
+public final class RepairThread implements PlainThread.Work {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RepairThread.class);
+
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+    /** A leader's snapshot is the simpler repair, so an election gets this many checks to end. */
+    private static final int LEADERLESS_CHECKS = 2;
+    /** The pause after a failed attempt doubles up to this many checks. A change of links ends it. */
+    private static final int PAUSE_CHECKS_MAX = 64;
+
+    /** The running peer. Any thread may call it. */
+    public interface Peer {
+
+        Membership membership();
+
+        boolean hasLeader();
+
+        boolean isServing();
+
+        /** Whether the scrubber has found the state file in use damaged. */
+        boolean isStateDamaged();
+
+        /** @param repaired installed between stop and start; null for nothing */
+        void restart(@Nullable Repaired repaired);
+    }
+
+    private final RepairDirectory directory;
+    private final Peer peer;
+    private final RepairSource own;
+    private final Supplier<SortedMap<PeerId, Function<byte[], Mono<byte[]>>>> links;
+    private final PlainThread thread;
+
+    private volatile boolean stopping;
+    private volatile @Nullable CompletableFuture<byte[]> pendingCall;
+
+    private boolean mayHaveDamagedJournal = true;
+    private int leaderlessChecks;
+    private Set<PeerId> lastTried = Set.of();
+    private int pause = 1;
+    private int checksToSkip;
+    private String lastWarning = "";
+
+    public RepairThread(
+            RepairDirectory directory,
+            Peer peer,
+            Function<byte[], Mono<byte[]>> responder,
+            Supplier<SortedMap<PeerId, Function<byte[], Mono<byte[]>>>> links,
+            PeerFailure failure) {
+        this.directory = directory;
+        this.peer = peer;
+        this.own = source(responder);
+        this.links = links;
+        this.thread = new PlainThread("fluxkeeper-repair", this, failure);
+    }
+
+    public void start() {
+        thread.start();
+    }
+
+    public CompletableFuture<Void> stop() {
+        stopping = true;
+        CompletableFuture<byte[]> call = pendingCall;
+        if (call != null) {
+            call.cancel(false);
+        }
+        thread.stop();
+        return thread.ended();
+    }
+
+    @Override
+    public long turn() {
+        try {
+            if (!stopping) {
+                check();
+            }
+        } catch (IOException | MalformedBytesException failed) {
+            if (!stopping) {
+                warnOnce("A repair attempt failed and will be repeated: " + failed.getMessage());
+            }
+        }
+        return CHECK_INTERVAL.toNanos();
+    }
+
+    private void check() throws IOException {
+        Membership membership = peer.membership();
+        leaderlessChecks = peer.hasLeader() ? 0 : leaderlessChecks + 1;
+        if (membership == Membership.FOUNDED && peer.isServing() && mayHaveDamagedJournal) {
+            new DamagedJournal(directory.files()).discard();
+            mayHaveDamagedJournal = false;
+        }
+        boolean stranded =
+                membership == Membership.LEARNER && mayHaveDamagedJournal && leaderlessChecks > LEADERLESS_CHECKS;
+        if (!stranded && !(membership == Membership.FOUNDED && peer.isStateDamaged())) {
+            return;
+        }
+        SortedMap<PeerId, Function<byte[], Mono<byte[]>>> linked = links.get();
+        if (linked.isEmpty() || !isDue(linked.keySet())) {
+            return;
+        }
+        List<RepairSource> others = linked.values().stream().map(this::source).toList();
+        if (stranded) {
+            repair(linked.keySet(), others);
+        } else {
+            restartIfCovered(linked.keySet(), others);
+        }
+    }
+
+    private boolean isDue(Set<PeerId> linked) {
+        if (!linked.equals(lastTried)) {
+            lastTried = linked;
+            pause = 1;
+        } else if (checksToSkip-- > 0) {
+            return false;
+        }
+        checksToSkip = pause;
+        pause = Math.min(PAUSE_CHECKS_MAX, 2 * pause);
+        return true;
+    }
+
+    private void repair(Set<PeerId> linked, List<RepairSource> others) throws IOException {
+        DirectoryRepair repair =
+                DirectoryRepair.of(directory.files(), directory.states(), directory.self(), directory.algorithm());
+        if (repair == null) {
+            return;
+        }
+        List<RepairSource> sources = new ArrayList<>(List.of(own));
+        sources.addAll(others);
+        Repaired repaired = repair.attempt(sources);
+        if (repaired == null) {
+            warnOnce("Cannot repair the state file and journal yet: some rows or entries are not intact at peers "
+                    + linked + " either. Start the other peers if any are down, and keep the damaged-* files");
+        } else if (peer.hasLeader()) {
+            directory.states().delete(repaired.stateFile());
+        } else {
+            LOG.warn(
+                    "peer {}: Repaired the state file and journal with copies from peers {}; restarting. Check this peer's disk",
+                    directory.self(),
+                    linked);
+            restart(repaired);
+        }
+    }
+
+    /** With a voter missing, the restart would cost the ensemble its quorum, while the tree in memory is still intact. */
+    private void restartIfCovered(Set<PeerId> linked, List<RepairSource> others) throws IOException {
+        Set<PeerId> voters = directory.votersIfReplicated();
+        if (voters.isEmpty()
+                || !voters.stream().allMatch(voter -> voter.equals(directory.self()) || linked.contains(voter))
+                || directory.states().names().isEmpty()) {
+            return;
+        }
+        if (DirectoryRepair.isDamageCovered(own, others)) {
+            LOG.warn("peer {}: Restarting to replace the damaged state file; check this peer's disk", directory.self());
+            restart(null);
+        } else {
+            warnOnce("The damaged rows of the state file are not intact at any other peer. Keep this peer running, and"
+                    + " save the tree, which is intact in memory, with `fluxkeeper export`");
+        }
+    }
+
+    private void restart(@Nullable Repaired repaired) {
+        stopping = true;
+        peer.restart(repaired);
+    }
+
+    private void warnOnce(String message) {
+        if (!message.equals(lastWarning)) {
+            lastWarning = message;
+            LOG.warn("peer {}: {}", directory.self(), message);
+        }
+    }
+
+    private RepairSource source(Function<byte[], Mono<byte[]>> responder) {
+        return new RepairSource(request -> {
+            CompletableFuture<byte[]> call = responder.apply(request).toFuture();
+            pendingCall = call;
+            if (stopping) {
+                call.cancel(false);
+            }
+            try {
+                return call.join();
+            } catch (CompletionException | CancellationException failed) {
+                Throwable cause = failed.getCause() == null ? failed : failed.getCause();
+                throw new IOException(cause.getMessage(), cause);
+            }
+        });
+    }
+}

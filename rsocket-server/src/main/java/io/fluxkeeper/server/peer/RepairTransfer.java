@@ -1,0 +1,87 @@
+package io.fluxkeeper.server.peer;
+
+import io.fluxkeeper.core.binary.BinaryReader;
+import io.fluxkeeper.core.binary.BinaryWriter;
+import io.fluxkeeper.core.binary.MalformedBytesException;
+import io.rsocket.Payload;
+import io.rsocket.RSocket;
+import io.rsocket.util.DefaultPayload;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** Carries the requests of {@code core.repair} as streams beside a link's lanes. A response may exceed a frame, so it goes in parts. */
+final class RepairTransfer {
+
+    private static final byte[] MARK = {'R'};
+    private static final int PARTS_IN_FLIGHT = 8;
+    /** Responses in memory at once, for all peers together. A peer that is refused repeats its attempt. */
+    private static final int RESPONSES_MAX = 4;
+
+    private static final Duration SILENCE_MAX = Duration.ofSeconds(30);
+    private static final Duration RESPONSE_TIME_MAX = Duration.ofMinutes(5);
+
+    private final Function<byte[], Mono<byte[]>> responder;
+    private final AtomicInteger responses = new AtomicInteger();
+
+    RepairTransfer(Function<byte[], Mono<byte[]>> responder) {
+        this.responder = responder;
+    }
+
+    static boolean isRequest(Payload payload) {
+        return payload.hasMetadata() && payload.getMetadata().equals(ByteBuffer.wrap(MARK));
+    }
+
+    Flux<Payload> respond(BinaryReader request) {
+        return Flux.using(
+                responses::incrementAndGet,
+                open -> open > RESPONSES_MAX
+                        ? Flux.<Payload>error(new TransferException("busy with the repair of other peers"))
+                        : responder
+                                .apply(request.readRaw(request.remaining()))
+                                .flatMapMany(RepairTransfer::parts)
+                                .timeout(RESPONSE_TIME_MAX),
+                open -> responses.decrementAndGet());
+    }
+
+    private static Flux<Payload> parts(byte[] response) {
+        int size = ChunkParts.PART_BYTES_MAX;
+        return Flux.range(0, (response.length + size - 1) / size)
+                .map(part -> DefaultPayload.create(
+                        Arrays.copyOfRange(response, part * size, Math.min(response.length, (part + 1) * size))));
+    }
+
+    static Mono<byte[]> request(PeerLink link, byte[] request) {
+        return Mono.<byte[]>create(sink -> link.onLoop(() -> {
+                    RSocket requester = link.requester();
+                    if (requester == null || link.isClosed()) {
+                        sink.error(new TransferException("the link is down"));
+                    } else {
+                        sink.onCancel(response(requester, request).subscribe(sink::success, sink::error));
+                    }
+                }))
+                .timeout(RESPONSE_TIME_MAX);
+    }
+
+    private static Mono<byte[]> response(RSocket requester, byte[] request) {
+        return requester
+                .requestStream(DefaultPayload.create(request, MARK))
+                .map(PeerLink::copyAndRelease)
+                .limitRate(PARTS_IN_FLIGHT)
+                .timeout(SILENCE_MAX)
+                .collect(BinaryWriter::new, RepairTransfer::append)
+                .map(BinaryWriter::toByteArray);
+    }
+
+    private static void append(BinaryWriter response, BinaryReader part) {
+        int length = part.remaining();
+        if (length > ChunkParts.CHUNK_BYTES_MAX - response.size()) {
+            throw new MalformedBytesException("a response is larger than " + ChunkParts.CHUNK_BYTES_MAX + " bytes");
+        }
+        response.writeRaw(part.readRaw(length), 0, length);
+    }
+}
