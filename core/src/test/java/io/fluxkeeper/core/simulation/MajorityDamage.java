@@ -95,6 +95,9 @@ final class MajorityDamage {
                                 && peer.applied().equals(simulation.model().last())
                                 && peer.transfers().checkpoint().equals(peer.applied())));
         quiet = false;
+        for (SimulatedPeer peer : simulation.peers()) {
+            peer.disk().trim(peer.applied()); // with the whole log, a repair needs no rows
+        }
     }
 
     private void damageDifferentRows() throws IOException {
