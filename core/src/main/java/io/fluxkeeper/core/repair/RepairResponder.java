@@ -64,14 +64,12 @@ public final class RepairResponder {
         };
     }
 
-    /** Other files that were set aside may be wrong rather than damaged, or of another history. */
+    /** Without a complete copy of the journal, a file that was set aside may be wrong rather than damaged. */
     private List<String> offeredStates(StateStore inUse) throws IOException {
         if (damagedState == null) {
-            damagedState = damaged.memory() == null
-                    ? ""
-                    : AcknowledgedLog.read(damaged, self).stateFile();
+            damagedState = AcknowledgedLog.read(damaged, self).stateFile();
         }
-        List<String> names = new ArrayList<>(states.setAside(damagedState));
+        List<String> names = new ArrayList<>(damaged.memory() == null ? List.of() : states.setAside(damagedState));
         names.add(inUse.fileName());
         return names;
     }

@@ -31,21 +31,23 @@ record DamagedHistory(String stateFile, List<Entry> entries, String losses) {
      * A peer whose journal has an unknown end saves nothing unless it is alone. It cannot be repaired exactly, and its partial state
      * could then win against the intact one of another peer.
      *
+     * @param givenUp the state file that this start has found damaged; empty if an earlier start did
      * @return null if nothing can be saved
      */
-    static @Nullable DamagedHistory salvage(FileSystemPort files, StateDirectory stores, PeerId self, boolean alone)
+    static @Nullable DamagedHistory salvage(
+            FileSystemPort files, StateDirectory stores, String givenUp, PeerId self, boolean alone)
             throws IOException {
         DamagedJournal copy = new DamagedJournal(files);
-        FileSystemPort journal = copy.isCurrent() ? copy : files;
-        AcknowledgedLog log = AcknowledgedLog.read(journal, self);
-        List<String> names = new ArrayList<>(stores.setAside(log.stateFile()));
-        if (stores.exists(log.stateFile())) {
-            names.add(log.stateFile());
+        if (givenUp.isEmpty() && copy.memory() == null) {
+            return null;
         }
+        FileSystemPort journal = givenUp.isEmpty() ? copy : files;
+        AcknowledgedLog log = AcknowledgedLog.read(journal, self);
+        List<String> names = givenUp.isEmpty() ? stores.setAside(log.stateFile()) : List.of(givenUp);
         if (names.isEmpty() || !alone && !log.isEndKnown()) {
             return null;
         }
-        try (StateSalvage damaged = stores.salvage(names.get(names.size() - 1))) {
+        try (StateSalvage damaged = stores.salvage(names.get(0))) {
             StateMeta meta = damaged.meta();
             if (meta == null || meta.applied().equals(Zxid.ZERO)) {
                 return null;

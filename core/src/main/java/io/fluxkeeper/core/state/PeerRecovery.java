@@ -11,7 +11,6 @@ import io.fluxkeeper.core.consensus.Entry;
 import io.fluxkeeper.core.consensus.Members;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.RecoveredLog;
-import io.fluxkeeper.core.journal.AcknowledgedLog;
 import io.fluxkeeper.core.journal.AlgorithmFile;
 import io.fluxkeeper.core.journal.DamagedJournal;
 import io.fluxkeeper.core.journal.DataDirectoryException;
@@ -37,6 +36,8 @@ import io.fluxkeeper.core.valuestore.ValueCheck;
 import io.fluxkeeper.core.valuestore.ValuedStores;
 import java.io.Closeable;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -267,11 +268,11 @@ public final class PeerRecovery {
         EnsembleMemory memory = begin(options);
         String listed = journal.stateFile();
         ValuedStores valued = new ValuedStores(stores, values);
-        StateStore opened = valued.with(salvageIfEmpty(chooseState(), options.self()));
+        StateStore opened = valued.with(salvageIfEmpty(chooseState(), listed, options.self()));
         store = opened;
         refuseDamagedRestore();
         boolean replaced = !opened.fileName().equals(listed);
-        String before = keepDamagedJournal(options.self(), listed, replaced);
+        keepDamagedJournal();
         if (journal.membership() == Membership.LEARNER) {
             valued.keepAllUntilInService();
         }
@@ -280,8 +281,8 @@ public final class PeerRecovery {
         try {
             if (acceptLoss) {
                 stores.keepAllBut(opened.fileName());
-            } else if (!opened.fileName().equals(before)) {
-                stores.keepDamaged(before);
+            } else {
+                stores.keepDamaged(givenUp(listed, opened));
             }
             stores.deleteAllBut(opened.fileName());
             DistrustedState.forget(files);
@@ -317,21 +318,29 @@ public final class PeerRecovery {
         }
     }
 
-    /**
-     * Copies the journal before this start cuts it short, so that the peer can be repaired from other peers' copies.
-     *
-     * @param listed the state file that the journal names; empty if that is lost
-     * @return the state file that was in use when the peer last had its vote
-     */
-    private String keepDamagedJournal(PeerId self, String listed, boolean replaced) throws IOException {
+    /** Copies the journal before this start cuts it short, so that the peer can be repaired from other peers' copies. */
+    private void keepDamagedJournal() throws IOException {
         DamagedJournal copy = new DamagedJournal(files);
         if (journal.membership() != Membership.LEARNER || !repairable) {
             copy.invalidate();
         } else if (journal.hasJustLostVote() && !copy.keep()) {
             journal.note("The disk has no room for a copy of the journal, so only a leader can repair this peer.");
         }
-        boolean isKnown = replaced && !listed.isEmpty() || copy.memory() == null;
-        return isKnown ? listed : AcknowledgedLog.read(copy, self).stateFile();
+    }
+
+    /**
+     * The state file that this start has given up; empty for none. A damaged journal may not name it, and an interrupted start may
+     * have left it behind.
+     *
+     * @param listed by the journal
+     */
+    private String givenUp(String listed, StateStore opened) throws IOException {
+        List<String> others = new ArrayList<>(stores.names());
+        others.remove(opened.fileName());
+        if (others.contains(listed)) {
+            return listed;
+        }
+        return others.isEmpty() || journal.membership() != Membership.LEARNER && !acceptLoss ? "" : others.get(0);
     }
 
     /** Only its description is read here. If its rows turn out damaged, the peer loses its vote then. */
@@ -385,12 +394,13 @@ public final class PeerRecovery {
     }
 
     /** With {@code --accept-loss}, the intact rows of a damaged state are better than an empty tree. */
-    private StateStore salvageIfEmpty(StateStore chosen, PeerId self) throws IOException {
+    private StateStore salvageIfEmpty(StateStore chosen, String listed, PeerId self) throws IOException {
         store = chosen;
         if (!acceptLoss || !repairable || !journal.last().equals(Zxid.ZERO)) {
             return chosen;
         }
-        DamagedHistory saved = DamagedHistory.salvage(files, stores, self, journal.isAlone());
+        DamagedHistory saved =
+                DamagedHistory.salvage(files, stores, emptied ? givenUp(listed, chosen) : "", self, journal.isAlone());
         if (saved == null) {
             if (emptied) {
                 journal.note(

@@ -133,9 +133,7 @@ public final class MvStateStores implements StateDirectory {
 
     @Override
     public List<String> setAside(String fileName) throws IOException {
-        return StateFileNames.setAside(fileName).stream()
-                .filter(files.list()::contains)
-                .toList();
+        return StateFileNames.setAside(fileName, files.list());
     }
 
     @Override

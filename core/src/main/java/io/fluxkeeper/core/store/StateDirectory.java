@@ -29,7 +29,7 @@ public interface StateDirectory extends StateStores {
     /** Deletes every state file but this one, with all that interrupted transfers left. No other may be open. */
     void deleteAllBut(String fileName) throws IOException;
 
-    /** The names that a state file has been given by {@link #keepDamaged} or {@link #keepAllBut}. */
+    /** The file of {@link #keepDamaged}, whatever it was called, and the one that {@link #keepAllBut} has made of this file. */
     List<String> setAside(String fileName) throws IOException;
 
     /** Opens a file that is not in use, however damaged it is. */

@@ -1,6 +1,7 @@
 package io.fluxkeeper.core.store;
 
 import io.fluxkeeper.core.Zxid;
+import java.util.Collection;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -43,8 +44,10 @@ final class StateFileNames {
         return name.startsWith(DAMAGED_PREFIX) && name.endsWith(SUFFIX);
     }
 
-    static List<String> setAside(String name) {
-        return List.of(DAMAGED_PREFIX + name, KEPT_PREFIX + name);
+    static List<String> setAside(String name, Collection<String> all) {
+        return all.stream()
+                .filter(each -> isDamaged(each) || each.equals(KEPT_PREFIX + name))
+                .toList();
     }
 
     static boolean isOurs(String name) {

@@ -223,9 +223,7 @@ public final class VersionedStateFiles implements StateDirectory {
 
     @Override
     public List<String> setAside(String fileName) {
-        return StateFileNames.setAside(fileName).stream()
-                .filter(files::containsKey)
-                .toList();
+        return StateFileNames.setAside(fileName, files.keySet());
     }
 
     @Override
