@@ -3,7 +3,6 @@ package io.fluxkeeper.core.journal;
 import io.fluxkeeper.core.consensus.EnsembleMemory;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class DamagedJournal implements FileSystemPort {
 
     private static final String PREFIX = "damaged-";
-    private static final int COPY_BYTES = 256 << 10;
+
     /** The copy must leave room for the journal to go on. */
     private static final int FREE_BYTES_PER_COPIED_BYTE = 2;
 
@@ -55,14 +54,9 @@ public final class DamagedJournal implements FileSystemPort {
     }
 
     private void copy(String name) throws IOException {
-        try (OpenFile from = files.open(name);
-                OpenFile to = files.create(PREFIX + name)) {
-            for (long at = 0; at < from.size(); at += COPY_BYTES) {
-                to.write(at, ByteBuffer.wrap(from.read(at, COPY_BYTES)));
-            }
-            to.force();
+        try (OpenFile from = files.open(name)) {
+            FileCopy.write(from, this, name);
         }
-        files.syncDirectory();
     }
 
     /** What the peer remembered of its ensemble when it lost its vote; null unless there is a complete copy. */

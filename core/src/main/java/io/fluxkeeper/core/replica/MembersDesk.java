@@ -54,6 +54,9 @@ final class MembersDesk implements Desk {
     private @Nullable MemberList learned;
 
     private @Nullable Known told;
+    /** Whether addresses have changed since {@link #told}. */
+    private boolean linksOutdated;
+
     private @Nullable String warning;
 
     MembersDesk(ReplicaContext context, Consumer<ReplicaEffect> effects) {
@@ -105,9 +108,7 @@ final class MembersDesk implements Desk {
 
     private void addressesChanged() {
         learned = addresses.announcedListAfter(read);
-        if (told != null) {
-            told = Known.OUTDATED;
-        }
+        linksOutdated = true;
         updateWarning();
     }
 
@@ -167,8 +168,9 @@ final class MembersDesk implements Desk {
                 !serves
                         && (context.tick - context.notServingSinceTick) / context.ticksOf(ADDRESS_TURN_MILLIS) % 2
                                 == 1);
-        if (!now.isThatOf(told)) {
+        if (linksOutdated || !now.isThatOf(told)) {
             told = now;
+            linksOutdated = false;
             effects.accept(new ReplicaEffect.PeersWanted(links(now)));
         }
     }
@@ -196,9 +198,6 @@ final class MembersDesk implements Desk {
             boolean serves,
             @Nullable PeerId followed,
             boolean fallback) {
-        /** Equals no real one, since a peer that serves uses no fallback. */
-        static final Known OUTDATED = new Known(null, null, true, null, true);
-
         /** Compares what is there, not what it says: this is asked all the time. */
         @SuppressWarnings("ReferenceEquality")
         boolean isThatOf(@Nullable Known other) {

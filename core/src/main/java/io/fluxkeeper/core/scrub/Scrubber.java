@@ -126,8 +126,8 @@ public final class Scrubber {
             if (!stateDamaged) {
                 findings.accept("The state file " + store.fileName() + " is damaged ("
                         + (damage == null ? "" : damage.getMessage())
-                        + "). This peer restarts and repairs it once all voters are connected. A single peer cannot: keep it"
-                        + " running, and save the tree, which is intact in memory, with `fluxkeeper export`");
+                        + "). A peer of an ensemble restarts to repair it. Keep a single peer running, and save the tree,"
+                        + " which is intact in memory, with `fluxkeeper export`");
             }
             stateDamaged = true;
         }

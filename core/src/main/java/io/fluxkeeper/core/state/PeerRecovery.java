@@ -5,14 +5,12 @@ import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.UnknownFormatException;
 import io.fluxkeeper.core.consensus.Algorithm;
-import io.fluxkeeper.core.consensus.ChainHash;
 import io.fluxkeeper.core.consensus.EnsembleMemory;
 import io.fluxkeeper.core.consensus.Entry;
 import io.fluxkeeper.core.consensus.Members;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.RecoveredLog;
 import io.fluxkeeper.core.journal.AlgorithmFile;
-import io.fluxkeeper.core.journal.DamagedJournal;
 import io.fluxkeeper.core.journal.DataDirectoryException;
 import io.fluxkeeper.core.journal.DistrustedState;
 import io.fluxkeeper.core.journal.EnsembleFile;
@@ -25,19 +23,13 @@ import io.fluxkeeper.core.journal.ValueFiles;
 import io.fluxkeeper.core.memory.MemoryBudgets;
 import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.store.DamagedStateException;
-import io.fluxkeeper.core.store.OtherVersionException;
 import io.fluxkeeper.core.store.StateDelta;
 import io.fluxkeeper.core.store.StateDirectory;
-import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.core.store.StateStores;
-import io.fluxkeeper.core.valuestore.NamedValues;
-import io.fluxkeeper.core.valuestore.ValueCheck;
 import io.fluxkeeper.core.valuestore.ValuedStores;
 import java.io.Closeable;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -58,20 +50,8 @@ public final class PeerRecovery {
     private final StateDirectory stores;
     private final JournalRecovery journal;
     private final ValueFiles values;
-    private @Nullable StateStore store;
-    private final EnsembleSettings founding;
     private final boolean acceptLoss;
-
-    private final Algorithm consensus;
-    private final int knows;
-    private StateMachine state;
-
-    /** Of the rows that were read last. */
-    private NamedValues named = new NamedValues();
-    /** False once something is wrong that copies of rows and entries cannot put right. */
-    private boolean repairable = true;
-    /** Whether this start has given up the history. */
-    private boolean emptied;
+    private final StateSelection selection;
 
     /**
      * What a peer is told once about its data directory.
@@ -157,12 +137,8 @@ public final class PeerRecovery {
         this.values = ValueFiles.open(files, options.journal());
         this.stores = stores;
         this.journal = journal;
-        this.founding = options.founding();
         this.acceptLoss = acceptLoss;
-
-        this.consensus = options.consensus();
-        this.knows = options.knows();
-        this.state = emptyStateMachine();
+        this.selection = new StateSelection(files, stores, journal, values, acceptLoss, options);
     }
 
     /**
@@ -193,7 +169,7 @@ public final class PeerRecovery {
         } catch (IOException | RuntimeException failure) {
             try (lock;
                     ValueFiles read = recovery == null ? null : recovery.values;
-                    StateStore opened = recovery == null ? null : recovery.store) {
+                    Closeable opened = recovery == null ? null : recovery.selection::closeStore) {
                 throw failure;
             }
         }
@@ -250,7 +226,7 @@ public final class PeerRecovery {
         try {
             return EnsembleFile.read(files);
         } catch (EnsembleFile.Damaged damaged) {
-            repairable = false;
+            selection.ruleOutRepair();
             journal.loseVote(String.valueOf(damaged.getMessage()));
             return EnsembleMemory.NONE;
         }
@@ -266,13 +242,12 @@ public final class PeerRecovery {
 
     private Recovered finish(Options options, Closeable lock) throws IOException {
         EnsembleMemory memory = begin(options);
-        String listed = journal.stateFile();
+
         ValuedStores valued = new ValuedStores(stores, values);
-        StateStore opened = valued.with(salvageIfEmpty(chooseState(), listed, options.self()));
-        store = opened;
+        StateStore opened = valued.with(selection.select());
+        StateMachine state = selection.state();
         refuseDamagedRestore();
-        boolean replaced = !opened.fileName().equals(listed);
-        keepDamagedJournal();
+        selection.keepDamagedJournal();
         if (journal.membership() == Membership.LEARNER) {
             valued.keepAllUntilInService();
         }
@@ -282,14 +257,14 @@ public final class PeerRecovery {
             if (acceptLoss) {
                 stores.keepAllBut(opened.fileName());
             } else {
-                stores.keepDamaged(givenUp(listed, opened));
+                stores.keepDamaged(selection.givenUp(opened));
             }
             stores.deleteAllBut(opened.fileName());
             DistrustedState.forget(files);
             Zxid committed = Zxid.max(journal.committed(), opened.meta().applied());
             Zxid applied = execute(opened, committed);
             if (!acceptLoss && journal.membership() == Membership.FOUNDED) {
-                forgetDamaged(opened, replaced);
+                forgetDamaged(opened, selection.replacesListed(opened));
             }
             RecoveredLog log = new RecoveredLog(
                     journal.membership(),
@@ -318,31 +293,6 @@ public final class PeerRecovery {
         }
     }
 
-    /** Copies the journal before this start cuts it short, so that the peer can be repaired from other peers' copies. */
-    private void keepDamagedJournal() throws IOException {
-        DamagedJournal copy = new DamagedJournal(files);
-        if (journal.membership() != Membership.LEARNER || !repairable) {
-            copy.invalidate();
-        } else if (journal.hasJustLostVote() && !copy.keep()) {
-            journal.note("The disk has no room for a copy of the journal, so only a leader can repair this peer.");
-        }
-    }
-
-    /**
-     * The state file that this start has given up; empty for none. A damaged journal may not name it, and an interrupted start may
-     * have left it behind.
-     *
-     * @param listed by the journal
-     */
-    private String givenUp(String listed, StateStore opened) throws IOException {
-        List<String> others = new ArrayList<>(stores.names());
-        others.remove(opened.fileName());
-        if (others.contains(listed)) {
-            return listed;
-        }
-        return others.isEmpty() || journal.membership() != Membership.LEARNER && !acceptLoss ? "" : others.get(0);
-    }
-
     /** Only its description is read here. If its rows turn out damaged, the peer loses its vote then. */
     private static JournalRecovery.@Nullable Checkpoint checkpointAt(Zxid applied, StateDirectory stores)
             throws IOException {
@@ -366,224 +316,9 @@ public final class PeerRecovery {
         stores.deleteDamaged();
     }
 
-    /** The state file that the journal names, if it is sound and fits; else an empty one, and what follows from it. */
-    private StateStore chooseState() throws IOException {
-        if (journal.isNew()) {
-            journal.useStateFile(emptyState());
-            return stores.open(journal.stateFile());
-        }
-        if (DistrustedState.isNoted(files)) {
-            repairable = false;
-            return beginAgain("The state was found to differ from what a quorum has");
-        }
-        String file = journal.stateFile();
-        if (file.isEmpty()) {
-            return beginAgain("The journal's beginning is lost, and with it which state file counts", true);
-        }
-        if (!stores.exists(file)) {
-            journal.refuseMissingStateFile();
-            return rebuild("The state file " + file + " is missing");
-        }
-        try {
-            StateStore opened = stores.open(file);
-            store = opened;
-            return load(opened);
-        } catch (DamagedStateException damaged) {
-            return rebuild("The state file " + file + " is damaged (" + damaged.getMessage() + ")");
-        }
-    }
-
-    /** With {@code --accept-loss}, the intact rows of a damaged state are better than an empty tree. */
-    private StateStore salvageIfEmpty(StateStore chosen, String listed, PeerId self) throws IOException {
-        store = chosen;
-        if (!acceptLoss || !repairable || !journal.last().equals(Zxid.ZERO)) {
-            return chosen;
-        }
-        DamagedHistory saved =
-                DamagedHistory.salvage(files, stores, emptied ? givenUp(listed, chosen) : "", self, journal.isAlone());
-        if (saved == null) {
-            if (emptied) {
-                journal.note(
-                        "No state is sound: history begins with an empty tree, and state files are kept as kept-*.");
-            }
-            return chosen;
-        }
-        closeStore();
-
-        StateStore opened = stores.open(saved.stateFile());
-        store = opened;
-        state = read(opened);
-        checkValues();
-        StateMeta meta = opened.meta();
-        for (Entry entry : saved.entries()) {
-            Entry rechained = Entry.after(meta.applied(), meta.chain(), entry.zxid(), entry.payload());
-            state.apply(entry.zxid(), entry.payload());
-            meta = new StateMeta(entry.zxid(), rechained.chain(), state.digest());
-            fold(opened, rechained);
-        }
-        opened.commit();
-        journal.restartAt(opened.fileName(), meta.applied(), meta.chain());
-        journal.note("History continues at " + meta.applied() + " with the intact rows of the damaged state. Lost: "
-                + saved.losses() + ".");
-        return opened;
-    }
-
-    private StateStore load(StateStore opened) throws IOException {
-        StateMeta meta = opened.meta();
-        state = read(opened);
-        checkValues();
-        if (meta.applied().isAfter(journal.last()) && !journal.decide(meta.applied(), meta.chain())) {
-            repairable &= journal.damageFound() != null;
-            journal.loseVote("The journal ends at " + journal.last() + ", before the state at " + meta.applied());
-            journal.restartAt(opened.fileName(), meta.applied(), meta.chain());
-            return opened;
-        }
-        journal.reachBack(meta.applied(), meta.chain());
-        if (journal.base().isAfter(meta.applied())) {
-            return beginAgain(
-                    "The journal begins at " + journal.base() + ", after the state at " + meta.applied(), true);
-        }
-        Long chain = chainAt(meta.applied());
-        if (chain == null || chain != meta.chain()) {
-            repairable &= journal.damageFound() != null;
-            return beginAgain("Journal and state file are not of one history at " + meta.applied());
-        }
-        return opened;
-    }
-
-    /**
-     * @throws DamagedStateException if a CRC or the digest says so
-     * @throws DataDirectoryException if it is sound, and of a version that this program cannot read
-     */
-    private StateMachine read(StateStore opened) throws IOException {
-        named = new NamedValues();
-        if (opened.meta().applied().equals(Zxid.ZERO)) {
-            return emptyStateMachine();
-        }
-        StateMachine.Loader loader = StateMachine.loader(founding, knows);
-        opened.load((table, key, row) -> {
-            loader.accept(table, key, row);
-            named.accept(table, key, row);
-        });
-        try {
-            return loader.finish(opened.meta());
-        } catch (OtherVersionException newer) {
-            throw new DataDirectoryException("The state file " + opened.fileName() + " in " + files.location() + " "
-                    + newer.getMessage() + ": start a newer version.");
-        }
-    }
-
-    /** Checks the values of the state that was just read. Unreadable ones cost neither the state nor the vote. */
-    private void checkValues() throws IOException {
-        ValueCheck check = ValueCheck.of(values, named, state.tree());
-        if (check.isPassed()) {
-            return;
-        }
-        if (journal.isAlone()) {
-            journal.loseVote(check.inWords()); // refuses to start unless the loss is accepted
-        } else {
-            journal.note(check.inWords() + ": fetching them from the other peers.");
-        }
-        if (journal.isAlone() && acceptLoss) {
-            check.giveUp();
-        } else {
-            check.requestRepair();
-        }
-    }
-
-    /** Null when the journal has no such place. */
-    private @Nullable Long chainAt(Zxid zxid) {
-        if (zxid.equals(journal.base())) {
-            return journal.baseChain();
-        }
-        return journal.entries().stream()
-                .filter(entry -> entry.zxid().equals(zxid))
-                .map(Entry::chain)
-                .findFirst()
-                .orElse(null);
-    }
-
-    /** From the journal, if it goes back to the beginning; else from the other peers. */
-    private StateStore rebuild(String why) throws IOException {
-        if (!journal.base().equals(Zxid.ZERO)) {
-            return beginAgain(why);
-        }
-        closeStore();
-        state = emptyStateMachine();
-        journal.rebuildState(emptyState(), why);
-        return stores.open(journal.stateFile());
-    }
-
-    private StateStore beginAgain(String why) throws IOException {
-        return beginAgain(why, false);
-    }
-
-    /**
-     * Gives up the journal's entries. History begins at the newest intact state, if only the journal is at fault or loss is accepted:
-     * perhaps nobody else has that much. Otherwise it begins with nothing.
-     */
-    private StateStore beginAgain(String why, boolean journalAtFault) throws IOException {
-        closeStore();
-        journal.loseVote(why);
-        String left = acceptLoss || journalAtFault ? newestSoundState() : null;
-        if (left != null) {
-            StateStore opened = stores.open(left);
-            store = opened;
-            state = read(opened);
-            checkValues();
-            StateMeta meta = opened.meta();
-            journal.restartAt(left, meta.applied(), meta.chain());
-            journal.note("History goes on from the state in " + left + ", at " + meta.applied() + ".");
-            return opened;
-        }
-        emptied = true;
-        state = emptyStateMachine();
-        String file = emptyState();
-        journal.restartAt(file, Zxid.ZERO, ChainHash.EMPTY);
-        return stores.open(file);
-    }
-
-    /** Null when there is none that holds anything. */
-    private @Nullable String newestSoundState() throws IOException {
-        String newest = null;
-        Zxid applied = Zxid.ZERO;
-        for (String name : stores.names()) {
-            try (StateStore candidate = stores.open(name)) {
-                if (candidate.meta().applied().isAfter(applied) && (acceptLoss || fitsEpochs(candidate.meta()))) {
-                    state = read(candidate);
-                    newest = name;
-                    applied = candidate.meta().applied();
-                }
-            } catch (DamagedStateException unusable) {
-                // It is kept, under another name.
-            }
-        }
-        return newest;
-    }
-
-    /** Under Zab, a snapshot that was received and never installed may be of an epoch that this peer has not joined. */
-    private boolean fitsEpochs(StateMeta meta) {
-        return journal.ensembleId() != 0
-                && (consensus != Algorithm.ZAB || meta.applied().epoch() <= journal.currentEpoch());
-    }
-
-    private void closeStore() throws IOException {
-        if (store != null) {
-            store.close();
-            store = null;
-        }
-    }
-
-    private StateMachine emptyStateMachine() {
-        return new StateMachine(founding, Zxid.ZERO, knows);
-    }
-
-    private String emptyState() throws IOException {
-        return stores.receive().finish(new StateMeta(Zxid.ZERO, ChainHash.EMPTY, 0));
-    }
-
     /** Executes what is known committed, and folds it; gives the last transaction executed. */
     private Zxid execute(StateStore into, Zxid committed) throws IOException {
+        StateMachine state = selection.state();
         Zxid applied = into.meta().applied();
         Entry last = null;
         for (Entry entry : journal.entries()) {
@@ -605,6 +340,7 @@ public final class PeerRecovery {
     }
 
     private void fold(StateStore into, Entry last) throws IOException {
+        StateMachine state = selection.state();
         into.fold(new StateDelta(last.zxid(), last.chain(), state.digest(), state.takeChanges()));
     }
 }

@@ -8,6 +8,7 @@ import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.binary.MalformedBytesException;
 import io.fluxkeeper.core.journal.DataDirectoryException;
+import io.fluxkeeper.core.journal.FileCopy;
 import io.fluxkeeper.core.journal.FileSystemPort;
 import java.io.Closeable;
 import java.io.File;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.EnumMap;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import org.h2.mvstore.DataUtils;
 import org.h2.mvstore.MVMap;
@@ -273,7 +275,7 @@ final class MvStateStore implements StateStore {
     @Override
     public Pin pinOnDisk() throws IOException {
         if (!files.list().contains(fileName)) {
-            throw new DamagedStateException(fileName + " has been deleted");
+            throw new DamagedStateException(fileName + " has been deleted; an orderly stop writes it again");
         }
         Pin held = pin();
         MvStateStore second = start(files, fileName, peer, held::close, file.readOnly());
@@ -290,6 +292,14 @@ final class MvStateStore implements StateStore {
         } catch (IOException | RuntimeException unreadable) {
             second.close();
             throw readError(fileName, unreadable);
+        }
+    }
+
+    @Override
+    public void recreateIfDeleted() throws IOException {
+        List<String> names = files.list();
+        if (!names.isEmpty() && !names.contains(fileName)) { // an empty directory was emptied on purpose
+            FileCopy.write(file.readOnly(), files, fileName);
         }
     }
 

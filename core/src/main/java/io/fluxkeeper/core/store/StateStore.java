@@ -66,6 +66,12 @@ public interface StateStore extends AutoCloseable {
     /** Reads the last durable version from the file, around any damage. It must be closed before the next commit. */
     StateSalvage salvage();
 
+    /**
+     * If the file has been deleted, writes it again from the descriptor that is still open. Call it last: later commits would not
+     * reach the new file.
+     */
+    default void recreateIfDeleted() throws IOException {}
+
     /** Name of the state file in the data directory. */
     String fileName();
 

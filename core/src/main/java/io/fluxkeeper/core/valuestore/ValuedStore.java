@@ -90,6 +90,11 @@ final class ValuedStore implements StateStore {
     }
 
     @Override
+    public void recreateIfDeleted() throws IOException {
+        rows.recreateIfDeleted();
+    }
+
+    @Override
     public StateSalvage salvage() {
         return rows.salvage();
     }

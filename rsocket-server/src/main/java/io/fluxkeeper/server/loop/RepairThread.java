@@ -122,6 +122,11 @@ public final class RepairThread implements PlainThread.Work {
         if (!stranded && !(membership == Membership.FOUNDED && peer.isStateDamaged())) {
             return;
         }
+        if (!stranded && directory.states().names().isEmpty()) {
+            LOG.warn("peer {}: Restarting to write the deleted state file again", directory.self());
+            restart(null);
+            return;
+        }
         SortedMap<PeerId, Function<byte[], Mono<byte[]>>> linked = links.get();
         if (linked.isEmpty() || !isDue(linked.keySet())) {
             return;
@@ -173,8 +178,7 @@ public final class RepairThread implements PlainThread.Work {
     private void restartIfCovered(Set<PeerId> linked, List<RepairSource> others) throws IOException {
         Set<PeerId> voters = directory.votersIfReplicated();
         if (voters.isEmpty()
-                || !voters.stream().allMatch(voter -> voter.equals(directory.self()) || linked.contains(voter))
-                || directory.states().names().isEmpty()) {
+                || !voters.stream().allMatch(voter -> voter.equals(directory.self()) || linked.contains(voter))) {
             return;
         }
         if (DirectoryRepair.isDamageCovered(own, others)) {

@@ -277,10 +277,14 @@ public final class StoreThread implements StoreTasks, PlainThread.Work {
 
     @Override
     public void end() throws IOException {
-        if (uncommitted && !failed && !killed) {
-            commit();
+        try (StateStore closing = store) {
+            if (!failed && !killed) {
+                if (uncommitted) {
+                    commit();
+                }
+                closing.recreateIfDeleted();
+            }
         }
-        store.close();
     }
 
     private sealed interface Work {}

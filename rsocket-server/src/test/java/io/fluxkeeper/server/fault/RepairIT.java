@@ -17,6 +17,7 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -160,6 +161,21 @@ class RepairIT {
                 await().untilAsserted(() -> assertThat(peer.output()).contains("Restarting to"));
             }
             assertHealed(ensemble);
+        }
+    }
+
+    @Test
+    void stateFilesThatAreDeletedAtAllRunningPeersAreWrittenAgain() throws IOException {
+        try (ProcessEnsemble ensemble = withRows("zab", "scrub.interval: 200ms")) {
+            for (ServerProcess peer : ensemble.peers) {
+                Files.delete(filesOf(peer, "state-").get(0));
+            }
+
+            for (ServerProcess peer : ensemble.peers) {
+                await().until(() -> !filesOf(peer, "state-").isEmpty());
+            }
+            assertHealed(ensemble);
+            assertThat(ensemble.peers).noneMatch(peer -> peer.output().contains("without a vote"));
         }
     }
 

@@ -13,7 +13,7 @@ final class RepairMutants {
                     Mutant.of(
                             "repair: a start discards the damaged journal",
                             HEALS,
-                            "state/PeerRecovery",
+                            "state/StateSelection",
                             "journal.hasJustLostVote() && !copy.keep()",
                             "false"),
                     Mutant.of(
