@@ -54,7 +54,11 @@ public final class AcknowledgedLog {
         SegmentStart start = body == null ? null : body.start();
         long previous = start == null ? header.number() - 1 : start.previousNumber();
         boolean extendsState = header.number() > covered;
-        if (extendsState && (body == null || previous != covered)) {
+        // The segments after a sidecar that was not fsynced may have been trimmed. The first one left repeats the whole
+        // state.
+        boolean follows = previous == covered || start != null && lastIntact == 0 && !lostBatches;
+        if (extendsState && (body == null || !follows)) {
+            lostBatches |= lastIntact == 0;
             return; // a torn tail, unless a later header calls it fsynced
         }
         if (body == null || previous != lastIntact && lastIntact != 0 || start == null && lastIntact == 0) {
