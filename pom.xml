@@ -94,8 +94,8 @@
     <!-- Without tests there are no integration tests either; -DskipITs leaves out these alone. -->
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
-    <!-- Tests with this tag would take verify beyond 15 minutes. .ci/run and the long runs include them: -DexcludedGroups= -->
-    <excludedGroups>slow</excludedGroups>
+    <!-- .ci/run adds the slow tests, and .ci/long has the long ones. -->
+    <excludedGroups>slow,long</excludedGroups>
     <!-- JVMs that run tests side by side. A module with several leaves out BlockHound's listener: see FindBlocking. -->
     <test.forks>1</test.forks>
     <test.unitForks>${test.forks}</test.unitForks>

@@ -34,7 +34,6 @@ import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -153,7 +152,7 @@ class LargeValuesIT {
 
     /** Most writes go to a few znodes, so that each segment keeps some values and loses most: those are moved. */
     @Test
-    @EnabledIfSystemProperty(named = "values.kills", matches = "\\d+")
+    @Tag("long")
     void everyReadIsTheNewestValueWhileValuesMoveAndPeersAreKilled() throws IOException {
         int[] versions = new int[100 * WRITERS];
         try (ProcessEnsemble ensemble =
@@ -165,7 +164,7 @@ class LargeValuesIT {
                     .map(peer -> connect(peer.clientAddress))
                     .toList();
             Set<Path> moved = new HashSet<>();
-            for (int round = 0; round < Integer.getInteger("values.kills"); round++) {
+            for (int round = 0; round < Integer.getInteger("values.kills", 6); round++) {
                 long seed = (long) round * WRITERS;
                 AtomicInteger done = new AtomicInteger();
                 CompletableFuture<Void> load = Flux.range(0, WRITERS)
