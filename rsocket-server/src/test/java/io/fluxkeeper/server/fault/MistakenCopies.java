@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Operators who start a data directory that is a copy of another one, or older than its peer. What a service owes them is
- * in {@link OwedWrites}. A long run with a command of its own, in {@code core/docs/testing.md}.
+ * in {@link OwedWrites}. Run by {@code .ci/long}.
  */
 @Timeout(600)
 class MistakenCopies {

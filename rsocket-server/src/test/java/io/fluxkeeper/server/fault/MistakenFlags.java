@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Operators who forget a flag, leave one behind, or start peers with the wrong line. What a service owes them is in
- * {@link OwedWrites}. A long run with a command of its own, in {@code core/docs/testing.md}.
+ * {@link OwedWrites}. Run by {@code .ci/long}.
  */
 @Timeout(600)
 class MistakenFlags {

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * A single peer is set back to a copy and written to, and a program goes on with its watch where it was. It must be told
- * that what it has seen is void. A long run with a command of its own, in {@code core/docs/testing.md}.
+ * that what it has seen is void. Run by {@code .ci/long}.
  */
 @Timeout(300)
 class MistakenWatches {
@@ -37,13 +37,15 @@ class MistakenWatches {
     @TempDir
     private Path directory;
 
-    /** Under Multi-Paxos zxids continue, so that nothing but the history in a position tells of another one. */
+    /**
+     * A position without a history number is refused only while the service has not reached it. Under Zab that is chance, because a
+     * single peer skips a random number of epochs at each start.
+     */
     private static Stream<Arguments> cases() {
         return Machines.algorithms()
-                .flatMap(consensus -> Stream.of(true, false)
-                        .filter(history -> history || consensus.equals("zab"))
-                        .flatMap(history -> Stream.of(LOST / 2, 2 * LOST)
-                                .map(writesSince -> Arguments.of(consensus, history, writesSince))));
+                .flatMap(consensus -> Stream.concat(
+                        Stream.of(Arguments.of(consensus, true, LOST / 2), Arguments.of(consensus, true, 2 * LOST)),
+                        consensus.equals("zab") ? Stream.empty() : Stream.of(Arguments.of(consensus, false, 0))));
     }
 
     @ParameterizedTest(name = "{0}, its position says which history: {1}, {2} writes since")

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The ways in which the manual changes a running service, by its own {@link ManualCommands}. Nothing that was acknowledged
- * is lost, and every peer that should serve does. A long run with a command of its own, in {@code core/docs/testing.md}.
+ * is lost, and every peer that should serve does. Run by {@code .ci/long}.
  */
 @Timeout(600)
 class OperatorWays {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * has on disk, in words, and changes nothing of it. Each time one of the three has lost its disk, and takes the state from
  * a leader of the other version.
  *
- * <p>A long run with a command of its own, in {@code core/docs/testing.md}; {@code -Dupgrade.released} names the released
+ * <p>Run by {@code .ci/long}; {@code -Dupgrade.released} names the released
  * server's jar. It prints how long writes stood still at each change, and before at deaths of the leader.
  */
 class RollingUpgrade {
