@@ -17,6 +17,7 @@ import io.fluxkeeper.core.consensus.zab.ZabLimits;
 import io.fluxkeeper.core.consensus.zab.ZabTiming;
 import io.fluxkeeper.core.journal.DataDirectoryException;
 import io.fluxkeeper.core.journal.DiskFiles;
+import io.fluxkeeper.core.journal.FileSystemPort;
 import io.fluxkeeper.core.journal.JournalApart;
 import io.fluxkeeper.core.journal.JournalSettings;
 import io.fluxkeeper.core.memory.MemoryBudgets;
@@ -244,13 +245,16 @@ final class PeerAssembly implements PeerParts {
                     JournalSettings.DEFAULT,
                     SemanticsVersion.known(),
                     new SecureRandom().nextInt());
-            RepairDirectory opened = new RepairDirectory(
-                    JournalApart.of(files, config.journalDirectory(), PeerAssembly::inBackground),
-                    new MvStateStores(files, config.id()),
+            FileSystemPort all = JournalApart.of(files, config.journalDirectory(), PeerAssembly::inBackground);
+            MvStateStores states = new MvStateStores(files, config.id());
+            PeerRecovery.Recovered recovered = PeerRecovery.start(all, states, options);
+            directory = new RepairDirectory(
+                    all,
+                    states,
                     config.id(),
-                    config.consensus());
-            directory = opened;
-            return PeerRecovery.start(opened.files(), opened.states(), options);
+                    config.consensus(),
+                    recovered.log().acceptsLoss());
+            return recovered;
         } catch (DataDirectoryException refused) {
             throw new StartException(String.valueOf(refused.getMessage()), refused);
         } catch (FileSystemException refused) {

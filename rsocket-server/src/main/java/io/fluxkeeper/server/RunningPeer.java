@@ -577,6 +577,11 @@ final class RunningPeer implements ReplicaListener {
         }
 
         @Override
+        public Zxid applied() {
+            return status.applied();
+        }
+
+        @Override
         public boolean hasLeader() {
             return status.leader() != null;
         }

@@ -29,8 +29,8 @@ final class VerifyCommand extends StoppedPeerTool {
                 out.println(result.part() + ": " + (result.intact() ? "ok" : "DAMAGED") + ": " + result.detail()));
         if (!results.stream().allMatch(DirectoryCheck.Result::intact)) {
             throw new IOException("The data of peer " + peer
-                    + " is damaged. Start the peer while the others run, and it repairs itself;"
-                    + " a peer without others says at its start what can be saved");
+                    + " is damaged. Start the peer while the others run: it repairs itself, or says what to do."
+                    + " A peer without others says at its start what can be saved");
         }
     }
 }

@@ -139,7 +139,7 @@ public final class Founding {
         }
         return "no leader can be elected: that takes the votes of " + quorum.size()
                 + " peers, and these have none before a leader has confirmed them: " + inWords(learners)
-                + ". Wait for the others. If they are lost, start one of the peers that are here once with --accept-loss: whoever"
+                + ". Wait for the others. Damaged peers try to repair each other first; see their logs. If the data is lost, start one of the peers that are here once with --accept-loss: whoever"
                 + " of them has most then goes on" + whoHasMost.get();
     }
 

@@ -62,22 +62,23 @@ public final class EnsembleFile {
         }
     }
 
-    /** Whether the peer has served since its operator first accepted a loss; nobody knows when the file is damaged. */
-    public static boolean saysLossWasAccepted(FileSystemPort files) throws IOException {
+    /** Nothing, also when the file is damaged. */
+    public static EnsembleMemory readIfIntact(FileSystemPort files) throws IOException {
         try {
-            return read(files).lossAccepted();
+            return read(files);
         } catch (Damaged unknown) {
-            return false;
+            return EnsembleMemory.NONE;
         }
+    }
+
+    /** Whether the peer has served since its operator first accepted a loss; false if the file is damaged. */
+    public static boolean saysLossWasAccepted(FileSystemPort files) throws IOException {
+        return readIfIntact(files).lossAccepted();
     }
 
     /** Whether the stored member list gives this peer other voters, whatever {@code --ensemble} says; false if damaged. */
     public static boolean listsOtherVoters(FileSystemPort files, PeerId self) throws IOException {
-        try {
-            return read(files).listsVotersOtherThan(self);
-        } catch (Damaged unknown) {
-            return false;
-        }
+        return readIfIntact(files).listsVotersOtherThan(self);
     }
 
     /** Makes it durable. */

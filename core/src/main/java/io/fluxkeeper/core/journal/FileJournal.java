@@ -38,6 +38,8 @@ public final class FileJournal implements Journal {
 
     private boolean hardStateChanged;
     private boolean failed;
+    /** The content of {@code peer.ensemble}. */
+    private EnsembleMemory memory;
 
     private FileJournal(FileSystemPort files, JournalSettings settings, JournalRecovery found, ValueFiles values)
             throws IOException {
@@ -50,6 +52,7 @@ public final class FileJournal implements Journal {
         this.segments = new ArrayList<>(contents.segments());
         this.state = found.state();
         this.format = found.format();
+        this.memory = EnsembleFile.readIfIntact(files);
         this.lastNumber = found.highestNumber();
         this.lastCrc = contents.lastCrc();
         this.durable = contents.lastNumber();
@@ -129,6 +132,7 @@ public final class FileJournal implements Journal {
         }
         if (newest != null) {
             EnsembleFile.write(files, newest);
+            memory = newest;
         }
     }
 
@@ -177,7 +181,25 @@ public final class FileJournal implements Journal {
             if (!failed) {
                 sidecar.force();
                 closing.cut();
+                recreateDeleted();
             }
+        }
+    }
+
+    /** The files beside the segments that a running member has, and that are not in the directory. */
+    public static List<String> missingCompanions(FileSystemPort files) throws IOException {
+        List<String> missing = new ArrayList<>(List.of(Sidecar.NAME, EnsembleFile.NAME));
+        missing.removeAll(files.list());
+        return missing;
+    }
+
+    private void recreateDeleted() throws IOException {
+        List<String> missing = missingCompanions(files);
+        if (missing.contains(Sidecar.NAME)) {
+            sidecar.copyTo(files);
+        }
+        if (missing.contains(EnsembleFile.NAME) && !memory.equals(EnsembleMemory.NONE)) {
+            EnsembleFile.write(files, memory);
         }
     }
 

@@ -210,6 +210,11 @@ final class Sidecar implements AutoCloseable {
         }
     }
 
+    /** Writes the file again, after it was deleted while open. */
+    void copyTo(FileSystemPort files) throws IOException {
+        FileCopy.write(file, files, NAME);
+    }
+
     @Override
     public void close() throws IOException {
         synchronized (forcing) {

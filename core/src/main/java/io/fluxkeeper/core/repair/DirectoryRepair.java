@@ -1,6 +1,7 @@
 package io.fluxkeeper.core.repair;
 
 import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Algorithm;
 import io.fluxkeeper.core.consensus.DurableRecord;
 import io.fluxkeeper.core.journal.AcknowledgedLog;
@@ -49,6 +50,11 @@ public final class DirectoryRepair {
                 : new DirectoryRepair(files, stores, self, algorithm, acknowledged);
     }
 
+    /** The end of the history that the peer had acknowledged; under Multi-Paxos, of its decided part. */
+    public Zxid acknowledgedUpTo() {
+        return acknowledged.last();
+    }
+
     /**
      * @param sources this peer's own files first, which are the cheapest to read
      * @return null if some row or entry is intact in none of them
@@ -64,7 +70,7 @@ public final class DirectoryRepair {
             List<DurableRecord> log = new LogRebuild(acknowledged, algorithm, meta).from(sources);
             String file = log == null ? null : new StateRebuild(base, meta, copies).into(stores);
             if (log != null && file != null) {
-                return new Repaired(files, self, algorithm, acknowledged, file, meta, log);
+                return new Repaired(files, self, algorithm, acknowledged, file, meta, log, true);
             }
         }
         return null;
@@ -81,7 +87,7 @@ public final class DirectoryRepair {
                 statesOf(others).stream().filter(copy -> !copy.isEmpty()).toList();
         for (StateTable table : StateTable.STORED) {
             for (RowPage.Range gap : inUse.read(RowPage.Range.of(table), copies, rows -> {})) {
-                if (!StateCopy.merge(copies, gap, rows -> {})) {
+                if (!StateCopy.merge(copies, gap, rows -> {}).isEmpty()) {
                     return false;
                 }
             }
@@ -89,7 +95,7 @@ public final class DirectoryRepair {
         return !copies.isEmpty();
     }
 
-    private static List<StateCopy> statesOf(List<RepairSource> sources) throws IOException {
+    static List<StateCopy> statesOf(List<RepairSource> sources) throws IOException {
         List<StateCopy> copies = new ArrayList<>();
         for (RepairSource source : sources) {
             copies.addAll(source.states());

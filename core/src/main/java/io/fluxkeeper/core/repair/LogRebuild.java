@@ -13,6 +13,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Rebuilds the log from a checkpoint to the acknowledged end, out of the entries and votes that any peer has intact. */
@@ -54,6 +56,27 @@ final class LogRebuild {
         List<DurableRecord> records = new ArrayList<>();
         history.forEach(entry -> records.add(new DurableRecord.Append(entry)));
         return addVotes(Zxid.max(applied, last), highestVote, records) ? records : null;
+    }
+
+    /** The entries from the checkpoint to the first that no source has, unverified. Where histories fork, the later epoch wins. */
+    List<Entry> longestFrom(List<RepairSource> sources) throws IOException {
+        for (RepairSource source : sources) {
+            source.entries(checkpoint.applied(), new Zxid(Long.MAX_VALUE), this::add);
+        }
+        TreeSet<Zxid> known = new TreeSet<>(entries.keySet());
+        known.addAll(highestVotes.keySet());
+        Map<Zxid, Entry> successors = new HashMap<>();
+        for (Zxid zxid : known) {
+            Entry entry = Objects.requireNonNull(entryAt(zxid));
+            if (zxid.isAfter(entry.previous())) {
+                successors.put(entry.previous(), entry);
+            }
+        }
+        List<Entry> longest = new ArrayList<>();
+        for (Entry next = successors.get(checkpoint.applied()); next != null; next = successors.get(next.zxid())) {
+            longest.add(next);
+        }
+        return longest;
     }
 
     private void add(DurableRecord record) {

@@ -21,7 +21,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A verified state file, and a log after it with everything that the peer had acknowledged. Neither counts before it is installed. */
+/** A new state file, and the log after it. Neither counts before it is installed. */
 public final class Repaired {
 
     private final FileSystemPort files;
@@ -31,6 +31,8 @@ public final class Repaired {
     private final String stateFile;
     private final StateMeta state;
     private final List<DurableRecord> log;
+    /** Whether they are verified to have all that the peer had acknowledged, so that it may vote. */
+    private final boolean complete;
 
     Repaired(
             FileSystemPort files,
@@ -39,7 +41,9 @@ public final class Repaired {
             AcknowledgedLog acknowledged,
             String stateFile,
             StateMeta state,
-            List<DurableRecord> log) {
+            List<DurableRecord> log,
+            boolean complete) {
+        this.complete = complete;
         this.files = files;
         this.self = self;
         this.algorithm = algorithm;
@@ -70,10 +74,12 @@ public final class Repaired {
             }
             try (ValueFiles values = ValueFiles.open(files, settings);
                     FileJournal journal = FileJournal.start(files, settings, found, values)) {
-                Zxid committed = Zxid.max(state.applied(), Zxid.min(acknowledged.committed(), acknowledged.last()));
+                Zxid last = complete ? acknowledged.last() : end();
+                Zxid committed = Zxid.max(state.applied(), Zxid.min(acknowledged.committed(), last));
                 journal.append(List.of(
                         new JournalBatch(journal.lastNumber() + 1, acknowledged.format(), committed, records(found))));
             }
+            new DamagedJournal(files).invalidate();
             return true;
         }
     }
@@ -82,8 +88,9 @@ public final class Repaired {
         return new DamagedJournal(files).isCurrent()
                 && found.damageFound() == null
                 && found.membership() == Membership.LEARNER
-                && found.ensembleId() == acknowledged.ensembleId()
-                && found.currentEpoch() <= acknowledged.currentEpoch()
+                && (!complete
+                        || found.ensembleId() == acknowledged.ensembleId()
+                                && found.currentEpoch() <= acknowledged.currentEpoch())
                 && !found.last().isAfter(end());
     }
 
@@ -92,15 +99,18 @@ public final class Repaired {
     }
 
     private List<DurableRecord> records(JournalRecovery found) {
+        long current = complete ? acknowledged.currentEpoch() : Math.max(found.currentEpoch(), end().epoch());
         long promised = Math.max(found.acceptedEpoch(), acknowledged.promised());
         List<DurableRecord> records = new ArrayList<>();
         records.add(new DurableRecord.StateInstalled(stateFile, state.applied(), state.chain(), state.digest()));
         records.addAll(log);
         records.add(
                 algorithm == Algorithm.ZAB
-                        ? new DurableRecord.Epochs(promised, acknowledged.currentEpoch())
+                        ? new DurableRecord.Epochs(Math.max(promised, current), current)
                         : new DurableRecord.Promised(promised));
-        records.add(new DurableRecord.MembershipMark(Membership.FOUNDED, acknowledged.ensembleId()));
+        if (complete) {
+            records.add(new DurableRecord.MembershipMark(Membership.FOUNDED, acknowledged.ensembleId()));
+        }
         return records;
     }
 }

@@ -87,15 +87,15 @@ record StateCopy(RepairSource source, String file, @Nullable StateMeta meta) {
         return null;
     }
 
-    /** Reads the range from the first of the copies, its gaps from the second, and so on. @return whether no gap is left */
-    static boolean merge(List<StateCopy> copies, RowPage.Range range, RowSink sink) throws IOException {
+    /** Reads the range from the first of the copies, its gaps from the second, and so on. @return the gaps that are left */
+    static List<RowPage.Range> merge(List<StateCopy> copies, RowPage.Range range, RowSink sink) throws IOException {
         if (copies.isEmpty()) {
-            return false;
+            return List.of(range);
         }
-        boolean complete = true;
+        List<RowPage.Range> left = new ArrayList<>();
         for (RowPage.Range gap : copies.get(0).read(range, List.of(), sink)) {
-            complete &= merge(copies.subList(1, copies.size()), gap, sink);
+            left.addAll(merge(copies.subList(1, copies.size()), gap, sink));
         }
-        return complete;
+        return left;
     }
 }

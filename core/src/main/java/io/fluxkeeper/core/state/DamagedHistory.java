@@ -12,30 +12,24 @@ import io.fluxkeeper.core.journal.JournalRecovery;
 import io.fluxkeeper.core.store.StateDirectory;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateSalvage;
-import io.fluxkeeper.core.store.StateStores;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@code --accept-loss} can save of a damaged state file and the journal after it.
+ * What {@code --accept-loss} can save of a single peer's damaged state file and the journal after it. A peer of an ensemble runs
+ * first, and uses the other peers' copies too ({@code DirectoryRepair}).
  *
- * @param stateFile a new {@link PartialState}
- * @param entries those that follow it; their chains mean nothing
- * @param losses for the operator
+ * @param entries those that follow the state; their chains mean nothing
  */
-record DamagedHistory(String stateFile, List<Entry> entries, String losses) {
+record DamagedHistory(PartialState.Written state, List<Entry> entries) {
 
     /**
-     * A peer whose journal has an unknown end saves nothing unless it is alone. It cannot be repaired exactly, and its partial state
-     * could then win against the intact one of another peer.
-     *
-     * @param givenUp the state file that this start has found damaged; empty if an earlier start did
+     * @param givenUp the state file that this start has found damaged; empty if none, or if an earlier start among other peers did
      * @return null if nothing can be saved
      */
-    static @Nullable DamagedHistory salvage(
-            FileSystemPort files, StateDirectory stores, String givenUp, PeerId self, boolean alone)
+    static @Nullable DamagedHistory salvage(FileSystemPort files, StateDirectory stores, String givenUp, PeerId self)
             throws IOException {
         DamagedJournal copy = new DamagedJournal(files);
         if (givenUp.isEmpty() && copy.memory() == null) {
@@ -44,23 +38,16 @@ record DamagedHistory(String stateFile, List<Entry> entries, String losses) {
         FileSystemPort journal = givenUp.isEmpty() ? copy : files;
         AcknowledgedLog log = AcknowledgedLog.read(journal, self);
         List<String> names = givenUp.isEmpty() ? stores.setAside(log.stateFile()) : List.of(givenUp);
-        if (names.isEmpty() || !alone && !log.isEndKnown()) {
+        if (names.isEmpty()) {
             return null;
         }
         try (StateSalvage damaged = stores.salvage(names.get(0))) {
             StateMeta meta = damaged.meta();
-            if (meta == null || meta.applied().equals(Zxid.ZERO)) {
-                return null;
-            }
-            PartialState partial = new PartialState(damaged);
-            StateStores.StateReceiver file = stores.receive();
-            try {
-                String name = partial.writeTo(file, meta, log.format());
-                return new DamagedHistory(name, entriesAfter(meta, journal, self), partial.losses());
-            } catch (IOException | RuntimeException failed) {
-                file.abort();
-                throw failed;
-            }
+            return meta == null || meta.applied().equals(Zxid.ZERO)
+                    ? null
+                    : new DamagedHistory(
+                            PartialState.write(PartialState.Rows.of(damaged), meta, log.format(), stores),
+                            entriesAfter(meta, journal, self));
         }
     }
 

@@ -11,43 +11,89 @@ import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateSalvage;
 import io.fluxkeeper.core.store.StateStores;
 import io.fluxkeeper.core.store.StateTable;
+import io.fluxkeeper.core.store.StateVisitor;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
+import io.fluxkeeper.core.watch.ChangeLog;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.Identity;
+import io.fluxkeeper.core.znode.ZnodePath;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
- * Makes a consistent state out of the intact rows of a damaged one, for {@code --accept-loss}. The change log is dropped, so that no
+ * Makes a consistent state out of the intact rows of a damaged one, for {@code --accept-loss}. The change log begins anew, so that no
  * watch resumes as if nothing had been lost.
  */
-final class PartialState {
+public final class PartialState {
 
     private static final int PAGE_BYTES = 256 << 10;
     private static final int LOSSES_NAMED_MAX = 10;
+    /** The new change log begins with this znode, which always exists and never has a large value. */
+    private static final ZnodePath MARKER = ZnodePath.of("/zookeeper/config");
+
     private static final List<StateTable> OF_SESSIONS =
             List.of(StateTable.SESSIONS, StateTable.REPLIES, StateTable.ENDED);
 
-    private final StateSalvage damaged;
+    private final Rows damaged;
     private final StateDigest digest = new StateDigest();
     private final List<String> losses = new ArrayList<>();
 
-    PartialState(StateSalvage damaged) {
+    /** The rows of a damaged state. */
+    public interface Rows {
+        /** Passes on the intact ones, in any order. @return the gaps */
+        List<RowPage.Range> read(StateTable table, StateVisitor visitor) throws IOException;
+
+        static Rows of(StateSalvage file) {
+            return (table, visitor) -> {
+                List<RowPage.Range> gaps = new ArrayList<>();
+                for (RowPage.Range rest = RowPage.Range.of(table); rest != null; ) {
+                    RowPage page = file.read(rest, PAGE_BYTES);
+                    page.rows().showTo(visitor);
+                    RowPage.Range gap = page.gapIn(rest);
+                    if (gap != null) {
+                        gaps.add(gap);
+                    }
+                    String next = page.next();
+                    rest = next == null ? null : rest.startingAt(next);
+                }
+                return gaps;
+            };
+        }
+    }
+
+    /**
+     * @param meta its chain differs from the original's, so that no peer takes one state for the other
+     * @param losses for the operator
+     */
+    public record Written(String file, StateMeta meta, String losses) {}
+
+    private PartialState(Rows damaged) {
         this.damaged = damaged;
     }
 
     /**
      * @param meta of the damaged state
      * @param version the semantics version to assume if that setting is lost
-     * @return the new file; its chain differs, so that no peer takes it for the original
      */
-    String writeTo(StateStores.StateReceiver file, StateMeta meta, int version) throws IOException {
+    public static Written write(Rows damaged, StateMeta meta, int version, StateStores stores) throws IOException {
+        StateStores.StateReceiver file = stores.receive();
+        try {
+            return new PartialState(damaged).writeTo(file, meta, version);
+        } catch (IOException | RuntimeException failed) {
+            file.abort();
+            throw failed;
+        }
+    }
+
+    private Written writeTo(StateStores.StateReceiver file, StateMeta meta, int version) throws IOException {
         Map<StateTable, TreeMap<String, byte[]>> sessions = new TreeMap<>();
         boolean hasSessions = true;
         for (StateTable table : OF_SESSIONS) {
@@ -55,14 +101,16 @@ final class PartialState {
             hasSessions &= read(table, rows::put).isEmpty();
             sessions.put(table, rows);
         }
-        for (Map.Entry<String, Znode> row : znodes(hasSessions).entrySet()) {
-            BinaryWriter encoded = new BinaryWriter();
-            row.getValue().writeTo(encoded);
-            write(file, StateTable.ZNODES, StateTable.ZNODES.storedKey(row.getKey()), encoded.toByteArray());
-        }
         if (!hasSessions) {
             losses.add("all sessions, with their ephemeral znodes");
             sessions.clear();
+        }
+        TreeMap<String, Znode> znodes = znodes(
+                sessions.getOrDefault(StateTable.SESSIONS, new TreeMap<>()).keySet());
+        for (Map.Entry<String, Znode> row : znodes.entrySet()) {
+            BinaryWriter encoded = new BinaryWriter();
+            row.getValue().writeTo(encoded);
+            write(file, StateTable.ZNODES, StateTable.ZNODES.storedKey(row.getKey()), encoded.toByteArray());
         }
         for (Map.Entry<StateTable, TreeMap<String, byte[]>> table : sessions.entrySet()) {
             for (Map.Entry<String, byte[]> row : table.getValue().entrySet()) {
@@ -72,19 +120,25 @@ final class PartialState {
         for (Map.Entry<String, Long> row : settings(version).entrySet()) {
             write(file, StateTable.SETTINGS, row.getKey(), bytesOf(row.getValue()));
         }
+        Znode marker = Objects.requireNonNull(znodes.get(MARKER.value()));
+        write(
+                file,
+                StateTable.CHANGES,
+                StateRows.hex(meta.applied().value()),
+                ChangeLog.firstBlock(meta.applied(), MARKER, marker));
         long chain = ChainHash.extend(meta.chain(), meta.applied(), bytesOf(digest.value()));
-        return file.finish(new StateMeta(meta.applied(), chain, digest.value()));
+        StateMeta written = new StateMeta(meta.applied(), chain, digest.value());
+        return new Written(file.finish(written), written, losses());
     }
 
-    /** For the operator, after {@link #writeTo}. */
-    String losses() {
+    private String losses() {
         List<String> named = new ArrayList<>(List.of("the change log"));
         named.addAll(losses.subList(0, Math.min(losses.size(), LOSSES_NAMED_MAX)));
         int more = losses.size() - LOSSES_NAMED_MAX;
         return String.join("; ", named) + (more > 0 ? "; and " + more + " more" : "");
     }
 
-    private TreeMap<String, Znode> znodes(boolean withEphemerals) {
+    private TreeMap<String, Znode> znodes(Set<String> sessions) throws IOException {
         StateTable table = StateTable.ZNODES;
         TreeMap<String, Znode> znodes = new TreeMap<>();
         for (RowPage.Range gap : read(table, (key, row) -> znodes.put(table.keyOf(key), Znode.decode(row)))) {
@@ -94,7 +148,10 @@ final class PartialState {
             String before = gap.before() == null ? "the end" : table.keyOf(gap.before());
             losses.add("the znodes between " + after + " and " + before);
         }
-        znodes.values().removeIf(znode -> znode.isEphemeral() && !withEphemerals);
+        znodes.values()
+                .removeIf(znode -> znode.isEphemeral()
+                        && !sessions.contains(
+                                StateRows.hex(znode.stat().ephemeralOwner().value())));
         addMissingParents(znodes);
         Map<String, Integer> children = new HashMap<>();
         znodes.tailMap("/", false).keySet().forEach(path -> children.merge(parentOf(path), 1, Integer::sum));
@@ -119,7 +176,7 @@ final class PartialState {
         return path.substring(0, Math.max(1, path.lastIndexOf('/')));
     }
 
-    private Map<String, Long> settings(int version) {
+    private Map<String, Long> settings(int version) throws IOException {
         TreeMap<String, Long> rows = new TreeMap<>();
         if (read(StateTable.SETTINGS, (key, row) -> rows.put(key, new BinaryReader(row).readLong()))
                 .isEmpty()) {
@@ -136,20 +193,8 @@ final class PartialState {
         return rows;
     }
 
-    /** @return the gaps */
-    private List<RowPage.Range> read(StateTable table, BiConsumer<String, byte[]> rows) {
-        List<RowPage.Range> gaps = new ArrayList<>();
-        for (RowPage.Range rest = RowPage.Range.of(table); rest != null; ) {
-            RowPage page = damaged.read(rest, PAGE_BYTES);
-            page.rows().showTo((ignored, key, row) -> rows.accept(key, row));
-            RowPage.Range gap = page.gapIn(rest);
-            if (gap != null) {
-                gaps.add(gap);
-            }
-            String next = page.next();
-            rest = next == null ? null : rest.startingAt(next);
-        }
-        return gaps;
+    private List<RowPage.Range> read(StateTable table, BiConsumer<String, byte[]> rows) throws IOException {
+        return damaged.read(table, (ignored, key, row) -> rows.accept(key, row));
     }
 
     private void write(StateStores.StateReceiver file, StateTable table, String key, byte[] row) throws IOException {

@@ -129,7 +129,7 @@ final class StateSelection {
             return chosen;
         }
         DamagedHistory saved =
-                DamagedHistory.salvage(files, stores, emptied ? givenUp(chosen) : "", self, journal.isAlone());
+                journal.isAlone() ? DamagedHistory.salvage(files, stores, emptied ? givenUp(chosen) : "", self) : null;
         if (saved == null) {
             if (emptied) {
                 journal.note(
@@ -139,7 +139,7 @@ final class StateSelection {
         }
         closeStore();
 
-        StateStore opened = stores.open(saved.stateFile());
+        StateStore opened = stores.open(saved.state().file());
         store = opened;
         state = read(opened);
         checkValues();
@@ -153,7 +153,7 @@ final class StateSelection {
         opened.commit();
         journal.restartAt(opened.fileName(), meta.applied(), meta.chain());
         journal.note("History continues at " + meta.applied() + " with the intact rows of the damaged state. Lost: "
-                + saved.losses() + ".");
+                + saved.state().losses() + ".");
         return opened;
     }
 

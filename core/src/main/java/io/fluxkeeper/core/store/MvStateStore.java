@@ -16,7 +16,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.EnumMap;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Map;
 import org.h2.mvstore.DataUtils;
 import org.h2.mvstore.MVMap;
@@ -297,8 +296,7 @@ final class MvStateStore implements StateStore {
 
     @Override
     public void recreateIfDeleted() throws IOException {
-        List<String> names = files.list();
-        if (!names.isEmpty() && !names.contains(fileName)) { // an empty directory was emptied on purpose
+        if (!files.list().contains(fileName)) {
             FileCopy.write(file.readOnly(), files, fileName);
         }
     }
@@ -401,7 +399,10 @@ final class MvStateStore implements StateStore {
         if (cause instanceof IOException already) {
             return already;
         }
-        IOException damage = new DamagedStateException(file + " cannot be read: " + cause.getMessage());
+        // MVStore appends the file object and its own version.
+        String reason =
+                String.valueOf(cause.getMessage()).replaceAll("(:? (file )?io\\.fluxkeeper\\.\\S+)| \\[[\\d./]+]$", "");
+        IOException damage = new DamagedStateException(file + " cannot be read: " + reason);
         damage.initCause(cause);
         return damage;
     }

@@ -94,7 +94,7 @@ final class ValuedPin implements StateStore.Pin {
                 return nextValues(left);
             } catch (IOException unreadable) {
 
-                throw new UncheckedIOException(unreadable);
+                throw new UncheckedIOException(unreadable.getMessage(), unreadable);
             }
         }
 

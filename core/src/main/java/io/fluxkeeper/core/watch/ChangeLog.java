@@ -8,12 +8,17 @@ import io.fluxkeeper.core.binary.SpareArrays;
 import io.fluxkeeper.core.consensus.Lineage;
 import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.tree.Change;
+import io.fluxkeeper.core.tree.ChangeType;
+import io.fluxkeeper.core.tree.Znode;
+import io.fluxkeeper.core.znode.ZnodePath;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -98,6 +103,20 @@ public final class ChangeLog {
     /** Every change behind this transaction is here. */
     Zxid oldest() {
         return blocks.isEmpty() ? Zxid.ZERO : blocks.firstEntry().getValue().previous();
+    }
+
+    /**
+     * The only block of a log that has lost its past. An empty log would reach back to every position, so this one has a change: of a
+     * znode to what it is.
+     *
+     * @param znode with its data in its row
+     */
+    public static byte[] firstBlock(Zxid zxid, ZnodePath path, Znode znode) {
+        ChangeBlock block = new ChangeBlock(zxid, new Zxid(zxid.value() - 1), History.UNKNOWN, new byte[64]);
+        Change change = new Change(
+                zxid, 0, true, ChangeType.DATA_CHANGED, path, znode.stat(), znode.data(), znode.acl(), null, null);
+        block.append(zxid, History.UNKNOWN, List.of(change));
+        return Arrays.copyOf(Objects.requireNonNull(block.bytes()), block.length());
     }
 
     /** Whether every change behind that position is here; of the oldest transaction itself nothing is. */

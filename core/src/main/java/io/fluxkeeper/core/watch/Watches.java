@@ -393,7 +393,7 @@ public final class Watches {
                             ErrorCode.OTHER_HISTORY,
                             subscription.interest.path().value(),
                             "what was seen up to " + subscription.position.zxid()
-                                    + " did not happen here: this service was set up anew, or restored from a copy, and is at "
+                                    + " did not happen here: this service was set up anew, restored from a copy or continued after a loss, and is at "
                                     + applied + "; read what there is, and watch from there"));
             return;
         }

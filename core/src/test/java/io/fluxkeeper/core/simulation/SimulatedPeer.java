@@ -591,6 +591,12 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         syncDelays.addAll(delays);
     }
 
+    /** Drops the delays that have not begun. @return whether an fsync is still under way */
+    boolean endSlowSyncs() {
+        syncDelays.clear();
+        return syncing;
+    }
+
     private void synced(int group) throws IOException {
         List<JournalBatch> batches = new ArrayList<>();
         for (int i = 0; i < group; i++) {

@@ -255,6 +255,11 @@ final class Simulation {
             if (grayFailures.isEnabled()) {
                 trace.event("phase", 20, () -> "disks hang, and leaders are slow");
                 grayFailures.runScenario();
+                for (SimulatedPeer peer : peers.values()) { // or it would stall during the last reads
+                    for (long end = tick + LIVENESS_TICKS; peer.endSlowSyncs() && tick < end; ) {
+                        oneTick();
+                    }
+                }
                 runUntilDone("after gray failures", List.of());
             }
             if (relocations.isAtWork()) {

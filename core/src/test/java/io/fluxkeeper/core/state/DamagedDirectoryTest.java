@@ -14,6 +14,7 @@ import io.fluxkeeper.core.journal.FaultyFiles;
 import io.fluxkeeper.core.journal.JournalScan;
 import io.fluxkeeper.core.journal.TestJournal;
 import io.fluxkeeper.core.repair.DirectoryRepair;
+import io.fluxkeeper.core.repair.LossyRepair;
 import io.fluxkeeper.core.repair.RepairResponder;
 import io.fluxkeeper.core.repair.RepairSource;
 import io.fluxkeeper.core.repair.Repaired;
@@ -22,6 +23,7 @@ import io.fluxkeeper.core.store.StateTable;
 import io.fluxkeeper.core.store.VersionedStateFiles;
 import io.fluxkeeper.core.znode.Identity;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
@@ -132,31 +134,63 @@ class DamagedDirectoryTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void acceptingTheLossKeepsTheIntactRowsAndTheJournal(boolean alone) throws IOException {
-        damaged.members = alone ? List.of(damaged.id) : MEMBERS;
+    void aPeerThatAcceptsTheLossAloneKeepsItsIntactRowsAndJournal(boolean wasAlwaysAlone) throws IOException {
+        damaged.members = wasAlwaysAlone ? List.of(damaged.id) : MEMBERS;
         damaged.fill();
         damaged.damage(StateTable.ZNODES, "/a");
         damaged.damage(StateTable.ZNODES, "/b");
         damaged.damage(StateTable.SETTINGS, "sessionsMax");
-        if (!alone) {
+        if (!wasAlwaysAlone) {
             damaged.start(false).close();
+            damaged.members = List.of(damaged.id);
         }
 
         try (StartedPeer peer = damaged.start(true)) {
             assertThat(peer.log().note())
                     .contains(
                             "the znodes between /a/child and /c", "the data and ACL of /a,", "the setting sessionsMax");
+            assertHasAllButB(peer);
+        }
+    }
+
+    @Test
+    void aPeerThatAcceptsTheLossAmongOthersLosesOnlyWhatIsDamagedEverywhere() throws IOException {
+        damaged.fill();
+        intact.fill();
+        damaged.damage(StateTable.ZNODES, "/b");
+        damaged.damage(StateTable.ZNODES, "/c");
+        intact.damage(StateTable.ZNODES, "/b");
+        List<String> reports = new ArrayList<>();
+        Repaired partial;
+        try (StartedPeer peer = damaged.start(true);
+                StartedPeer other = intact.start(false)) {
+            List<RepairSource> sources = List.of(damaged.source(peer), intact.source(other));
+            assertThat(Objects.requireNonNull(repair()).attempt(sources)).isNull();
+            partial = new LossyRepair(damaged.files, damaged.states, damaged.id, Algorithm.ZAB)
+                    .attempt(sources, Zxid.ZERO, reports::add);
         }
 
-        try (StartedPeer peer = damaged.start(false)) {
-            StateMachine state = peer.recovered.state();
-            state.audit();
-            assertThat(peer.log().last()).isEqualTo(LAST);
-            assertThat(state.sessions()).hasSize(60);
-            assertThat(List.of("/a", "/a/child", "/c", "/d", "/c/late"))
-                    .allMatch(path -> state.tree().get(path) != null);
-            assertThat(state.tree().get("/b")).isNull();
+        assertThat(Objects.requireNonNull(partial).install(TestJournal.SMALL)).isTrue();
+
+        assertThat(reports).singleElement().asString().endsWith("the change log; the znodes between /a/child and /c");
+        try (StartedPeer peer = damaged.start(true)) {
+            assertThat(peer.log().membership()).isEqualTo(Membership.LEARNER);
+            peer.log().entries().forEach(entry -> peer.recovered.state().apply(entry.zxid(), entry.payload()));
+            assertHasAllButB(peer);
         }
+    }
+
+    private static void assertHasAllButB(StartedPeer peer) {
+        StateMachine state = peer.recovered.state();
+        state.audit();
+        assertThat(peer.log().last()).isEqualTo(LAST);
+        assertThat(state.sessions()).hasSize(60);
+        assertThat(List.of("/a", "/a/child", "/c", "/d", "/c/late"))
+                .allMatch(path -> state.tree().get(path) != null);
+        assertThat(state.tree().get("/b")).isNull();
+        assertThat(state.changes().beginsAfter(Zxid.of(1, 62)))
+                .as("an earlier watch gets a reset")
+                .isTrue();
     }
 
     private interface Step {

@@ -10,6 +10,8 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -38,6 +40,9 @@ final class ExportCommand extends ServiceCommand {
             converter = Arguments.PathConverter.class,
             description = "What to begin with; / for everything but what the service keeps for itself.")
     private ZnodePath path = ZnodePath.ROOT;
+
+    /** The paths whose data no peer has intact. */
+    private final SortedSet<String> lost = new TreeSet<>();
 
     /** @param acl of the event's znode; null for open to all, or not asked for */
     private record Seen(TreeEvent event, @Nullable List<Acl> acl) {}
@@ -71,17 +76,26 @@ final class ExportCommand extends ServiceCommand {
                 throw failure.get();
             }
             lines.forEach(surroundings().console().out()::printlnVerbatim);
-            return Cli.OK;
+            lost.forEach(each -> surroundings()
+                    .console()
+                    .complain("SYSTEM_ERROR: " + each
+                            + " is exported without its data, which is damaged at all reachable peers"));
+            return lost.isEmpty() ? Cli.OK : Cli.REFUSED;
         } catch (IOException cannot) {
             surroundings().console().complain("the export needs a temporary file of its size: " + cannot.getMessage());
             return Cli.REFUSED;
         }
     }
 
-    private static void note(Seen seen, SpooledLines lines) throws IOException {
+    private void note(Seen seen, SpooledLines lines) throws IOException {
         if (seen.event instanceof TreeEvent.Reset) {
             lines.clear();
+            lost.clear();
         } else if (seen.event instanceof TreeEvent.OfZnode znode) {
+            lost.remove(znode.path().value());
+            if (lasts(znode) && Lines.lacksData(znode)) {
+                lost.add(znode.path().value());
+            }
             if (lasts(znode)) {
                 lines.put(znode.path(), line(znode, seen.acl).toString());
             } else {

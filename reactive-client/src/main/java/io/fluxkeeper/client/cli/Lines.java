@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.cli;
 
+import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.TerminalOutput;
 import io.fluxkeeper.core.znode.Stat;
@@ -65,5 +66,11 @@ final class Lines {
 
     private static String field(String name, Object value) {
         return name + " ".repeat(NAME_WIDTH - name.length()) + value;
+    }
+
+    /** Whether a stream that includes data has left this znode's out, because no peer has an intact copy. */
+    static boolean lacksData(TreeEvent.OfZnode znode) {
+        Stat stat = znode.stat();
+        return znode.data() == null && stat != null && stat.dataLength() > 0;
     }
 }

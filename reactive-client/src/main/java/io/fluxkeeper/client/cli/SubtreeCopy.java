@@ -152,6 +152,13 @@ final class SubtreeCopy {
             ephemerals += type == EventType.CREATED ? 1 : 0;
             return;
         }
+        if (Lines.lacksData(event)) {
+            throw refused(
+                    ErrorCode.SYSTEM_ERROR,
+                    event.path(),
+                    "the data of " + event.path()
+                            + " is damaged, and no reachable peer has a copy: set or delete it first");
+        }
         topIsThere |= isTop;
         ZnodePath path = plan.target(event.path());
         byte[] data = event.data();

@@ -14,8 +14,13 @@ import java.util.Set;
 import java.util.function.Function;
 import reactor.core.publisher.Mono;
 
-/** A running peer's data directory, as the repair of this and other peers uses it. */
-public record RepairDirectory(FileSystemPort files, StateDirectory states, PeerId self, Algorithm algorithm) {
+/**
+ * A running peer's data directory, as the repair of this and other peers uses it.
+ *
+ * @param acceptsLoss whether {@code --accept-loss} counts for this start
+ */
+public record RepairDirectory(
+        FileSystemPort files, StateDirectory states, PeerId self, Algorithm algorithm, boolean acceptsLoss) {
 
     private static final Duration STORE_TIMEOUT = Duration.ofSeconds(30);
 

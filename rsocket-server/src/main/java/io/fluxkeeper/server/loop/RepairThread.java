@@ -1,10 +1,14 @@
 package io.fluxkeeper.server.loop;
 
 import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.MalformedBytesException;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.journal.DamagedJournal;
+import io.fluxkeeper.core.journal.FileJournal;
+import io.fluxkeeper.core.journal.JournalScan;
 import io.fluxkeeper.core.repair.DirectoryRepair;
+import io.fluxkeeper.core.repair.LossyRepair;
 import io.fluxkeeper.core.repair.RepairSource;
 import io.fluxkeeper.core.repair.Repaired;
 import java.io.IOException;
@@ -34,6 +38,10 @@ public final class RepairThread implements PlainThread.Work {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
     /** A leader's snapshot is the simpler repair, so an election gets this many checks to end. */
     private static final int LEADERLESS_CHECKS = 2;
+    /** With {@code --accept-loss}, missing peers get this many checks to bring their copies; well within that flag's own wait. */
+    private static final int ABSENT_PEER_CHECKS = 10;
+    /** Deleted files are looked for at every so many checks. */
+    private static final int FILE_CHECKS = 5;
     /** The pause after a failed attempt doubles up to this many checks. A change of links ends it. */
     private static final int PAUSE_CHECKS_MAX = 64;
 
@@ -41,6 +49,8 @@ public final class RepairThread implements PlainThread.Work {
     public interface Peer {
 
         Membership membership();
+
+        Zxid applied();
 
         boolean hasLeader();
 
@@ -63,6 +73,8 @@ public final class RepairThread implements PlainThread.Work {
     private volatile @Nullable CompletableFuture<byte[]> pendingCall;
 
     private boolean mayHaveDamagedJournal = true;
+    private long checks;
+    private boolean filesWereMissing;
     private int leaderlessChecks;
     private Set<PeerId> lastTried = Set.of();
     private int pause = 1;
@@ -111,6 +123,9 @@ public final class RepairThread implements PlainThread.Work {
     }
 
     private void check() throws IOException {
+        if ((++checks % FILE_CHECKS == 0 || filesWereMissing) && restartsForDeletedFiles()) {
+            return;
+        }
         Membership membership = peer.membership();
         leaderlessChecks = peer.hasLeader() ? 0 : leaderlessChecks + 1;
         if (membership == Membership.FOUNDED && peer.isServing() && mayHaveDamagedJournal) {
@@ -122,13 +137,8 @@ public final class RepairThread implements PlainThread.Work {
         if (!stranded && !(membership == Membership.FOUNDED && peer.isStateDamaged())) {
             return;
         }
-        if (!stranded && directory.states().names().isEmpty()) {
-            LOG.warn("peer {}: Restarting to write the deleted state file again", directory.self());
-            restart(null);
-            return;
-        }
         SortedMap<PeerId, Function<byte[], Mono<byte[]>>> linked = links.get();
-        if (linked.isEmpty() || !isDue(linked.keySet())) {
+        if (!isDue(linked.keySet())) {
             return;
         }
         List<RepairSource> others = linked.values().stream().map(this::source).toList();
@@ -139,6 +149,30 @@ public final class RepairThread implements PlainThread.Work {
         }
     }
 
+    /** An orderly stop writes these files again. It cannot do that for the journal, without which a start would fail. */
+    private boolean restartsForDeletedFiles() throws IOException {
+        List<String> deleted = new ArrayList<>(FileJournal.missingCompanions(directory.files()));
+        if (directory.states().names().isEmpty()) {
+            deleted.add("the state file");
+        }
+        boolean confirmed = filesWereMissing; // one listing can miss a file that is being replaced
+        filesWereMissing = !deleted.isEmpty() && peer.membership() == Membership.FOUNDED && peer.isServing();
+        if (!filesWereMissing || !confirmed) {
+            return false;
+        }
+        if (JournalScan.segments(directory.files()).isEmpty()) {
+            warnOnce("The journal and " + String.join(", ", deleted) + " have been deleted. Keep this peer running"
+                    + " until a write has begun a new journal, or save the tree with `fluxkeeper export`");
+            return false;
+        }
+        LOG.warn(
+                "peer {}: Restarting to write deleted files again: {}. Exclude the data directory from cleanup jobs",
+                directory.self(),
+                String.join(", ", deleted));
+        restart(null);
+        return true;
+    }
+
     private boolean isDue(Set<PeerId> linked) {
         if (!linked.equals(lastTried)) {
             lastTried = linked;
@@ -147,38 +181,56 @@ public final class RepairThread implements PlainThread.Work {
             return false;
         }
         checksToSkip = pause;
-        pause = Math.min(PAUSE_CHECKS_MAX, 2 * pause);
+        pause = directory.acceptsLoss() ? 2 : Math.min(PAUSE_CHECKS_MAX, 2 * pause);
         return true;
     }
 
     private void repair(Set<PeerId> linked, List<RepairSource> others) throws IOException {
-        DirectoryRepair repair =
-                DirectoryRepair.of(directory.files(), directory.states(), directory.self(), directory.algorithm());
-        if (repair == null) {
-            return;
-        }
         List<RepairSource> sources = new ArrayList<>(List.of(own));
         sources.addAll(others);
-        Repaired repaired = repair.attempt(sources);
-        if (repaired == null) {
-            warnOnce("Cannot repair the state file and journal yet: some rows or entries are not intact at peers "
-                    + linked + " either. Start the other peers if any are down, and keep the damaged-* files");
-        } else if (peer.hasLeader()) {
+        DirectoryRepair exact =
+                DirectoryRepair.of(directory.files(), directory.states(), directory.self(), directory.algorithm());
+        Repaired repaired = exact == null ? null : exact.attempt(sources);
+        if (repaired != null) {
+            install(repaired, "Repaired the state file and journal with copies from peers " + linked);
+            return;
+        }
+        boolean allLinked = areAllLinked(linked);
+        if (directory.acceptsLoss() && (allLinked || leaderlessChecks > ABSENT_PEER_CHECKS)) {
+            StringBuilder report = new StringBuilder();
+            Repaired partial = new LossyRepair(
+                            directory.files(), directory.states(), directory.self(), directory.algorithm())
+                    .attempt(sources, peer.applied(), report::append);
+            if (partial != null) {
+                install(partial, report.toString());
+            }
+        } else if (exact != null && !linked.isEmpty()) {
+            warnOnce("Cannot repair the state file and journal up to " + exact.acknowledgedUpTo()
+                    + ": some rows or entries are not intact at peers " + linked + " either. "
+                    + (allLinked
+                            ? "Restore a backup, or restart this peer once with --accept-loss to keep all that is intact"
+                            : "Start the other peers, and keep the damaged-* files"));
+        }
+    }
+
+    private void install(Repaired repaired, String what) throws IOException {
+        if (peer.hasLeader()) {
             directory.states().delete(repaired.stateFile());
         } else {
-            LOG.warn(
-                    "peer {}: Repaired the state file and journal with copies from peers {}; restarting. Check this peer's disk",
-                    directory.self(),
-                    linked);
+            LOG.warn("peer {}: {}. Restarting; check this peer's disk", directory.self(), what);
             restart(repaired);
         }
     }
 
+    private boolean areAllLinked(Set<PeerId> linked) {
+        Set<PeerId> voters = directory.votersIfReplicated();
+        return !voters.isEmpty()
+                && voters.stream().allMatch(voter -> voter.equals(directory.self()) || linked.contains(voter));
+    }
+
     /** With a voter missing, the restart would cost the ensemble its quorum, while the tree in memory is still intact. */
     private void restartIfCovered(Set<PeerId> linked, List<RepairSource> others) throws IOException {
-        Set<PeerId> voters = directory.votersIfReplicated();
-        if (voters.isEmpty()
-                || !voters.stream().allMatch(voter -> voter.equals(directory.self()) || linked.contains(voter))) {
+        if (!areAllLinked(linked)) {
             return;
         }
         if (DirectoryRepair.isDamageCovered(own, others)) {

@@ -435,7 +435,7 @@ final class PeerLink implements LiveConnection.Listener {
     }
 
     static String reasonOf(Throwable error) {
-        if (error instanceof ClosedChannelException) {
+        if (error instanceof ClosedChannelException || "Disposed".equals(error.getMessage())) { // RSocket's word for it
             return "connection closed";
         }
         String message = error.getMessage();

@@ -61,7 +61,10 @@ final class RepairTransfer {
                     if (requester == null || link.isClosed()) {
                         sink.error(new TransferException("the link is down"));
                     } else {
-                        sink.onCancel(response(requester, request).subscribe(sink::success, sink::error));
+                        sink.onCancel(response(requester, request)
+                                .subscribe(
+                                        sink::success,
+                                        failure -> sink.error(new TransferException(PeerLink.reasonOf(failure)))));
                     }
                 }))
                 .timeout(RESPONSE_TIME_MAX);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.server.operator.CommandLines;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -103,6 +104,10 @@ class RepairIT {
                 ensemble.awaitServing(peer);
                 assertThatThrownBy(() -> read(7, peer)).hasMessageContaining("no reachable peer has a copy");
                 assertThat(read(8, peer)).isEqualTo(value(8));
+                CommandLines shell = new CommandLines(peer.clientAddress);
+                for (CommandLines.Run run : List.of(shell.run("export", "/n-7"), shell.run("cp", "/n-7", "/copy"))) {
+                    assertThat(run.err()).contains("SYSTEM_ERROR", "/n-7", "damaged");
+                }
             }
 
             ensemble.peer(3).start();
@@ -165,10 +170,12 @@ class RepairIT {
     }
 
     @Test
-    void stateFilesThatAreDeletedAtAllRunningPeersAreWrittenAgain() throws IOException {
+    void filesThatAreDeletedAtAllRunningPeersAreWrittenAgain() throws IOException {
         try (ProcessEnsemble ensemble = withRows("zab", "scrub.interval: 200ms")) {
             for (ServerProcess peer : ensemble.peers) {
-                Files.delete(filesOf(peer, "state-").get(0));
+                for (String prefix : List.of("state-", "journal.state", "peer.ensemble")) {
+                    Files.delete(filesOf(peer, prefix).get(0));
+                }
             }
 
             for (ServerProcess peer : ensemble.peers) {
@@ -176,6 +183,33 @@ class RepairIT {
             }
             assertHealed(ensemble);
             assertThat(ensemble.peers).noneMatch(peer -> peer.output().contains("without a vote"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"zab", "multi-paxos"})
+    void acceptingTheLossAtTheWorstPeerLosesOnlyTheRowThatIsDamagedEverywhere(String consensus) throws IOException {
+        try (ProcessEnsemble ensemble = withRows(consensus, "store.commitInterval: 100ms", "timing.initTicks: 30")) {
+            awaitTrimmedJournals(ensemble);
+            ensemble.peers.forEach(ServerProcess::terminate);
+            for (ServerProcess peer : ensemble.peers) {
+                damageRow(0, "state-", peer);
+            }
+            ServerProcess worst = ensemble.peer(2);
+            Files.write(filesOf(worst, "state-").get(0), new byte[10_000]);
+            ensemble.peers.forEach(ServerProcess::start);
+            await().untilAsserted(() ->
+                    assertThat(worst.outputSinceStart()).contains("restart this peer once with --accept-loss"));
+
+            worst.terminate();
+            worst.with("--accept-loss");
+            worst.start();
+
+            ensemble.awaitServing();
+            assertThat(worst.outputSinceStart()).contains("the znodes between / and /n-1");
+            for (ServerProcess peer : ensemble.peers) {
+                assertHasRowsFrom(1, peer);
+            }
         }
     }
 
@@ -234,16 +268,16 @@ class RepairIT {
         for (ServerProcess peer : ensemble.peers) {
             await().ignoreExceptions().untilAsserted(() -> {
                 assertThat(filesOf(peer, "damaged-")).isEmpty();
-                assertHasAllRows(peer);
+                assertHasRowsFrom(0, peer);
             });
         }
     }
 
-    private static void assertHasAllRows(ServerProcess peer) {
+    private static void assertHasRowsFrom(int first, ServerProcess peer) {
         FluxkeeperClient client = connect(peer.clientAddress);
         try {
             client.sync().block(PATIENCE);
-            for (int i = 0; i < ROWS; i++) {
+            for (int i = first; i < ROWS; i++) {
                 assertThat(client.get("/n-" + i).block(PATIENCE).data())
                         .asString(ISO_8859_1)
                         .isEqualTo(row(i));

@@ -15,19 +15,19 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Runs commands as people type them, for peers at that address. */
-record CommandLines(String address) {
+public record CommandLines(String address) {
     CommandLines(List<HostPort> addresses) {
         this(addresses.stream().map(HostPort::toString).collect(Collectors.joining(",")));
     }
 
     /** What a command printed, and how it ended. */
-    record Run(int code, String out, String err) {
+    public record Run(int code, String out, String err) {
         List<String> lines() {
             return out.lines().toList();
         }
     }
 
-    Run run(String... words) {
+    public Run run(String... words) {
         return withInput("", words);
     }
 
