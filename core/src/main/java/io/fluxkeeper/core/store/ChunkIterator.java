@@ -6,11 +6,13 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Cuts the rows of all tables into chunks, reading no further than it is asked, and checks each row's CRC. */
 final class ChunkIterator implements Iterator<StateChunk> {
     private final int chunkBytes;
+    private final Runnable onDamage;
     private final Function<StateTable, Rows> tables;
     private int tableIndex;
     private @Nullable Rows rows;
@@ -26,24 +28,34 @@ final class ChunkIterator implements Iterator<StateChunk> {
         byte[] stored();
     }
 
-    ChunkIterator(int chunkBytes, Function<StateTable, Rows> tables) {
+    ChunkIterator(int chunkBytes, Runnable onDamage, Function<StateTable, Rows> tables) {
+        this.onDamage = onDamage;
         this.chunkBytes = chunkBytes;
         this.tables = tables;
     }
 
     @Override
     public boolean hasNext() {
-        return current() != null;
+        return reportingDamage(this::current) != null;
     }
 
     /** @throws UncheckedIOException with a {@link DamagedStateException}: this state must not be handed on */
     @Override
     public StateChunk next() {
-        Rows from = current();
+        Rows from = reportingDamage(this::current);
         if (from == null) {
             throw new NoSuchElementException();
         }
-        return chunk(StateTable.STORED.get(tableIndex), from, chunkBytes);
+        return reportingDamage(() -> chunk(StateTable.STORED.get(tableIndex), from, chunkBytes));
+    }
+
+    private <T extends @Nullable Object> T reportingDamage(Supplier<T> read) {
+        try {
+            return read.get();
+        } catch (UncheckedIOException damage) {
+            onDamage.run();
+            throw damage;
+        }
     }
 
     /** The next rows, up to the one that reaches that many bytes. */

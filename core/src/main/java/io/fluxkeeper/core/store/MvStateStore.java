@@ -56,6 +56,7 @@ final class MvStateStore implements StateStore {
     private final PendingChanges pending = new PendingChanges();
     private StateMeta meta = new StateMeta(Zxid.ZERO, 0, 0);
     private int pins;
+    private boolean metDamage;
 
     private MvStateStore(FileSystemPort files, StateFile file, Closeable lock, String fileName, PeerId peer) {
         this.files = files;
@@ -302,6 +303,13 @@ final class MvStateStore implements StateStore {
     }
 
     @Override
+    public boolean pollDamage() {
+        boolean met = metDamage;
+        metDamage = false;
+        return met;
+    }
+
+    @Override
     public StateSalvage salvage() {
         return new MvSalvage(fileName, peer, file.readOnly(), () -> {});
     }
@@ -431,7 +439,7 @@ final class MvStateStore implements StateStore {
 
         @Override
         public Iterator<StateChunk> chunks(int chunkBytes) {
-            return new ChunkIterator(chunkBytes, table -> {
+            return new ChunkIterator(chunkBytes, () -> metDamage = true, table -> {
                 MVMap<String, byte[]> version = versions.get(table);
                 if (version == null || closed) {
                     throw new IllegalStateException("the pin is closed");

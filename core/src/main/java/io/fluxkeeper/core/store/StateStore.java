@@ -72,6 +72,11 @@ public interface StateStore extends AutoCloseable {
      */
     default void recreateIfDeleted() throws IOException {}
 
+    /** Whether a {@link #pin} has met damage since the last call. The transfer or backup that read it has failed. */
+    default boolean pollDamage() {
+        return false;
+    }
+
     /** Name of the state file in the data directory. */
     String fileName();
 

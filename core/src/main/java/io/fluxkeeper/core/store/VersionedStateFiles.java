@@ -341,7 +341,7 @@ public final class VersionedStateFiles implements StateDirectory {
 
                 @Override
                 public Iterator<StateChunk> chunks(int chunkBytes) {
-                    return new ChunkIterator(chunkBytes, table -> rows(pinned.table(table)));
+                    return new ChunkIterator(chunkBytes, () -> {}, table -> rows(pinned.table(table)));
                 }
 
                 @Override

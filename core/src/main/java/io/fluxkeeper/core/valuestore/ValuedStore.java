@@ -95,6 +95,11 @@ final class ValuedStore implements StateStore {
     }
 
     @Override
+    public boolean pollDamage() {
+        return rows.pollDamage();
+    }
+
+    @Override
     public StateSalvage salvage() {
         return rows.salvage();
     }

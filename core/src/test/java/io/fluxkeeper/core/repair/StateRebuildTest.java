@@ -1,11 +1,13 @@
 package io.fluxkeeper.core.repair;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.journal.DiskFiles;
 import io.fluxkeeper.core.state.StateDigest;
+import io.fluxkeeper.core.store.DamagedStateException;
 import io.fluxkeeper.core.store.MvStateStores;
 import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.store.StateMeta;
@@ -128,6 +130,21 @@ class StateRebuildTest {
         second.damageRow(10);
         assertThat(DirectoryRepair.isDamageCovered(first.source, List.of(second.source)))
                 .isFalse();
+    }
+
+    @Test
+    void aTransferThatMeetsDamageIsReportedOnceForTheScrubber() throws IOException {
+        Peer peer = peer(1, rows());
+        peer.damageRow(2_000);
+        assertThat(peer.store.pollDamage()).isFalse();
+
+        try (StateStore.Pin pin = peer.store.pin()) {
+            assertThatThrownBy(() -> pin.chunks(1_000).forEachRemaining(chunk -> {}))
+                    .hasCauseInstanceOf(DamagedStateException.class);
+        }
+
+        assertThat(peer.store.pollDamage()).isTrue();
+        assertThat(peer.store.pollDamage()).isFalse();
     }
 
     private static TreeMap<String, String> rows() {

@@ -200,7 +200,7 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
     public static final ConfigKey<Integer> CHANGES_MAX = key(
             "store.changesMax", "200000", "a whole number, 10000 or more", text -> ConfigValues.count(text, 10_000));
 
-    public static final ConfigKey<Duration> SCRUB_INTERVAL = key("scrub.interval", "1m", TIME, ConfigValues::duration);
+    public static final ConfigKey<Duration> SCRUB_INTERVAL = key("scrub.interval", "10m", TIME, ConfigValues::duration);
     public static final ConfigKey<Long> SCRUB_BYTES_PER_SECOND =
             key("scrub.bytesPerSecond", "8MiB", SIZE + ", 1KiB or more", ConfigValues::rate);
 

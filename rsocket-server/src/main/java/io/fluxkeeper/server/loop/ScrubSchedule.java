@@ -27,7 +27,7 @@ public final class ScrubSchedule {
      * @param bytesPerSecond read at most
      */
     public record Settings(Duration interval, long bytesPerSecond) {
-        public static final Settings DEFAULT = new Settings(Duration.ofMinutes(1), 8 << 20);
+        public static final Settings DEFAULT = new Settings(Duration.ofMinutes(10), 8 << 20);
     }
 
     private final StoreTasks store;
@@ -40,7 +40,7 @@ public final class ScrubSchedule {
     private long stepAtNanos;
     private long fileCheckAtNanos;
 
-    /** Whether a file has vanished since the last pass began. */
+    /** Whether a file has vanished, or a transfer has met damage, since the last pass began. */
     private boolean passDue;
 
     public ScrubSchedule(StoreTasks store, ValueFiles values, Settings settings, PeerMeters meters) {
@@ -85,6 +85,7 @@ public final class ScrubSchedule {
         if (now - fileCheckAtNanos >= 0) {
             fileCheckAtNanos = now + FILE_CHECK_NANOS;
             passDue |= scrubber.findVanishedFiles();
+            passDue |= inUse.pollDamage();
         }
         if (now - stepAtNanos >= 0 || passDue && !scrubber.isInPass()) {
             passDue &= scrubber.isInPass();
