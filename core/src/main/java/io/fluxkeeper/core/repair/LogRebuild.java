@@ -79,6 +79,13 @@ final class LogRebuild {
         return longest;
     }
 
+    Zxid longestEnd(List<RepairSource> sources) throws IOException {
+        List<Entry> longest = longestFrom(sources);
+        return longest.isEmpty()
+                ? checkpoint.applied()
+                : longest.get(longest.size() - 1).zxid();
+    }
+
     private void add(DurableRecord record) {
         if (record instanceof DurableRecord.Append append) {
             entries.putIfAbsent(append.entry().zxid(), append.entry());

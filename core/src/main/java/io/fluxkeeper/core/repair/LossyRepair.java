@@ -15,6 +15,7 @@ import io.fluxkeeper.core.store.StateStores;
 import io.fluxkeeper.core.store.StateTable;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -22,8 +23,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * For {@code --accept-loss}, when {@link DirectoryRepair} has failed: the newest checkpoint of any peer with all rows that can be
- * found, and the entries after it up to the first that is lost. The peer gets no vote by this, only a history to continue from.
+ * For {@code --accept-loss}, when {@link DirectoryRepair} has failed: the longest history that any peer's checkpoint and entries give,
+ * with all rows that can be found. The peer gets no vote by this, only a history to continue from.
  */
 public final class LossyRepair {
 
@@ -52,26 +53,21 @@ public final class LossyRepair {
         }
         AcknowledgedLog acknowledged = AcknowledgedLog.read(damaged, self);
         List<StateCopy> copies = DirectoryRepair.statesOf(sources);
-        StateCopy base = copies.stream()
-                .filter(copy -> copy.meta() != null)
-                .max(Comparator.comparing(
-                        copy -> Objects.requireNonNull(copy.meta()).applied()))
-                .orElse(null);
-        StateMeta meta = base == null ? null : base.meta();
-        if (base == null || meta == null) {
-            return null;
+        List<Candidate> candidates = new ArrayList<>();
+        for (StateCopy copy : copies) {
+            StateMeta meta = copy.meta();
+            if (meta != null) {
+                candidates.add(
+                        new Candidate(copy, meta, new LogRebuild(acknowledged, algorithm, meta).longestEnd(sources)));
+            }
         }
-        List<Entry> entries = new LogRebuild(acknowledged, algorithm, meta).longestFrom(sources);
-        Zxid end = entries.isEmpty()
-                ? meta.applied()
-                : entries.get(entries.size() - 1).zxid();
+        Zxid end = candidates.stream().map(Candidate::end).reduce(Zxid.ZERO, Zxid::max);
         if (!end.isAfter(applied)) {
             return null;
         }
-        String file = new StateRebuild(base, meta, copies).into(stores);
-        PartialState.Written state = file != null
-                ? new PartialState.Written(file, meta, "no rows of the state")
-                : PartialState.write(rowsOf(base, copies), meta, acknowledged.format(), stores);
+        candidates.removeIf(candidate -> !candidate.end.equals(end));
+        PartialState.Written state = bestState(candidates, copies, acknowledged.format());
+        List<Entry> entries = new LogRebuild(acknowledged, algorithm, state.meta()).longestFrom(sources);
         report.accept("History continues at " + end + " with what is intact at any peer. Lost: " + state.losses()
                 + (acknowledged.last().isAfter(end) ? "; the transactions up to " + acknowledged.last() : ""));
         return new Repaired(
@@ -85,20 +81,42 @@ public final class LossyRepair {
                 false);
     }
 
-    /** Znodes and settings of another checkpoint are better than none. Sessions must fit their replies. */
+    /** @param end how far the entries after this checkpoint go */
+    private record Candidate(StateCopy copy, StateMeta meta, Zxid end) {}
+
+    /** A checkpoint that can be completed, however old; otherwise what is left of the newest. */
+    private PartialState.Written bestState(List<Candidate> candidates, List<StateCopy> copies, int version)
+            throws IOException {
+        for (Candidate candidate : candidates) {
+            String file = new StateRebuild(candidate.copy, candidate.meta, copies).into(stores);
+            if (file != null) {
+                return new PartialState.Written(file, candidate.meta, "no rows of the state");
+            }
+        }
+        Candidate newest = Collections.max(candidates, Comparator.comparing(candidate -> candidate.meta.applied()));
+        return PartialState.write(rowsOf(newest.copy, copies), newest.meta, version, stores);
+    }
+
+    /**
+     * Znodes and settings of another checkpoint are better than none, but their gap still counts as one: they may be outdated, and
+     * others missing. Sessions must fit their replies, so they never come from there.
+     */
     private static PartialState.Rows rowsOf(StateCopy base, List<StateCopy> copies) {
         List<StateCopy> others = new ArrayList<>(copies);
         others.removeIf(copy -> copy.equals(base) || copy.isEmpty());
-        others.sort(Comparator.comparing(copy -> !Objects.equals(copy.meta(), base.meta())));
+        List<StateCopy> sameCheckpoint = others.stream()
+                .filter(copy -> Objects.equals(copy.meta(), base.meta()))
+                .toList();
         return (table, visitor) -> {
-            boolean anyCheckpoint = table == StateTable.ZNODES || table == StateTable.SETTINGS;
-            List<StateCopy> donors = others.stream()
-                    .filter(copy -> anyCheckpoint || Objects.equals(copy.meta(), base.meta()))
-                    .toList();
             StateCopy.RowSink sink = rows -> rows.showTo(visitor);
             List<RowPage.Range> left = new ArrayList<>();
-            for (RowPage.Range gap : base.read(RowPage.Range.of(table), donors, sink)) {
-                left.addAll(StateCopy.merge(donors, gap, sink));
+            for (RowPage.Range gap : base.read(RowPage.Range.of(table), others, sink)) {
+                left.addAll(StateCopy.merge(sameCheckpoint, gap, sink));
+            }
+            if (table == StateTable.ZNODES || table == StateTable.SETTINGS) {
+                for (RowPage.Range gap : left) {
+                    StateCopy.merge(others, gap, sink);
+                }
             }
             return left;
         };

@@ -72,6 +72,10 @@ class DamagedDirectoryTest {
 
         /** Four znodes are in the checkpoint, and two more only in the journal, whose beginning is trimmed. */
         void fill() throws IOException {
+            fill(CHECKPOINT);
+        }
+
+        void fill(Zxid checkpoint) throws IOException {
             try (StartedPeer peer = start(false)) {
                 peer.found();
                 peer.append(new DurableRecord.Epochs(1, 1));
@@ -80,8 +84,8 @@ class DamagedDirectoryTest {
                     peer.log(new Transaction.Write(
                             null, 0, false, List.of(StateHarness.create(path)), List.of(Identity.ANYONE)));
                 }
-                peer.commitState(CHECKPOINT);
-                peer.recovered.journal().trim(CHECKPOINT);
+                peer.commitState(checkpoint);
+                peer.recovered.journal().trim(checkpoint);
             }
         }
 
@@ -178,6 +182,26 @@ class DamagedDirectoryTest {
             peer.log().entries().forEach(entry -> peer.recovered.state().apply(entry.zxid(), entry.payload()));
             assertHasAllButB(peer);
         }
+    }
+
+    @Test
+    void acceptingTheLossPrefersAnOlderCheckpointThatIsComplete() throws IOException {
+        damaged.fill();
+        intact.fill(Zxid.of(1, 62));
+        damaged.damage(StateTable.ZNODES, "/b");
+        List<String> reports = new ArrayList<>();
+
+        try (StartedPeer peer = damaged.start(true);
+                StartedPeer other = intact.start(false)) {
+            new LossyRepair(damaged.files, damaged.states, damaged.id, Algorithm.ZAB)
+                    .attempt(List.of(damaged.source(peer), intact.source(other)), Zxid.ZERO, reports::add);
+        }
+
+        assertThat(reports)
+                .singleElement()
+                .asString()
+                .contains("continues at " + LAST)
+                .endsWith("Lost: no rows of the state");
     }
 
     private static void assertHasAllButB(StartedPeer peer) {
