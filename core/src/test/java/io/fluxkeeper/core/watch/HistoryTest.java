@@ -81,8 +81,8 @@ class HistoryTest {
         assertThat(after.ended.get(1L).code()).isEqualTo(ErrorCode.OTHER_HISTORY);
         assertThat(after.ended.get(1L).message())
                 .isEqualTo(
-                        "what was seen up to 1:3 did not happen here: this service was set up anew, or restored from a"
-                                + " copy, and is at 1:2; read what there is, and watch from there");
+                        "what was seen up to 1:3 did not happen here: this service was set up anew, restored from a copy"
+                                + " or continued after a loss, and is at 1:2; read what there is, and watch from there");
         assertThat(after.items(1)).isEmpty();
     }
 

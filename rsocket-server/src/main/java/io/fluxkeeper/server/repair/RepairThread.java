@@ -1,4 +1,4 @@
-package io.fluxkeeper.server.loop;
+package io.fluxkeeper.server.repair;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
@@ -11,6 +11,8 @@ import io.fluxkeeper.core.repair.DirectoryRepair;
 import io.fluxkeeper.core.repair.LossyRepair;
 import io.fluxkeeper.core.repair.RepairSource;
 import io.fluxkeeper.core.repair.Repaired;
+import io.fluxkeeper.server.loop.PeerFailure;
+import io.fluxkeeper.server.loop.PlainThread;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

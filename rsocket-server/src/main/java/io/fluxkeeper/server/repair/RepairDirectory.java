@@ -1,4 +1,4 @@
-package io.fluxkeeper.server.loop;
+package io.fluxkeeper.server.repair;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.binary.MalformedBytesException;
@@ -8,6 +8,7 @@ import io.fluxkeeper.core.journal.EnsembleFile;
 import io.fluxkeeper.core.journal.FileSystemPort;
 import io.fluxkeeper.core.repair.RepairResponder;
 import io.fluxkeeper.core.store.StateDirectory;
+import io.fluxkeeper.server.loop.StoreTasks;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Set;
