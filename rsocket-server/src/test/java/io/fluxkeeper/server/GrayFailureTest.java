@@ -170,6 +170,7 @@ class GrayFailureTest {
     private byte[] readAtFollowerOnly(String path) {
         FluxkeeperClient client = FluxkeeperClient.builder()
                 .addresses(address(follower))
+                .givenAddressesOnly()
                 .withoutSession()
                 .requestTimeout(Duration.ofSeconds(1))
                 .connect()

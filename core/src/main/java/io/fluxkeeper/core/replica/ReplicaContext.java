@@ -84,7 +84,7 @@ final class ReplicaContext {
 
     /** Local reads are answered while serving, and for a while after. */
     boolean mayRead() {
-        return status.serving() || everServed && tick - notServingSinceTick <= leaderWaitTicks();
+        return status.serving() || everServed && !sendsClientsAway() && tick - notServingSinceTick <= leaderWaitTicks();
     }
 
     /** Of what this peer proposes by itself, and no client waits for. */
