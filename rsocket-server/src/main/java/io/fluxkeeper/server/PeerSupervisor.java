@@ -9,9 +9,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Runs a peer, and starts it again in this process when it has stopped in order to repair its data directory. */
 final class PeerSupervisor {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PeerSupervisor.class);
 
     /** A disk that keeps damaging data must stop the peer, for an operator to see. */
     static final int RESTARTS_MAX = 5;
@@ -71,8 +75,9 @@ final class PeerSupervisor {
     private void restart(@Nullable Repaired repaired) {
         try {
             countRestart();
-            if (repaired != null) {
-                repaired.install(JournalSettings.DEFAULT);
+            if (repaired != null && !repaired.install(JournalSettings.DEFAULT)) {
+                LOG.warn(
+                        "The repair was not installed because the data directory changed meanwhile. Starting without it");
             }
             RunningPeer next = peers.get();
             next.start();

@@ -53,8 +53,7 @@ final class LogRebuild {
         if (history == null) {
             return null;
         }
-        List<DurableRecord> records = new ArrayList<>();
-        history.forEach(entry -> records.add(new DurableRecord.Append(entry)));
+        List<DurableRecord> records = new ArrayList<>(appends(history));
         return addVotes(Zxid.max(applied, last), highestVote, records) ? records : null;
     }
 
@@ -79,11 +78,8 @@ final class LogRebuild {
         return longest;
     }
 
-    Zxid longestEnd(List<RepairSource> sources) throws IOException {
-        List<Entry> longest = longestFrom(sources);
-        return longest.isEmpty()
-                ? checkpoint.applied()
-                : longest.get(longest.size() - 1).zxid();
+    static List<DurableRecord> appends(List<Entry> entries) {
+        return entries.stream().<DurableRecord>map(DurableRecord.Append::new).toList();
     }
 
     private void add(DurableRecord record) {
@@ -125,13 +121,9 @@ final class LogRebuild {
             unchained.push(entry);
             at = entry.previous();
         }
-        List<Entry> chained = new ArrayList<>();
-        long chain = startChain;
-        for (Entry entry : unchained) {
-            Entry next = Entry.after(entry.previous(), chain, entry.zxid(), entry.payload());
-            chained.add(next);
-            chain = next.chain();
-        }
+        List<Entry> chained = Entry.rechained(startChain, unchained);
+        long chain =
+                chained.isEmpty() ? startChain : chained.get(chained.size() - 1).chain();
         return at.equals(start) && (endChain == null || endChain == chain) ? chained : null;
     }
 

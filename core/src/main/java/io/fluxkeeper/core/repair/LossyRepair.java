@@ -3,7 +3,6 @@ package io.fluxkeeper.core.repair;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Algorithm;
-import io.fluxkeeper.core.consensus.DurableRecord;
 import io.fluxkeeper.core.consensus.Entry;
 import io.fluxkeeper.core.journal.AcknowledgedLog;
 import io.fluxkeeper.core.journal.DamagedJournal;
@@ -53,21 +52,13 @@ public final class LossyRepair {
         }
         AcknowledgedLog acknowledged = AcknowledgedLog.read(damaged, self);
         List<StateCopy> copies = DirectoryRepair.statesOf(sources);
-        List<Candidate> candidates = new ArrayList<>();
-        for (StateCopy copy : copies) {
-            StateMeta meta = copy.meta();
-            if (meta != null) {
-                candidates.add(
-                        new Candidate(copy, meta, new LogRebuild(acknowledged, algorithm, meta).longestEnd(sources)));
-            }
-        }
-        Zxid end = candidates.stream().map(Candidate::end).reduce(Zxid.ZERO, Zxid::max);
-        if (!end.isAfter(applied)) {
+        List<Candidate> candidates = longest(copies, acknowledged, sources);
+        if (candidates.isEmpty() || !candidates.get(0).end().isAfter(applied)) {
             return null;
         }
-        candidates.removeIf(candidate -> !candidate.end.equals(end));
-        PartialState.Written state = bestState(candidates, copies, acknowledged.format());
-        List<Entry> entries = new LogRebuild(acknowledged, algorithm, state.meta()).longestFrom(sources);
+        Zxid end = candidates.get(0).end();
+        Salvaged salvaged = salvage(candidates, copies, acknowledged.format());
+        PartialState.Written state = salvaged.state();
         report.accept("History continues at " + end + " with what is intact at any peer. Lost: " + state.losses()
                 + (acknowledged.last().isAfter(end) ? "; the transactions up to " + acknowledged.last() : ""));
         return new Repaired(
@@ -77,24 +68,52 @@ public final class LossyRepair {
                 acknowledged,
                 state.file(),
                 state.meta(),
-                chained(state.meta(), entries),
+                LogRebuild.appends(Entry.rechained(state.meta().chain(), salvaged.entries())),
                 false);
     }
 
-    /** @param end how far the entries after this checkpoint go */
-    private record Candidate(StateCopy copy, StateMeta meta, Zxid end) {}
+    /** A checkpoint, and the entries that follow it. */
+    private record Candidate(StateCopy copy, StateMeta meta, List<Entry> entries) {
+        Zxid end() {
+            return entries.isEmpty()
+                    ? meta.applied()
+                    : entries.get(entries.size() - 1).zxid();
+        }
+    }
 
-    /** A checkpoint that can be completed, however old; otherwise what is left of the newest. */
-    private PartialState.Written bestState(List<Candidate> candidates, List<StateCopy> copies, int version)
+    private record Salvaged(PartialState.Written state, List<Entry> entries) {}
+
+    /** The candidates that reach furthest; all have the same end. */
+    private List<Candidate> longest(List<StateCopy> copies, AcknowledgedLog acknowledged, List<RepairSource> sources)
             throws IOException {
+        List<Candidate> longest = new ArrayList<>();
+        for (StateCopy copy : copies) {
+            StateMeta meta = copy.meta();
+            if (meta == null) {
+                continue;
+            }
+            Candidate next =
+                    new Candidate(copy, meta, new LogRebuild(acknowledged, algorithm, meta).longestFrom(sources));
+            longest.removeIf(earlier -> next.end().isAfter(earlier.end()));
+            if (longest.isEmpty() || longest.get(0).end().equals(next.end())) {
+                longest.add(next);
+            }
+        }
+        return longest;
+    }
+
+    /** Prefers a checkpoint that can be completed, however old, to the intact rows of the newest. */
+    private Salvaged salvage(List<Candidate> candidates, List<StateCopy> copies, int version) throws IOException {
         for (Candidate candidate : candidates) {
             String file = new StateRebuild(candidate.copy, candidate.meta, copies).into(stores);
             if (file != null) {
-                return new PartialState.Written(file, candidate.meta, "no rows of the state");
+                return new Salvaged(
+                        new PartialState.Written(file, candidate.meta, "no rows of the state"), candidate.entries);
             }
         }
         Candidate newest = Collections.max(candidates, Comparator.comparing(candidate -> candidate.meta.applied()));
-        return PartialState.write(rowsOf(newest.copy, copies), newest.meta, version, stores);
+        return new Salvaged(
+                PartialState.write(rowsOf(newest.copy, copies), newest.meta, version, stores), newest.entries);
     }
 
     /**
@@ -120,16 +139,5 @@ public final class LossyRepair {
             }
             return left;
         };
-    }
-
-    private static List<DurableRecord> chained(StateMeta state, List<Entry> entries) {
-        List<DurableRecord> records = new ArrayList<>();
-        long chain = state.chain();
-        for (Entry entry : entries) {
-            Entry next = Entry.after(entry.previous(), chain, entry.zxid(), entry.payload());
-            records.add(new DurableRecord.Append(next));
-            chain = next.chain();
-        }
-        return records;
     }
 }

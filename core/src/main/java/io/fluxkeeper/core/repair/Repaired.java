@@ -60,7 +60,8 @@ public final class Repaired {
     /**
      * Appends state, log and vote to the stopped peer's journal as one batch. To the ensemble, the peer has then merely been down.
      *
-     * @return false, with nothing changed, if the peer has moved on since it lost its vote; the next start deletes the state file
+     * @return false if the directory is locked, or the peer has moved on since it lost its vote, which also rules out further
+     *     repairs from the damaged journal. The journal is then unchanged, and the next start deletes the new state file
      */
     public boolean install(JournalSettings settings) throws IOException {
         try (Closeable lock = files.tryLock(PeerRecovery.LOCK_FILE)) {
@@ -74,8 +75,10 @@ public final class Repaired {
             }
             try (ValueFiles values = ValueFiles.open(files, settings);
                     FileJournal journal = FileJournal.start(files, settings, found, values)) {
-                Zxid last = complete ? acknowledged.last() : end();
-                Zxid committed = Zxid.max(state.applied(), Zxid.min(acknowledged.committed(), last));
+                // Unverified entries may be of a fork that was never committed.
+                Zxid committed = complete
+                        ? Zxid.max(state.applied(), Zxid.min(acknowledged.committed(), acknowledged.last()))
+                        : state.applied();
                 journal.append(List.of(
                         new JournalBatch(journal.lastNumber() + 1, acknowledged.format(), committed, records(found))));
             }

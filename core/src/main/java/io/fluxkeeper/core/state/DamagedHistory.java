@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What {@code --accept-loss} can save of a single peer's damaged state file and the journal after it. A peer of an ensemble runs
- * first, and uses the other peers' copies too ({@code DirectoryRepair}).
+ * first, and uses the other peers' copies too ({@code LossyRepair}).
  *
  * @param entries those that follow the state; their chains mean nothing
  */

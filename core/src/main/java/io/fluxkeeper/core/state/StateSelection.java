@@ -144,10 +144,9 @@ final class StateSelection {
         state = read(opened);
         checkValues();
         StateMeta meta = opened.meta();
-        for (Entry entry : saved.entries()) {
-            Entry rechained = Entry.after(meta.applied(), meta.chain(), entry.zxid(), entry.payload());
+        for (Entry entry : Entry.rechained(meta.chain(), saved.entries())) {
             state.apply(entry.zxid(), entry.payload());
-            meta = new StateMeta(entry.zxid(), rechained.chain(), state.digest());
+            meta = new StateMeta(entry.zxid(), entry.chain(), state.digest());
             opened.fold(new StateDelta(meta.applied(), meta.chain(), meta.digest(), state.takeChanges()));
         }
         opened.commit();

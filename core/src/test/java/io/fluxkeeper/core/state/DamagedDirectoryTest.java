@@ -179,6 +179,9 @@ class DamagedDirectoryTest {
         assertThat(reports).singleElement().asString().endsWith("the change log; the znodes between /a/child and /c");
         try (StartedPeer peer = damaged.start(true)) {
             assertThat(peer.log().membership()).isEqualTo(Membership.LEARNER);
+            assertThat(peer.log().committed())
+                    .as("unverified entries are not committed")
+                    .isEqualTo(CHECKPOINT);
             peer.log().entries().forEach(entry -> peer.recovered.state().apply(entry.zxid(), entry.payload()));
             assertHasAllButB(peer);
         }
