@@ -10,6 +10,7 @@
   <description>A reactive coordination service</description>
 
   <modules>
+    <module>core/api</module>
     <module>core</module>
     <module>rsocket-server</module>
     <module>reactive-client</module>
@@ -227,6 +228,11 @@
         <artifactId>fluxkeeper-client</artifactId>
         <version>${project.version}</version>
       </dependency>
+    <dependency>
+      <groupId>io.fluxkeeper</groupId>
+      <artifactId>fluxkeeper-api</artifactId>
+      <version>${project.version}</version>
+    </dependency>
 
       <!-- Avoid exclusions on dependencies that are published. Maven keeps one occurrence of an artifact, with the exclusions
            of that occurrence, so ours would also remove jars from the application's own use of the library. The shade plugin

@@ -10,7 +10,7 @@
 
   <artifactId>fluxkeeper-core</artifactId>
   <name>Fluxkeeper Core</name>
-  <description>The tree, its storage, the replication and the protocol's records, with no network in it</description>
+  <description>The tree, its storage and its replication, without any networking</description>
 
   <properties>
     <test.forks>2</test.forks>
@@ -19,12 +19,12 @@
 
   <dependencies>
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-databind</artifactId>
+      <groupId>io.fluxkeeper</groupId>
+      <artifactId>fluxkeeper-api</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.dataformat</groupId>
-      <artifactId>jackson-dataformat-cbor</artifactId>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
     </dependency>
     <dependency>
       <groupId>com.h2database</groupId>

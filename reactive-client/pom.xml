@@ -24,14 +24,7 @@
   <dependencies>
     <dependency>
       <groupId>io.fluxkeeper</groupId>
-      <artifactId>fluxkeeper-core</artifactId>
-      <!-- A client stores nothing. -->
-      <exclusions>
-        <exclusion>
-          <groupId>com.h2database</groupId>
-          <artifactId>h2-mvstore</artifactId>
-        </exclusion>
-      </exclusions>
+      <artifactId>fluxkeeper-api</artifactId>
     </dependency>
     <dependency>
       <groupId>io.projectreactor</groupId>
@@ -167,7 +160,7 @@
                     <exclude>*:*:*:*:runtime</exclude>
                   </excludes>
                   <includes>
-                    <include>io.fluxkeeper:fluxkeeper-core</include>
+                    <include>io.fluxkeeper:fluxkeeper-api</include>
                     <include>io.projectreactor:reactor-core</include>
                     <include>org.reactivestreams:reactive-streams</include>
                     <include>io.projectreactor.netty:reactor-netty-core</include>

@@ -26,8 +26,8 @@ import javax.tools.ToolProvider;
 /** Loads all of core anew, with the classes of a mutant in place of the real ones. */
 final class MutantLoader extends ClassLoader {
     private static final String CORE = "io.fluxkeeper.core.";
-    private static final Path SOURCES =
-            Path.of(System.getProperty("basedir", ".")).resolve("src/main/java/io/fluxkeeper/core");
+    private static final Path MODULE = Path.of(System.getProperty("basedir", "."));
+    private static final String SOURCES = "src/main/java/io/fluxkeeper/core/";
 
     private final Map<String, ByteArrayOutputStream> changed;
 
@@ -66,7 +66,8 @@ final class MutantLoader extends ClassLoader {
 
     private static String read(String file) {
         try {
-            return Files.readString(SOURCES.resolve(file + ".java"));
+            String source = SOURCES + file + ".java";
+            return Files.readString(MODULE.resolve(Files.exists(MODULE.resolve(source)) ? source : "api/" + source));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -19,7 +19,7 @@ class PublishedPomsIT {
 
     /** An exclusion also applies to the application's own use of that library, if Maven picks our occurrence of it. */
     @ParameterizedTest
-    @ValueSource(strings = {"core", "reactive-client", "reactive-client/spring-boot-starter", "rsocket-server"})
+    @ValueSource(strings = {"core/api", "core", "reactive-client/link", "reactive-client", "reactive-client/spring-boot-starter", "rsocket-server"})
     void applicationsInheritOnlyExclusionsThatAreKnownToBeNeeded(String module) throws Exception {
         Path pom = Path.of("../..", module, "target/published-pom.xml");
         XPath xpath = XPathFactory.newInstance().newXPath();
@@ -33,6 +33,6 @@ class PublishedPomsIT {
         }
 
         assertThat(exclusions)
-                .isSubsetOf("h2-mvstore from fluxkeeper-core", "reactor-netty-http from rsocket-transport-netty");
+                .isSubsetOf("reactor-netty-http from rsocket-transport-netty");
     }
 }
