@@ -13,7 +13,9 @@
     <module>core/api</module>
     <module>core</module>
     <module>rsocket-server</module>
+    <module>reactive-client/link</module>
     <module>reactive-client</module>
+    <module>reactive-client/cli</module>
     <module>reactive-client/spring-boot-starter</module>
     <module>samples</module>
   </modules>
@@ -232,6 +234,22 @@
       <groupId>io.fluxkeeper</groupId>
       <artifactId>fluxkeeper-api</artifactId>
       <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.fluxkeeper</groupId>
+      <artifactId>fluxkeeper-link</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.fluxkeeper</groupId>
+      <artifactId>fluxkeeper-cli</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.fluxkeeper</groupId>
+      <artifactId>fluxkeeper-client</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
     </dependency>
 
       <!-- Avoid exclusions on dependencies that are published. Maven keeps one occurrence of an artifact, with the exclusions

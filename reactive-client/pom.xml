@@ -10,11 +10,9 @@
 
   <artifactId>fluxkeeper-client</artifactId>
   <name>Fluxkeeper Client</name>
-  <description>The reactive client and the command line</description>
+  <description>The reactive client and its recipes</description>
 
   <properties>
-    <shade.jarName>fluxkeeper-cli.jar</shade.jarName>
-    <shade.mainClass>io.fluxkeeper.client.cli.Main</shade.mainClass>
     <!-- The second compiler would take a third more processor time than it saves here. Simulations and passwords need it. -->
     <test.unitArgLine>-XX:TieredStopAtLevel=1</test.unitArgLine>
     <test.forks>2</test.forks>
@@ -25,6 +23,10 @@
     <dependency>
       <groupId>io.fluxkeeper</groupId>
       <artifactId>fluxkeeper-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.fluxkeeper</groupId>
+      <artifactId>fluxkeeper-link</artifactId>
     </dependency>
     <dependency>
       <groupId>io.projectreactor</groupId>
@@ -104,28 +106,6 @@
       <classifier>linux-x86_64</classifier>
     </dependency>
 
-    <!-- For the command line only: who uses the library does not get these. -->
-    <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>org.jline</groupId>
-      <artifactId>jline-reader</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>org.jline</groupId>
-      <artifactId>jline-terminal</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-nop</artifactId>
-      <scope>runtime</scope>
-      <optional>true</optional>
-    </dependency>
 
     <dependency>
       <groupId>io.fluxkeeper</groupId>
@@ -137,9 +117,11 @@
 
   <build>
     <plugins>
+      <!-- For the command line's tests. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-shade-plugin</artifactId>
+        <artifactId>maven-jar-plugin</artifactId>
+<executions><execution><id>test-kit</id><goals><goal>test-jar</goal></goals><configuration><includes><include>**/PipelineScript*</include></includes></configuration></execution></executions>
       </plugin>
       <!-- Whoever uses the client gets all of this: a new jar is a decision. -->
       <plugin>
@@ -161,6 +143,7 @@
                   </excludes>
                   <includes>
                     <include>io.fluxkeeper:fluxkeeper-api</include>
+<include>io.fluxkeeper:fluxkeeper-link</include>
                     <include>io.projectreactor:reactor-core</include>
                     <include>org.reactivestreams:reactive-streams</include>
                     <include>io.projectreactor.netty:reactor-netty-core</include>
@@ -188,10 +171,6 @@
                     <include>com.fasterxml.jackson.dataformat:jackson-dataformat-cbor</include>
                     <include>org.jspecify:jspecify</include>
                     <include>org.slf4j:slf4j-api</include>
-                    <!-- Optional: of the command line alone. -->
-                    <include>info.picocli:picocli</include>
-                    <include>org.jline:*</include>
-                    <include>org.slf4j:slf4j-nop</include>
                   </includes>
                 </bannedDependencies>
               </rules>

@@ -27,10 +27,20 @@
       <groupId>io.fluxkeeper</groupId>
       <artifactId>fluxkeeper-core</artifactId>
     </dependency>
-    <!-- For io.fluxkeeper.link, which is what all connections have in common; the fault tests use the whole client. -->
+    <dependency>
+      <groupId>io.fluxkeeper</groupId>
+      <artifactId>fluxkeeper-link</artifactId>
+    </dependency>
+    <!-- The admin pages query other peers as a client does. -->
     <dependency>
       <groupId>io.fluxkeeper</groupId>
       <artifactId>fluxkeeper-client</artifactId>
+    </dependency>
+    <!-- Builds the command line first, since the archive contains its jar. -->
+    <dependency>
+      <groupId>io.fluxkeeper</groupId>
+      <artifactId>fluxkeeper-cli</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.projectreactor</groupId>

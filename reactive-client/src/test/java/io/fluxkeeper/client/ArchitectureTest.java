@@ -40,15 +40,6 @@ class ArchitectureTest {
                     "io.fluxkeeper.core.watch..",
                     "io.fluxkeeper.server.."));
 
-    /** A command that printed to a stream directly would pass other clients' escape sequences to the terminal. */
-    @ArchTest
-    static final ArchRule commandsPrintThroughTerminalOutput = noClasses()
-            .that()
-            .haveSimpleNameEndingWith("Command")
-            .should()
-            .dependOnClassesThat()
-            .belongToAnyOf(PrintStream.class);
-
     @ArchTest
     static final ArchRule linksKnowNothingOfWhatTheyCarry = noClasses()
             .that()

@@ -1,4 +1,4 @@
-package io.fluxkeeper.client.cli;
+package io.fluxkeeper.client.recipe.support;
 
 import io.fluxkeeper.client.recipe.lock.Contender;
 import io.fluxkeeper.core.SessionId;

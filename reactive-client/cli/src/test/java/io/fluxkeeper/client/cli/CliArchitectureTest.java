@@ -1,0 +1,42 @@
+package io.fluxkeeper.client.cli;
+
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static org.assertj.core.api.Assertions.assertThat;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.lang.ArchRule;
+import java.io.PrintStream;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Date;
+import java.util.Random;
+import java.util.UUID;
+import reactor.util.retry.Retry;
+
+/** The import rules of the command line. */
+@AnalyzeClasses(packages = "io.fluxkeeper.client.cli", importOptions = ImportOption.DoNotIncludeTests.class)
+class CliArchitectureTest {
+
+    /** A command that printed to a stream directly would pass other clients' escape sequences to the terminal. */
+    @ArchTest
+    static final ArchRule commandsPrintThroughTerminalOutput = noClasses()
+            .that()
+            .haveSimpleNameEndingWith("Command")
+            .should()
+            .dependOnClassesThat()
+            .belongToAnyOf(PrintStream.class);
+
+    @ArchTest
+    static final ArchRule nothingReadsTheWallClock = noClasses()
+            .should()
+            .callMethod(System.class, "currentTimeMillis")
+            .orShould()
+            .callMethod(Instant.class, "now")
+            .orShould()
+            .dependOnClassesThat()
+            .belongToAnyOf(Clock.class, Date.class);
+}

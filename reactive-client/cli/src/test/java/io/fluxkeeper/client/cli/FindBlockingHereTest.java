@@ -1,0 +1,6 @@
+package io.fluxkeeper.client.cli;
+
+import io.fluxkeeper.core.blocking.FindBlockingTest;
+
+/** Checks that BlockHound is active in this module's test JVMs. */
+class FindBlockingHereTest extends FindBlockingTest {}
