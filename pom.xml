@@ -13,6 +13,7 @@
     <module>core/api</module>
     <module>core</module>
     <module>rsocket-server</module>
+    <module>rsocket-server/system-tests</module>
     <module>reactive-client/link</module>
     <module>reactive-client</module>
     <module>reactive-client/cli</module>
@@ -87,6 +88,8 @@
     <errorprone.test>-Xplugin:ErrorProne ${errorprone.style} -Xep:NullAway:OFF</errorprone.test>
     <errorprone.style>-XepDisableWarningsInGeneratedCode -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:InvalidInlineTag:OFF -Xep:InvalidParam:OFF -Xep:EmptyBlockTag:OFF -Xep:EscapedEntity:OFF -Xep:UnescapedEntity:OFF -Xep:InlineMeSuggester:OFF -Xep:StringSplitter:OFF -Xep:EffectivelyPrivate:OFF -Xep:OperatorPrecedence:OFF -Xep:ArrayRecordComponent:OFF -Xep:NonApiType:OFF -Xep:EnumOrdinal:OFF -Xep:BadImport:OFF -Xep:CanonicalDuration:OFF -Xep:AddressSelection:OFF -Xep:StringConcatToTextBlock:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:AnnotateFormatMethod:OFF -Xep:DoNotCallSuggester:OFF</errorprone.style>
 
+    <!-- When the classes named *Test run. A module whose tests all use sockets sets "integration-test". -->
+    <test.phase>test</test.phase>
     <!-- More arguments for unit tests, of a module that gains by them. -->
     <test.unitArgLine />
     <!-- AllowRedefinitionToAddDeleteMethods lets BlockHound instrument the JDK; the JVM's own notices go to
@@ -248,6 +251,12 @@
     <dependency>
       <groupId>io.fluxkeeper</groupId>
       <artifactId>fluxkeeper-client</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+    </dependency>
+    <dependency>
+      <groupId>io.fluxkeeper</groupId>
+      <artifactId>fluxkeeper-server</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
     </dependency>
@@ -470,6 +479,7 @@
             <trimStackTrace>false</trimStackTrace>
             <forkedProcessTimeoutInSeconds>${test.forkSecondsMax}</forkedProcessTimeoutInSeconds>
           </configuration>
+<executions><execution><id>default-test</id><phase>${test.phase}</phase></execution></executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>

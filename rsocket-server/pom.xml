@@ -15,10 +15,7 @@
   <properties>
     <shade.jarName>fluxkeeper-server.jar</shade.jarName>
     <shade.mainClass>io.fluxkeeper.server.Main</shade.mainClass>
-    <!-- The second compiler pays off only for hashing passwords, where it gains a factor of six. -->
-    <test.unitArgLine>-XX:+UnlockDiagnosticVMOptions -XX:CompilerDirectivesFile=src/test/resources/compilers.json -XX:CompileCommand=quiet</test.unitArgLine>
     <test.forks>2</test.forks>
-    <test.unitForks>3</test.unitForks>
     <maven.test.dependency.excludes>io.projectreactor.tools:blockhound-junit-platform</maven.test.dependency.excludes>
   </properties>
 
@@ -166,76 +163,21 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
-    <!-- ZooKeeper's own client, for the port that speaks its protocol. It needs no Netty, which it would bring in an
-         older line. -->
-    <dependency>
-      <groupId>org.apache.zookeeper</groupId>
-      <artifactId>zookeeper</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.curator</groupId>
-      <artifactId>curator-recipes</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.curator</groupId>
-      <artifactId>curator-x-discovery</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- A Kerberos server, from which ZooKeeper's client gets its tickets. -->
-    <dependency>
-      <groupId>org.apache.kerby</groupId>
-      <artifactId>kerb-simplekdc</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- For tests of the extension, which run tests. -->
-    <dependency>
-      <groupId>org.junit.platform</groupId>
-      <artifactId>junit-platform-launcher</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- ZooKeeper's server, which tests compare this one with, starts with these two; its pom leaves them to others. -->
-    <dependency>
-      <groupId>io.dropwizard.metrics</groupId>
-      <artifactId>metrics-core</artifactId>
-      <scope>test</scope>
-    </dependency>
+    <!-- Writes ZooKeeper's compressed snapshots. -->
     <dependency>
       <groupId>org.xerial.snappy</groupId>
       <artifactId>snappy-java</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- For ZooKeeper's command line, likewise. -->
-    <dependency>
-      <groupId>commons-cli</groupId>
-      <artifactId>commons-cli</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- The client's command line, which tests drive, needs a terminal's library. -->
-    <dependency>
-      <groupId>org.jline</groupId>
-      <artifactId>jline-reader</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework</groupId>
-      <artifactId>spring-messaging</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
 
   <build>
     <plugins>
+      <!-- For the system tests. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <systemPropertyVariables>
-            <!-- So that ZooKeeper's client takes the values of LargeValuesIT. -->
-            <jute.maxbuffer>52428800</jute.maxbuffer>
-          </systemPropertyVariables>
-        </configuration>
+        <artifactId>maven-jar-plugin</artifactId>
+<executions><execution><id>test-kit</id><goals><goal>test-jar</goal></goals><configuration><includes><include>**/loop/Fake*</include></includes></configuration></execution></executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -23,6 +23,7 @@
     <shedlock-zookeeper.version>4.42.0</shedlock-zookeeper.version>
     <!-- Spring Cloud would ask a name server about the addresses of the machine. -->
     <test.unitArgLine>-XX:TieredStopAtLevel=1 -Dspring.cloud.inetutils.ignored-interfaces=.+</test.unitArgLine>
+    <test.phase>integration-test</test.phase>
     <!-- The starter touches no buffer. -->
     <test.leakDetection>disabled</test.leakDetection>
     <maven.test.dependency.excludes>org.springframework.boot:spring-boot-health</maven.test.dependency.excludes>

@@ -47,7 +47,7 @@ class RecipesPageTest {
     @Test
     void showsExamplesAsTheyAreCompiled() throws IOException {
         String compiled;
-        try (Stream<Path> examples = Files.list(ROOT.resolve("rsocket-server/src/test/java/example"))) {
+        try (Stream<Path> examples = Files.list(ROOT.resolve("rsocket-server/system-tests/src/test/java/example"))) {
             compiled = examples.map(RecipesPageTest::unindented).collect(Collectors.joining("\n", "", "\n"));
         }
         List<String> shown = JAVA.matcher(unindented(ROOT.resolve("reactive-client/docs/recipes.md")))

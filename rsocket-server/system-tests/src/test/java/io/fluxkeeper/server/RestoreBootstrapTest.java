@@ -151,6 +151,6 @@ class RestoreBootstrapTest {
 
     /** Taken from a single peer of {@code 31d7d29} with the znode {@code /released}. */
     private static Path releasedBackup(String consensus) {
-        return Path.of("src/test/resources/released/31d7d29", consensus + ".backup");
+        return Path.of("system-tests/src/test/resources/released/31d7d29", consensus + ".backup");
     }
 }

@@ -52,7 +52,7 @@ class SimulationTest {
 
     @Test
     void theManualShowsExamplesAsTheyAreCompiled() throws IOException {
-        String examples = "rsocket-server/src/test/java/example/";
+        String examples = "rsocket-server/system-tests/src/test/java/example/";
         String compiled = words(examples + "Invoices.java") + words(examples + "SimulatedOutageTest.java");
         assertThat(Pattern.compile("```java(.*?)```")
                         .matcher(words("reactive-client/docs/simulation.md"))

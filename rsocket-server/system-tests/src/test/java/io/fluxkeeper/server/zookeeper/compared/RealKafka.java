@@ -51,7 +51,7 @@ final class RealKafka implements AutoCloseable {
 
     /** Creates a topic of that name, sends the word to every topic, and returns a line with what each has. */
     List<String> use(String word) throws IOException, InterruptedException {
-        Process user = java(word, "src/test/resources/kafka/KafkaUser.java", address, word);
+        Process user = java(word, "system-tests/src/test/resources/kafka/KafkaUser.java", address, word);
         try {
             assertThat(user.waitFor(MINUTES_MAX, TimeUnit.MINUTES) && user.exitValue() == 0)
                     .as("Kafka's client succeeds; the logs are in %s", directory)

@@ -1,0 +1,6 @@
+package io.fluxkeeper.server.fault;
+
+import io.fluxkeeper.core.blocking.FindBlockingTest;
+
+/** Checks that BlockHound is active in this module's test JVMs. */
+class FindBlockingHereTest extends FindBlockingTest {}
