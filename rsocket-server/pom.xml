@@ -182,6 +182,10 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
+<executions><execution><id>executable</id><configuration><filters combine.children="append">
+<!-- The simulator and its fault-injecting disks are for tests, which use the library jars. -->
+<filter><artifact>io.fluxkeeper:*</artifact><excludes><exclude>io/fluxkeeper/testing/simulated/**</exclude><exclude>**/FaultyFiles*</exclude><exclude>**/VersionedStateFiles*</exclude></excludes></filter>
+</filters></configuration></execution></executions>
       </plugin>
       <!-- target/fluxkeeper-VERSION.tar.gz and .zip, for whoever runs peers. -->
       <plugin>

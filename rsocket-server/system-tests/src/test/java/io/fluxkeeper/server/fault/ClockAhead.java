@@ -11,9 +11,6 @@ import java.util.stream.Stream;
 final class ClockAhead {
     static final Duration AHEAD = Duration.ofDays(3653);
 
-    private static final List<Path> SOURCES =
-            List.of(Path.of("src", "main", "java"), Path.of("..", "core", "src", "main", "java"));
-
     private static final String READ = "System.currentTimeMillis()";
     private static final String READER = "System::currentTimeMillis";
 
@@ -27,7 +24,7 @@ final class ClockAhead {
     static List<String> program(Path directory) throws IOException {
         EditedProgram program = new EditedProgram(directory);
         int readers = 0;
-        for (Path root : SOURCES) {
+        for (Path root : EditedProgram.SOURCE_ROOTS) {
             for (Path file : sources(root)) {
                 String source = Files.readString(file);
                 if (source.contains(READ) || source.contains(READER)) {

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.fault;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -12,6 +13,8 @@ import javax.tools.ToolProvider;
 
 /** The packaged server with some of its classes compiled anew, from sources in which a test has changed a few words. */
 final class EditedProgram {
+    static final List<Path> SOURCE_ROOTS = List.of(Path.of("src/main/java"), Path.of("../core/src/main/java"), Path.of("../core/api/src/main/java"));
+
     private final Path classes;
     private final Path sources;
 
@@ -22,9 +25,26 @@ final class EditedProgram {
     }
 
     /**
-     * @param root of the sources
-     * @param file below it
+     * Replaces text in a class of {@code io.fluxkeeper.core}.
+     *
+     * @param name its path below that package, without a suffix
+     * @param edits pairs of a text that occurs exactly once, and its replacement
      */
+    void edit(String name, String... edits) throws IOException {
+        String path = "io/fluxkeeper/core/" + name + ".java";
+        Path root = SOURCE_ROOTS.stream()
+                .filter(each -> Files.exists(each.resolve(path)))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("no module has " + path));
+        String source = Files.readString(root.resolve(path));
+        for (int i = 0; i < edits.length; i += 2) {
+            assertThat(source).as(name).containsOnlyOnce(edits[i]);
+            source = source.replace(edits[i], edits[i + 1]);
+        }
+        put(root, root.resolve(path), source);
+    }
+
+    /** Stores the edited text of a file below one of the {@link #SOURCE_ROOTS}. */
     void put(Path root, Path file, String edited) throws IOException {
         Path target = sources.resolve(root.relativize(file).toString());
         Files.createDirectories(target.getParent());

@@ -13,21 +13,19 @@ final class NextVersion {
     static final String NOTE = "note:";
     static final String SETTING = "notesMax";
 
-    private static final Path SOURCES = Path.of("..", "core", "src", "main", "java");
-    private static final String CORE = "io/fluxkeeper/core/";
 
     private final EditedProgram program;
 
     /** Compiles it into that directory. */
     NextVersion(Path directory, int semanticsVersion) throws IOException {
         program = new EditedProgram(directory);
-        edit("SemanticsVersion", "return REPLY_EVICTION;", "return " + semanticsVersion + ";");
-        edit(
+        program.edit("SemanticsVersion", "return REPLY_EVICTION;", "return " + semanticsVersion + ";");
+        program.edit(
                 "session/Setting",
                 "fixed(\"endedSessionsMax\", FIRST, 64),",
                 "fixed(\"endedSessionsMax\", FIRST, 64),\nnew Setting(\"" + SETTING + "\", " + semanticsVersion
                         + ", 5, 0, 9),");
-        edit(
+        program.edit(
                 "tree/Znode",
                 "        out.writeByte(isContainer() ? CONTAINER_FORMAT : ephemeralOwner < 0 ? TTL_FORMAT : FORMAT);",
                 "        boolean noted = ephemeralOwner >= 0 && data instanceof byte[] text && new String(text).startsWith(\""
@@ -48,19 +46,5 @@ final class NextVersion {
     /** What comes behind {@code java} and its options. */
     List<String> program() {
         return program.command();
-    }
-
-    /** @param words each to be found once, and what is to stand there */
-    private void edit(String name, String... words) throws IOException {
-        Path file = SOURCES.resolve(CORE + name + ".java");
-        String source = Files.readString(file);
-        for (int i = 0; i < words.length; i += 2) {
-            int at = source.indexOf(words[i]);
-            if (at < 0 || source.indexOf(words[i], at + 1) >= 0) {
-                throw new AssertionError(name + " has not once: " + words[i]);
-            }
-            source = source.replace(words[i], words[i + 1]);
-        }
-        program.put(SOURCES, file, source);
     }
 }

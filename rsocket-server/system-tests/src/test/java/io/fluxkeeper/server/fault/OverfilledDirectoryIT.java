@@ -54,7 +54,6 @@ class OverfilledDirectoryIT {
     private static final String RELEASED = System.getProperty("upgrade.released");
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final Path SOURCES = Path.of("..", "core", "src", "main", "java");
 
     @TempDir
     static Path compiled;
@@ -74,24 +73,15 @@ class OverfilledDirectoryIT {
             return;
         }
         EditedProgram program = new EditedProgram(compiled);
-        edit(program, "SemanticsVersion", "return REPLY_EVICTION;", "return VALUES_IN_JOURNAL;");
-        edit(program, "admission/PathLimits", "path.length() <= 2 * QUOTA_LEVELS_MAX", "true");
-        edit(program, "admission/UnevictedReplies", "used + bytes <= bytesMax", "true");
+        program.edit("SemanticsVersion", "return REPLY_EVICTION;", "return VALUES_IN_JOURNAL;");
+        program.edit("admission/PathLimits", "path.length() <= 2 * QUOTA_LEVELS_MAX", "true");
+        program.edit("admission/UnevictedReplies", "used + bytes <= bytesMax", "true");
         // With the store's queue of a larger heap, it would leave more journal behind than the release can.
-        edit(
-                program,
-                "memory/MemoryBudgets",
+        program.edit("memory/MemoryBudgets",
                 "storeQueue() {\n        return Math.max(8 * MIB, heap / 32);",
                 "storeQueue() {\nreturn 8 * MIB;");
         program.compile();
         unlimited = program.command();
-    }
-
-    private static void edit(EditedProgram program, String name, String before, String after) throws IOException {
-        Path file = SOURCES.resolve("io/fluxkeeper/core/" + name + ".java");
-        String source = Files.readString(file);
-        assertThat(source).containsOnlyOnce(before);
-        program.put(SOURCES, file, source.replace(before, after));
     }
 
     @BeforeEach
