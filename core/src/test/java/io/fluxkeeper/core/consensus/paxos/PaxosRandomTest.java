@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Random runs ({@link RandomRun}) of a whole ensemble.
  *
- * <p>Replay one: {@code mvn test -pl core -Dtest=PaxosRandomTest -Dpaxos.seed=123}. {@code -Dpaxos.seeds=} runs more.
+ * <p>Replay one: {@code mvn test -pl core -am -Dtest=PaxosRandomTest -Dpaxos.seed=123}. {@code -Dpaxos.seeds=} runs more.
  */
 class PaxosRandomTest {
     private static final int SEEDS = 300;

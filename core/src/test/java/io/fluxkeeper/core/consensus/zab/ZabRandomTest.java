@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Random runs ({@link RandomRun}) of a whole ensemble.
  *
- * <p>Replay one: {@code mvn test -pl core -Dtest=ZabRandomTest -Dzab.seed=123}. {@code -Dzab.seeds=} runs more.
+ * <p>Replay one: {@code mvn test -pl core -am -Dtest=ZabRandomTest -Dzab.seed=123}. {@code -Dzab.seeds=} runs more.
  */
 class ZabRandomTest {
     private static final int SEEDS = 300;

@@ -54,12 +54,8 @@ final class MutantLoader extends ClassLoader {
         Map<String, String> sources = new TreeMap<>();
         for (Mutant.Edit edit : mutant.edits()) {
             String source = sources.computeIfAbsent(edit.file(), MutantLoader::read);
-            int at = source.indexOf(edit.find());
-            if (at < 0 || source.indexOf(edit.find(), at + 1) >= 0) {
-                throw new IllegalStateException("mutant '" + mutant.name() + "' is to change what is not there once in "
-                        + edit.file() + ": " + edit.find());
-            }
-            sources.put(edit.file(), source.replace(edit.find(), edit.replacement()));
+            String what = "mutant '" + mutant.name() + "' of " + edit.file();
+            sources.put(edit.file(), SourceEdit.replace(what, source, edit.find(), edit.replacement()));
         }
         return sources;
     }

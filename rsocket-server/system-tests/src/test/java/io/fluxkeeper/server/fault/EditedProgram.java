@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.fault;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import io.fluxkeeper.core.simulation.mutant.SourceEdit;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -38,8 +38,7 @@ final class EditedProgram {
                 .orElseThrow(() -> new AssertionError("no module has " + path));
         String source = Files.readString(root.resolve(path));
         for (int i = 0; i < edits.length; i += 2) {
-            assertThat(source).as(name).containsOnlyOnce(edits[i]);
-            source = source.replace(edits[i], edits[i + 1]);
+            source = SourceEdit.replace("an edit of " + name, source, edits[i], edits[i + 1]);
         }
         put(root, root.resolve(path), source);
     }
