@@ -1,4 +1,4 @@
-package io.fluxkeeper.client.cli;
+package io.fluxkeeper.client.inspect;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -7,19 +7,19 @@ import java.util.List;
 import java.util.PriorityQueue;
 
 /** Keeps the biggest of any number of things. For one thread. */
-final class Biggest<T> {
+public final class Biggest<T> {
     private final int max;
     private final Comparator<T> order;
     private final PriorityQueue<T> kept;
 
     /** @param order which tells any two of them apart, so that the result does not depend on when they came */
-    Biggest(int max, Comparator<T> order) {
+    public Biggest(int max, Comparator<T> order) {
         this.max = max;
         this.order = order;
         this.kept = new PriorityQueue<>(order);
     }
 
-    void add(T candidate) {
+    public void add(T candidate) {
         if (kept.size() < max) {
             kept.add(candidate);
         } else if (order.compare(candidate, kept.element()) > 0) {
@@ -29,7 +29,7 @@ final class Biggest<T> {
     }
 
     /** The biggest first. */
-    List<T> all() {
+    public List<T> all() {
         List<T> sorted = new ArrayList<>(kept);
         sorted.sort(Collections.reverseOrder(order));
         return sorted;

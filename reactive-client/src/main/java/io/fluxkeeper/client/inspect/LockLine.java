@@ -1,4 +1,4 @@
-package io.fluxkeeper.client.recipe.support;
+package io.fluxkeeper.client.inspect;
 
 import io.fluxkeeper.client.recipe.lock.Contender;
 import io.fluxkeeper.core.SessionId;
@@ -127,7 +127,7 @@ public final class LockLine {
     }
 
     /** On one line; empty for what is no text. */
-    static String inWords(byte @Nullable [] data) {
+    public static String inWords(byte @Nullable [] data) {
         String text = data == null ? null : Text.of(data);
         return text == null
                 ? ""

@@ -1,4 +1,4 @@
-package io.fluxkeeper.client.cli;
+package io.fluxkeeper.client.inspect;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -7,14 +7,14 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /** Shows data as text, or as marked base64 if it is not text. */
-final class Text {
+public final class Text {
     /** Marks data that is not text. */
-    static final String BASE64 = "base64:";
+    public static final String BASE64 = "base64:";
 
     private Text() {}
 
     /** The text; null if the bytes are not UTF-8 or would control a terminal. */
-    static @Nullable String of(byte[] data) {
+    public static @Nullable String of(byte[] data) {
         String text;
         try {
             text = StandardCharsets.UTF_8
@@ -29,12 +29,12 @@ final class Text {
         return harmless ? text : null;
     }
 
-    static String base64(byte[] data) {
+    public static String base64(byte[] data) {
         return Base64.getEncoder().encodeToString(data);
     }
 
     /** The data as printed; empty for null. */
-    static String shown(byte @Nullable [] data) {
+    public static String shown(byte @Nullable [] data) {
         if (data == null) {
             return "";
         }

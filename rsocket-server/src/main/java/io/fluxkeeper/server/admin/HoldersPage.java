@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.admin;
 
-import io.fluxkeeper.client.recipe.support.LockLine;
+import io.fluxkeeper.client.inspect.LockLine;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ListedChild;
 import io.fluxkeeper.core.protocol.ReadStamp;

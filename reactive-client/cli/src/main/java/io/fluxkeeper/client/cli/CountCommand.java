@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.cli;
 
+import io.fluxkeeper.client.inspect.Biggest;
 import io.fluxkeeper.client.cli.SubtreeSurvey.Branch;
 import io.fluxkeeper.core.znode.Stat;
 import java.util.ArrayList;

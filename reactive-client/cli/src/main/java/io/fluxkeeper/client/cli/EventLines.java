@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.cli;
 
+import io.fluxkeeper.client.inspect.Text;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.znode.Stat;

@@ -1,11 +1,11 @@
 package io.fluxkeeper.client.cli;
 
-import io.fluxkeeper.client.recipe.support.LockLine;
+import io.fluxkeeper.client.inspect.LockLine;
 import io.fluxkeeper.client.ChildrenSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.client.NoNodeException;
-import io.fluxkeeper.client.cli.LockLine.Place;
+import io.fluxkeeper.client.inspect.LockLine.Place;
 import io.fluxkeeper.client.cli.Service.Answer;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.protocol.ErrorCode;

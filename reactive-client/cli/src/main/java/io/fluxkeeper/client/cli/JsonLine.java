@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.cli;
 
+import io.fluxkeeper.client.inspect.Text;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.fluxkeeper.core.protocol.Previous;
 import io.fluxkeeper.core.znode.Stat;

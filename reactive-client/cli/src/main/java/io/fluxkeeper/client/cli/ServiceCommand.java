@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.cli;
 
+import io.fluxkeeper.client.inspect.Text;
 import io.fluxkeeper.client.SessionExpiredException;
 import io.fluxkeeper.core.TerminalOutput;
 import java.util.List;
