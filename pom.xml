@@ -4,7 +4,7 @@
 
   <groupId>io.fluxkeeper</groupId>
   <artifactId>fluxkeeper</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.4.0</version>
   <packaging>pom</packaging>
   <name>Fluxkeeper</name>
   <description>A reactive coordination service</description>
@@ -78,6 +78,8 @@
     <maven-site-plugin.version>3.22.0</maven-site-plugin.version>
     <maven-source-plugin.version>3.4.0</maven-source-plugin.version>
     <maven-surefire-plugin.version>3.6.1</maven-surefire-plugin.version>
+    <buildnumber-maven-plugin.version>3.3.1</buildnumber-maven-plugin.version>
+    <license-maven-plugin.version>2.7.1</license-maven-plugin.version>
     <flatten-maven-plugin.version>1.8.0</flatten-maven-plugin.version>
     <spotless-maven-plugin.version>3.12.0</spotless-maven-plugin.version>
 
@@ -88,6 +90,8 @@
     <errorprone.test>-Xplugin:ErrorProne ${errorprone.style} -Xep:NullAway:OFF</errorprone.test>
     <errorprone.style>-XepDisableWarningsInGeneratedCode -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:InvalidInlineTag:OFF -Xep:InvalidParam:OFF -Xep:EmptyBlockTag:OFF -Xep:EscapedEntity:OFF -Xep:UnescapedEntity:OFF -Xep:InlineMeSuggester:OFF -Xep:StringSplitter:OFF -Xep:EffectivelyPrivate:OFF -Xep:OperatorPrecedence:OFF -Xep:ArrayRecordComponent:OFF -Xep:NonApiType:OFF -Xep:EnumOrdinal:OFF -Xep:BadImport:OFF -Xep:CanonicalDuration:OFF -Xep:AddressSelection:OFF -Xep:StringConcatToTextBlock:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:AnnotateFormatMethod:OFF -Xep:DoNotCallSuggester:OFF</errorprone.style>
 
+    <!-- The sources whose public types are API, and appear in the Javadoc. Other public types may change in any release. -->
+    <javadoc.api>**/*.java</javadoc.api>
     <!-- When the classes named *Test run. A module whose tests all use sockets sets "integration-test". -->
     <test.phase>test</test.phase>
     <!-- More arguments for unit tests, of a module that gains by them. -->
@@ -503,6 +507,17 @@
             </execution>
           </executions>
         </plugin>
+<!-- For executables: the commit that follows the version number. -->
+<plugin><groupId>org.codehaus.mojo</groupId><artifactId>buildnumber-maven-plugin</artifactId><version>${buildnumber-maven-plugin.version}</version>
+<executions><execution><id>commit</id><goals><goal>create</goal></goals><phase>prepare-package</phase><configuration>
+<urlScm>scm:git:file://.</urlScm><shortRevisionLength>7</shortRevisionLength><revisionOnScmFailure>unknown</revisionOnScmFailure>
+</configuration></execution></executions></plugin>
+<!-- For executables: the bundled libraries with their licences, which the archive ships. -->
+<plugin><groupId>org.codehaus.mojo</groupId><artifactId>license-maven-plugin</artifactId><version>${license-maven-plugin.version}</version>
+<executions><execution><id>third-party</id><goals><goal>add-third-party</goal></goals><phase>prepare-package</phase><configuration>
+<outputDirectory>${project.build.directory}/licenses</outputDirectory><excludedGroups>io.fluxkeeper</excludedGroups><includedScopes>compile,runtime</includedScopes><failOnMissing>true</failOnMissing>
+</configuration></execution></executions></plugin>
+<plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>${maven-dependency-plugin.version}</version></plugin>
         <!-- A module that ships an executable jar declares this plugin and sets shade.jarName and shade.mainClass.
              The executable is one more file: the module's own jar stays what others depend on. -->
         <plugin>
@@ -554,7 +569,7 @@
                     <mainClass>${shade.mainClass}</mainClass>
                     <manifestEntries>
                       <Implementation-Title>${project.artifactId}</Implementation-Title>
-                      <Implementation-Version>${project.version}</Implementation-Version>
+                      <Implementation-Version>${project.version}+${buildNumber}</Implementation-Version>
                       <Multi-Release>true</Multi-Release>
                       <!-- Netty loads its native transport; since Java 24 the JVM warns of that without leave. -->
                       <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
@@ -704,6 +719,7 @@
                 </goals>
                 <configuration>
                   <doclint>all,-missing</doclint>
+<sourceFileIncludes>${javadoc.api}</sourceFileIncludes>
                   <quiet>true</quiet>
                 </configuration>
               </execution>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.fluxkeeper</groupId>
     <artifactId>fluxkeeper</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.4.0</version>
   </parent>
 
   <artifactId>fluxkeeper-core</artifactId>
@@ -13,6 +13,7 @@
   <description>The tree, its storage and its replication, without any networking</description>
 
   <properties>
+    <javadoc.api>**/Algorithm.java,**/Membership.java,**/Role.java</javadoc.api>
     <test.forks>2</test.forks>
     <maven.test.dependency.excludes>io.projectreactor.tools:blockhound-junit-platform</maven.test.dependency.excludes>
   </properties>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.fluxkeeper</groupId>
     <artifactId>fluxkeeper</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.4.0</version>
   </parent>
 
   <artifactId>fluxkeeper-client</artifactId>
@@ -13,6 +13,7 @@
   <description>The reactive client and its recipes</description>
 
   <properties>
+    <javadoc.api>**/client/*.java,**/barrier/*.java,**/config/*.java,**/leader/*.java,**/lock/*.java,**/member/*.java,**/partition/*.java,**/queue/*.java,**/task/*.java</javadoc.api>
     <!-- The second compiler would take a third more processor time than it saves here. Simulations and passwords need it. -->
     <test.unitArgLine>-XX:TieredStopAtLevel=1</test.unitArgLine>
     <test.forks>2</test.forks>

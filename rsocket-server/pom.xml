@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.fluxkeeper</groupId>
     <artifactId>fluxkeeper</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.4.0</version>
   </parent>
 
   <artifactId>fluxkeeper-server</artifactId>
@@ -13,6 +13,7 @@
   <description>The server, which speaks RSocket</description>
 
   <properties>
+    <javadoc.api>**/server/*.java,**/config/*.java,**/testing/**/*.java</javadoc.api>
     <shade.jarName>fluxkeeper-server.jar</shade.jarName>
     <shade.mainClass>io.fluxkeeper.server.Main</shade.mainClass>
     <test.forks>2</test.forks>
@@ -163,7 +164,8 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
-    <!-- Writes ZooKeeper's compressed snapshots. -->
+    <!-- These two write ZooKeeper's files for the tests of the import. -->
+    <dependency><groupId>org.apache.zookeeper</groupId><artifactId>zookeeper</artifactId><scope>test</scope></dependency>
     <dependency>
       <groupId>org.xerial.snappy</groupId>
       <artifactId>snappy-java</artifactId>
@@ -173,6 +175,11 @@
 
   <build>
     <plugins>
+<plugin><groupId>org.codehaus.mojo</groupId><artifactId>buildnumber-maven-plugin</artifactId></plugin>
+<plugin><groupId>org.codehaus.mojo</groupId><artifactId>license-maven-plugin</artifactId></plugin>
+<plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><executions><execution><id>license-texts</id><goals><goal>unpack-dependencies</goal></goals><phase>prepare-package</phase><configuration>
+<outputDirectory>${project.build.directory}/licenses</outputDirectory><includeScope>runtime</includeScope><excludeGroupIds>io.fluxkeeper</excludeGroupIds><excludeArtifactIds>netty-codec-native-quic</excludeArtifactIds><includes>META-INF/LICENSE*,META-INF/NOTICE*,META-INF/*-LICENSE,META-INF/license/**</includes><useSubDirectoryPerArtifact>true</useSubDirectoryPerArtifact><stripVersion>true</stripVersion><stripType>true</stripType><silent>true</silent>
+</configuration></execution></executions></plugin>
       <!-- For the system tests. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -197,7 +204,7 @@
             <descriptor>src/package/package.xml</descriptor>
           </descriptors>
           <finalName>fluxkeeper-${project.version}</finalName>
-          <appendAssemblyId>false</appendAssemblyId>
+          <appendAssemblyId>false</appendAssemblyId><tarLongFileMode>posix</tarLongFileMode>
           <attach>false</attach>
         </configuration>
         <executions>

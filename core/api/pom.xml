@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.fluxkeeper</groupId>
     <artifactId>fluxkeeper</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.4.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -14,6 +14,9 @@
   <description>The types that clients and servers exchange, and their encodings</description>
 
   <properties>
+    <!-- "-pl core -am -Dtest=NAME" passes through this module. -->
+    <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+    <javadoc.api>**/PeerId.java,**/SessionId.java,**/Zxid.java,**/ChangePosition.java,**/ClientRequest.java,**/Condition.java,**/ErrorCode.java,**/EventType.java,**/ListedChild.java,**/Operation.java,**/OperationResult.java,**/Previous.java,**/ReadOperation.java,**/ReadResult.java,**/ReadStamp.java,**/ServerReply.java,**/WatchScope.java,**/WriteStamp.java,**/Acl.java,**/CreateMode.java,**/CreateOption.java,**/Identity.java,**/QuotaLimits.java,**/QuotaUse.java,**/Stat.java,**/WithData.java,**/ZnodeData.java,**/ZnodePath.java</javadoc.api>
     <maven.test.dependency.excludes>io.projectreactor.tools:blockhound-junit-platform</maven.test.dependency.excludes>
   </properties>
 

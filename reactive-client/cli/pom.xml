@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.fluxkeeper</groupId>
     <artifactId>fluxkeeper</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.4.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -14,6 +14,7 @@
   <description>The command line client</description>
 
   <properties>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
     <!-- Where earlier releases built it, and scripts look for it. -->
     <shade.jarName>../../target/fluxkeeper-cli.jar</shade.jarName>
     <shade.mainClass>io.fluxkeeper.client.cli.Main</shade.mainClass>
@@ -72,6 +73,11 @@
 
   <build>
     <plugins>
+<plugin><groupId>org.codehaus.mojo</groupId><artifactId>buildnumber-maven-plugin</artifactId></plugin>
+<plugin><groupId>org.codehaus.mojo</groupId><artifactId>license-maven-plugin</artifactId></plugin>
+<plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><executions><execution><id>license-texts</id><goals><goal>unpack-dependencies</goal></goals><phase>prepare-package</phase><configuration>
+<outputDirectory>${project.build.directory}/licenses</outputDirectory><includeScope>runtime</includeScope><excludeGroupIds>io.fluxkeeper</excludeGroupIds><includes>META-INF/LICENSE*,META-INF/NOTICE*,META-INF/*-LICENSE,META-INF/license/**</includes><useSubDirectoryPerArtifact>true</useSubDirectoryPerArtifact><stripVersion>true</stripVersion><stripType>true</stripType><silent>true</silent>
+</configuration></execution></executions></plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.fluxkeeper</groupId>
     <artifactId>fluxkeeper</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.4.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -14,6 +14,7 @@
   <description>The transport that clients and peers share: name resolution, dialling, keepalive and TLS</description>
 
   <properties>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
     <test.unitArgLine>-XX:TieredStopAtLevel=1</test.unitArgLine>
     <maven.test.dependency.excludes>io.projectreactor.tools:blockhound-junit-platform</maven.test.dependency.excludes>
   </properties>

@@ -7,6 +7,26 @@
     <format>zip</format>
   </formats>
   <baseDirectory>fluxkeeper-${project.version}</baseDirectory>
+  <fileSets>
+    <fileSet>
+      <directory>${project.build.directory}/licenses</directory>
+      <outputDirectory>licenses/server</outputDirectory>
+      <includes>
+        <include>**/*LICENSE*</include>
+        <include>**/NOTICE*</include>
+        <include>THIRD-PARTY.txt</include>
+      </includes>
+    </fileSet>
+    <fileSet>
+      <directory>../reactive-client/cli/target/licenses</directory>
+      <outputDirectory>licenses/cli</outputDirectory>
+      <includes>
+        <include>**/*LICENSE*</include>
+        <include>**/NOTICE*</include>
+        <include>THIRD-PARTY.txt</include>
+      </includes>
+    </fileSet>
+  </fileSets>
   <files>
     <file>
       <source>src/package/README.md</source>
@@ -53,7 +73,7 @@
       <source>src/package/monitoring/alerts.yml</source>
       <outputDirectory>monitoring</outputDirectory>
     </file>
-    <!-- Built before this module, whose tests use it. -->
+    <!-- Built before this module, which declares a dependency on it for that. -->
     <file>
       <source>../reactive-client/target/fluxkeeper-cli.jar</source>
       <outputDirectory>lib</outputDirectory>

@@ -29,7 +29,7 @@
     <dependency>
       <groupId>io.fluxkeeper</groupId>
       <artifactId>fluxkeeper-client</artifactId>
-      <version>0.1.0-SNAPSHOT</version>
+      <version>0.4.0</version>
     </dependency>
   </dependencies>
 

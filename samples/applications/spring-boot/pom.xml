@@ -33,13 +33,13 @@
     <dependency>
       <groupId>io.fluxkeeper</groupId>
       <artifactId>fluxkeeper-client</artifactId>
-      <version>0.1.0-SNAPSHOT</version>
+      <version>0.4.0</version>
     </dependency>
     <!-- For the ensemble within this process; an application with peers of its own does without. -->
     <dependency>
       <groupId>io.fluxkeeper</groupId>
       <artifactId>fluxkeeper-server</artifactId>
-      <version>0.1.0-SNAPSHOT</version>
+      <version>0.4.0</version>
     </dependency>
   </dependencies>
 </project>
