@@ -11,13 +11,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a damaged journal ended, which is as far as its peer can have acknowledged anything. The sidecar says so for its batch, and
- * all fsynced batches after that one must be intact. Earlier batches may be damaged.
+ * Reconstructs where a damaged journal ended, which bounds what its peer can have acknowledged. The sync marker gives
+ * the end as of its own batch, and all fsynced batches after that one must be intact. Earlier batches may be damaged.
  */
 public final class AcknowledgedLog {
 
     private final Sidecar.@Nullable Slot slot;
-    /** Multi-Paxos: the votes after the last unreadable batch, which no lost vote can have replaced. */
+    /** Multi-Paxos: the votes after the last unreadable batch. No lost vote can have replaced them. */
     private final AcceptedTail votes = new AcceptedTail();
 
     private HardState state;
@@ -54,12 +54,12 @@ public final class AcknowledgedLog {
         SegmentStart start = body == null ? null : body.start();
         long previous = start == null ? header.number() - 1 : start.previousNumber();
         boolean extendsState = header.number() > covered;
-        // The segments after a sidecar that was not fsynced may have been trimmed. The first one left repeats the whole
-        // state.
+        // If the sync marker was not fsynced, the segments right after its batch may have been trimmed. The first
+        // remaining segment repeats the whole hard state.
         boolean follows = previous == covered || start != null && lastIntact == 0 && !lostBatches;
         if (extendsState && (body == null || !follows)) {
             lostBatches |= lastIntact == 0;
-            return; // a torn tail, unless a later header calls it fsynced
+            return; // a torn tail, unless a later header reports this batch as fsynced
         }
         if (body == null || previous != lastIntact && lastIntact != 0 || start == null && lastIntact == 0) {
             lostBatches = true;
@@ -96,8 +96,8 @@ public final class AcknowledgedLog {
     }
 
     /**
-     * Whether this is a voter's journal, and its end is known. The sidecar is not fsynced after each batch, so if the files end
-     * before its batch, later ones may be missing too.
+     * Whether this is a voter's journal, and its end is known. The sync marker is not fsynced after every batch, so if
+     * the segments end before the marker's batch, later batches may be missing too.
      */
     public boolean isEndKnown() {
         return slot != null
@@ -111,7 +111,7 @@ public final class AcknowledgedLog {
         return stateFile;
     }
 
-    /** The semantics version that is needed to read the entries. */
+    /** The semantics version needed to read the entries. */
     public int format() {
         return format;
     }
@@ -120,7 +120,7 @@ public final class AcknowledgedLog {
         return state.ensembleId();
     }
 
-    /** The epoch, or ballot, that the peer had promised. */
+    /** The epoch or ballot that the peer had promised. */
     public long promised() {
         return state.accepted();
     }
@@ -129,12 +129,12 @@ public final class AcknowledgedLog {
         return state.current();
     }
 
-    /** The end of the history; under Multi-Paxos, of the decided entries. */
+    /** The last log entry; under Multi-Paxos, the last decided one. */
     public Zxid last() {
         return state.last();
     }
 
-    /** At {@link #last}; null right after a truncation. */
+    /** The chain hash at {@link #last}; null right after a truncation. */
     public @Nullable Long chain() {
         return state.chainKnown() ? state.chain() : null;
     }
@@ -143,7 +143,9 @@ public final class AcknowledgedLog {
         return state.committed();
     }
 
-    /** Multi-Paxos: no vote was for a higher slot. Null if batches are lost and the sidecar is too old a format to say. */
+    /**
+     * Multi-Paxos: the highest slot voted for. Null if batches are lost and the sync marker's format lacks the slot.
+     */
     public @Nullable Zxid highestVote() {
         Zxid recorded = slot == null ? null : slot.highest();
         if (recorded == null) {
@@ -152,7 +154,7 @@ public final class AcknowledgedLog {
         return Zxid.max(recorded, highestVote);
     }
 
-    /** Multi-Paxos: the peer's last vote for that slot; null if it had none, or may have had another. */
+    /** Multi-Paxos: the peer's last vote for the slot; null if it had none, or a later one may have been lost. */
     public DurableRecord.@Nullable Accepted voteFor(Zxid undecided) {
         return votes.at(undecided);
     }

@@ -7,8 +7,8 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The small file that says which algorithm a data directory is of: the records of one mean nothing to another. If it is
- * missing or damaged, the journal tells, as far as anything is in it.
+ * The file that records which consensus algorithm wrote a data directory, since neither can use the other's records. If
+ * the file is missing or damaged, the algorithm is inferred from the journal where possible.
  */
 public final class AlgorithmFile {
     static final String NAME = "peer.consensus";
@@ -18,17 +18,17 @@ public final class AlgorithmFile {
     private AlgorithmFile() {}
 
     /**
-     * Makes sure that the directory is of that algorithm; a new one becomes it, durably.
+     * Verifies that the directory belongs to this algorithm, and durably marks a new directory with it.
      *
-     * @throws DataDirectoryException if it is of another
+     * @throws DataDirectoryException if another algorithm wrote the directory
      */
     public static void require(FileSystemPort files, Algorithm algorithm, JournalRecovery journal) throws IOException {
         Algorithm written = files.list().contains(NAME) ? read(files) : null;
         Algorithm known = written == null ? journal.writtenBy() : written;
         if (known != null && known != algorithm) {
             throw new DataDirectoryException("The data directory " + files.location() + " was written with " + known
-                    + ", and this peer is to run " + algorithm + ": start it with --consensus=" + known
-                    + ", or give it a directory of its own.");
+                    + ", but this peer is configured for " + algorithm + ": start it with --consensus=" + known
+                    + ", or give it a new data directory.");
         }
         if (written == null) {
             write(files, algorithm);

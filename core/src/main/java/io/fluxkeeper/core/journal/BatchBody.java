@@ -12,9 +12,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records of a batch and their byte form: a tag and the record's fields, one after another.
+ * The records of a batch. Each is encoded as a tag followed by the record's fields.
  *
- * @param start only in the first batch of a segment, and there always
+ * @param start present in the first batch of every segment, and null in all others
  */
 record BatchBody(@Nullable SegmentStart start, List<DurableRecord> records) {
     private static final int EPOCHS = 1;
@@ -27,7 +27,7 @@ record BatchBody(@Nullable SegmentStart start, List<DurableRecord> records) {
     private static final int ACCEPTED = 8;
     private static final int DECIDED = 9;
 
-    /** Bytes that the records take at most, header and padding included, without a segment start. */
+    /** An upper bound on the batch's size, including header and padding but excluding a segment start. */
     static long bytesMax(List<DurableRecord> records) {
         long bytes = BatchHeader.BYTES + 8;
         for (DurableRecord record : records) {
@@ -47,7 +47,7 @@ record BatchBody(@Nullable SegmentStart start, List<DurableRecord> records) {
         return 17;
     }
 
-    /** @throws MalformedBytesException if the bytes are no body, which a sound CRC rules out but for a defect */
+    /** @throws MalformedBytesException if the bytes are not a valid body; with a correct CRC, that indicates a bug */
     static BatchBody read(byte[] bytes, int offset, int length) {
         BinaryReader in = new BinaryReader(bytes, offset, length);
         SegmentStart start = null;
@@ -64,9 +64,9 @@ record BatchBody(@Nullable SegmentStart start, List<DurableRecord> records) {
     }
 
     /**
-     * Passes over a record, or one with a payload up to the length of that.
+     * Skips a record. If the record has a payload, stops just before the payload's length field.
      *
-     * @return the zxid of the payload; null for a record without one
+     * @return the payload's zxid; null if the record has no payload
      */
     static @Nullable Zxid skipToPayload(BinaryReader in) {
         int tag = in.readByte();
@@ -85,7 +85,11 @@ record BatchBody(@Nullable SegmentStart start, List<DurableRecord> records) {
         return null;
     }
 
-    /** Notes where the payload of a record is, if it can have a large value. @param end of the record in its file */
+    /**
+     * Indexes the record's payload if it is large enough to contain a blob.
+     *
+     * @param end the file offset at which the record ends
+     */
     static void addTo(Extents extents, DurableRecord record, long end) {
         if (record instanceof DurableRecord.Append append) {
             addTo(extents, append.entry().zxid(), append.entry().payload().length, end);
@@ -132,7 +136,7 @@ record BatchBody(@Nullable SegmentStart start, List<DurableRecord> records) {
         } else if (record instanceof DurableRecord.Decided decided) {
             out.writeByte(DECIDED).writeLong(decided.last().value()).writeLong(decided.chain());
         } else {
-            throw new IllegalArgumentException("the journal has no form of " + record);
+            throw new IllegalArgumentException("the journal cannot encode " + record);
         }
     }
 
@@ -153,7 +157,7 @@ record BatchBody(@Nullable SegmentStart start, List<DurableRecord> records) {
             case PROMISED -> new DurableRecord.Promised(in.readLong());
             case ACCEPTED -> new DurableRecord.Accepted(in.readLong(), readZxid(in), in.readBytes());
             case DECIDED -> new DurableRecord.Decided(readZxid(in), in.readLong());
-            default -> throw new MalformedBytesException("no record has the tag " + tag);
+            default -> throw new MalformedBytesException("unknown journal record tag " + tag);
         };
     }
 

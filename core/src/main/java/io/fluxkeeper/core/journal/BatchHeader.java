@@ -9,20 +9,20 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The 64 bytes before a batch. They keep this layout in every format version, so that an older program can say that a
- * journal is too new for it.
+ * The 64-byte header of a journal batch. The layout is the same in every format version, so that an older release can
+ * report that a journal is too new for it.
  *
- * @param format the semantics version that a reader must know; the layout of the body is the same in all so far
- * @param peer whose journal it is
- * @param number of the batch
- * @param durable the last batch known fsynced when this one was written
- * @param committed zxid of the last transaction known committed then
- * @param before zxid of the last entry before the batch
- * @param after zxid of the last entry after it
- * @param bodyLength bytes of the body; padded with zeros to a multiple of 8
- * @param bodyCrc CRC32C of the body
- * @param previousCrc {@code crc} of the batch before: a batch that was cut off and overwritten is never taken up again
- * @param crc CRC32C of the 60 bytes before it, and so of everything in the batch
+ * @param format the semantics version that a reader must support; all versions so far share one body layout
+ * @param peer the id of the peer that owns the journal
+ * @param number the batch's sequence number
+ * @param durable the last batch known to be fsynced when this one was written
+ * @param committed the last zxid known to be committed at that time
+ * @param before the log's last zxid before this batch
+ * @param after the log's last zxid after this batch
+ * @param bodyLength the body's size in bytes, before it is padded with zeros to a multiple of 8
+ * @param bodyCrc the CRC32C of the body
+ * @param previousCrc the previous batch's {@code crc}, so that remnants of an overwritten tail are never accepted
+ * @param crc the CRC32C of the preceding 60 bytes, which indirectly covers the whole batch
  */
 record BatchHeader(
         int format,
@@ -41,7 +41,7 @@ record BatchHeader(
 
     private static final int CRC_AT = 60;
 
-    /** Of a batch whose body is still to be written: {@link #encode} completes it. */
+    /** Creates the header of a batch whose body is not written yet. {@link #encode} completes it. */
     static BatchHeader open(
             int format,
             PeerId peer,
@@ -65,7 +65,7 @@ record BatchHeader(
                 0);
     }
 
-    /** The bytes of an open one, now that its body is known; {@link #crcOf} is in them. */
+    /** Encodes a header from {@link #open} once the body is known. {@link #crcOf} reads the CRC from the result. */
     byte[] encode(int lengthOfBody, int crcOfBody) {
         BinaryWriter out = new BinaryWriter(BYTES)
                 .writeInt(MAGIC)
@@ -85,7 +85,7 @@ record BatchHeader(
         return (int) BigEndian.INT.get(encoded, CRC_AT);
     }
 
-    /** The header at {@code at}; null when there is none, or one that is damaged. */
+    /** Reads the header at offset {@code at}; null if it is missing or damaged. */
     static @Nullable BatchHeader read(byte[] bytes, int at) {
         if (at > bytes.length - BYTES) {
             return null;
@@ -110,14 +110,14 @@ record BatchHeader(
         return header.crc == crc(bytes, at, CRC_AT) ? header : null;
     }
 
-    /** Whether the body behind the header at {@code at} is complete and what was written. */
+    /** Whether the body after the header at offset {@code at} is complete and matches its CRC. */
     boolean hasSoundBody(byte[] bytes, int at) {
         return bodyLength >= 0
                 && bodyLength <= bytes.length - at - BYTES
                 && bodyCrc == crc(bytes, at + BYTES, bodyLength);
     }
 
-    /** Bytes of the whole batch, its padding included. */
+    /** The size of the whole batch, including padding. */
     int batchBytes() {
         return BYTES + padded(bodyLength);
     }

@@ -8,10 +8,10 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Batches on their way into a segment, one behind another, a piece at a time: a follower takes all that it lacked as one
- * batch, and its heap need not hold that again as bytes.
+ * Streams batches into a segment in chunks. A follower writes its whole catch-up as one batch, and chunking avoids a
+ * second, serialized copy of it on the heap.
  *
- * <p>A batch's header is written last. Until then zeros are in its place, where a journal ends.
+ * <p>A batch's header is written last. Until then its place holds zeros, which mark the end of the journal.
  */
 final class BatchOutput {
     private static final byte[] NO_HEADER = new byte[BatchHeader.BYTES];
@@ -21,18 +21,18 @@ final class BatchOutput {
     private final SegmentWriter segment;
     private final ValueFile values;
 
-    /** Large payloads that are not durable yet. */
+    /** The locations of large payloads that are not durable yet. */
     private final Extents unforced = new Extents();
-    /** What goes behind the segment's end next; longer than a piece only for a record that is. */
+    /** The next chunk to append to the segment. It exceeds {@code pieceBytes} only if a single record does. */
     private final BinaryWriter piece = new BinaryWriter(64 << 10);
 
     private final CRC32C bodyCrc = new CRC32C();
-    /** Where in the piece the CRC of the body goes on. */
+    /** The offset of the first byte in the chunk that {@link #bodyCrc} does not cover yet. */
     private int unsummed;
 
     /**
-     * @param pieceBytes written out before they would be more
-     * @param values the same segment, for those who read large values from it
+     * @param pieceBytes the chunk size: buffered bytes are written out before they would exceed it
+     * @param values the same segment, as blob readers see it
      */
     BatchOutput(int pieceBytes, SegmentWriter segment, ValueFile values) {
         this.values = values;
@@ -40,17 +40,17 @@ final class BatchOutput {
         this.segment = segment;
     }
 
-    /** Whether a batch of that length still fits the segment. A damaged segment takes none, so that it can be trimmed. */
+    /** Whether a batch of this size still fits. A damaged segment accepts no batches, so that it can be trimmed. */
     boolean hasRoom(long bytes) {
         return segment.hasRoom(piece.size() + bytes) && !values.isDamagedSegment();
     }
 
     /**
-     * Adds a batch, not durable yet.
+     * Appends a batch, which is not durable until {@link #force}.
      *
-     * @param start only for the first one of a segment
-     * @param header without what the body gives
-     * @return the CRC of the header, which the next one names
+     * @param start null except for the first batch of a segment
+     * @param header the header, still without the body's length and CRC
+     * @return the header's CRC, which the next header must include
      */
     int add(@Nullable SegmentStart start, List<DurableRecord> records, BatchHeader header) throws IOException {
         long at = end();

@@ -8,14 +8,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A copy of the journal, made by the start at which damage cost the peer its vote. It records what the peer had acknowledged, and
- * has entries that other peers may need. Its files have a prefix; as a file system, this class shows them under their old names.
+ * A copy of a damaged journal, made during the startup at which the damage cost the peer its vote. It records what the
+ * peer had acknowledged, and has entries that other peers may need. The copied files have a prefix; this class presents
+ * them as a file system under their original names.
  */
 public final class DamagedJournal implements FileSystemPort {
 
     private static final String PREFIX = "damaged-";
 
-    /** The copy must leave room for the journal to go on. */
+    /** The copy must leave enough free space for the live journal. */
     private static final int FREE_BYTES_PER_COPIED_BYTE = 2;
 
     private final FileSystemPort files;
@@ -25,9 +26,9 @@ public final class DamagedJournal implements FileSystemPort {
     }
 
     /**
-     * Replaces any earlier copy. The copy of {@code peer.ensemble} comes last, and marks the others as complete.
+     * Makes the copy, replacing any earlier one. {@code peer.ensemble} is copied last, and marks the copy as complete.
      *
-     * @return false if the disk has no room
+     * @return false if there is not enough free disk space
      */
     public boolean keep() throws IOException {
         discard();
@@ -59,7 +60,7 @@ public final class DamagedJournal implements FileSystemPort {
         }
     }
 
-    /** What the peer remembered of its ensemble when it lost its vote; null unless there is a complete copy. */
+    /** The peer's membership state when it lost its vote; null unless there is a complete copy. */
     public @Nullable EnsembleMemory memory() throws IOException {
         try {
             return list().contains(EnsembleFile.NAME) ? EnsembleFile.read(this) : null;
@@ -69,8 +70,9 @@ public final class DamagedJournal implements FileSystemPort {
     }
 
     /**
-     * Whether there is a complete copy, and it still says what the peer's vote stands for. A peer that has had its vote again has
-     * acknowledged more. One that has adopted other members may have been overruled by {@code --accept-loss}.
+     * Whether there is a complete copy that still covers everything the peer has acknowledged. False if the peer has
+     * regained its vote since, and so acknowledged more, or has adopted another configuration, which may come from
+     * {@code --accept-loss}.
      */
     public boolean isCurrent() throws IOException {
         EnsembleMemory then = memory();
@@ -84,7 +86,7 @@ public final class DamagedJournal implements FileSystemPort {
         }
     }
 
-    /** The copy can no longer give this peer its vote back. Its entries stay, for other peers. */
+    /** Marks the copy as unusable for restoring this peer's vote. Its entries remain available to other peers. */
     public void invalidate() throws IOException {
         if (list().contains(EnsembleFile.NAME)) {
             delete(EnsembleFile.NAME);

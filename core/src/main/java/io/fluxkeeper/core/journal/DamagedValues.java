@@ -8,15 +8,15 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /**
- * The large values that this peer needs and cannot read: at most those of its state and its history. Nothing here is durable,
- * because every start checks all values. Thread-safe, and never waits for a disk.
+ * The blobs that this peer's state or log needs but that cannot be read. Nothing here is persisted, because every
+ * startup checks all blobs. Thread-safe, and never blocks on disk I/O.
  */
 public final class DamagedValues {
     private final TreeMap<ValueName, ValueCondition> conditions = new TreeMap<>();
     private BiConsumer<ValueName, ValueCondition> listener = (name, condition) -> {};
     private long repaired;
 
-    /** Reports the damage so far, and then each change. The listener runs under the lock, so it sees changes in order. */
+    /** Reports the known damage, then each change. The listener runs under the lock, so it sees changes in order. */
     public synchronized void reportTo(BiConsumer<ValueName, ValueCondition> newListener) {
         listener = newListener;
         conditions.forEach(listener);
@@ -26,7 +26,7 @@ public final class DamagedValues {
         return conditions.getOrDefault(name, ValueCondition.INTACT);
     }
 
-    /** A read has failed. Damage is reported each time, so that values which somebody waits for are fetched first. */
+    /** Records a failed read. Every failure is reported, so that blobs with waiting readers are fetched first. */
     public synchronized ValueCondition unreadable(ValueName name) {
         if (conditionOf(name) != ValueCondition.LOST) {
             set(name, ValueCondition.DAMAGED);
@@ -34,26 +34,26 @@ public final class DamagedValues {
         return conditionOf(name);
     }
 
-    /** No reachable peer has the value. Has no effect if it has been repaired meanwhile. */
+    /** Marks a blob as lost because no reachable peer has it. Has no effect if it has been repaired meanwhile. */
     public synchronized void giveUp(ValueName name) {
         if (conditionOf(name) == ValueCondition.DAMAGED) {
             set(name, ValueCondition.LOST);
         }
     }
 
-    /** A file says that the value was given up earlier, here or at another peer. */
+    /** Marks a blob as lost because a file records that this peer or another one gave it up earlier. */
     public synchronized void lost(ValueName name) {
         set(name, ValueCondition.LOST);
     }
 
-    /** An intact copy is durable. */
+    /** Records that an intact copy is durable. */
     public synchronized void repaired(ValueName name) {
         if (forget(name)) {
             repaired++;
         }
     }
 
-    /** Forgets the damage to values that are no longer needed. */
+    /** Forgets the damage to blobs that are no longer needed. */
     public synchronized void retain(Predicate<ValueName> needed) {
         for (ValueName name : List.copyOf(conditions.keySet())) {
             if (!needed.test(name)) {
@@ -66,7 +66,7 @@ public final class DamagedValues {
         return conditions.values().stream().filter(condition::equals).count();
     }
 
-    /** Since this process started. */
+    /** The number of blobs repaired since this process started. */
     public synchronized long repairedCount() {
         return repaired;
     }

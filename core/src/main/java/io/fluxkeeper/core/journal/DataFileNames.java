@@ -1,6 +1,6 @@
 package io.fluxkeeper.core.journal;
 
-/** The suffix of journal segments and value files. It depends on the semantics version; a reader accepts both. */
+/** The suffix of journal segments and blob files. It depends on the semantics version; readers accept both. */
 final class DataFileNames {
     static final String SUFFIX = ".dat";
     static final String OLD_SUFFIX = ".log";

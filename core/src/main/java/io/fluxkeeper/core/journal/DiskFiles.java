@@ -19,23 +19,23 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The real disk: one directory (0700) whose files nobody else may read (0600). */
+/** The real file system: one directory (mode 0700) with files that only the owner can read (0600). */
 public final class DiskFiles implements FileSystemPort {
     private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rw-------");
     private static final Set<PosixFilePermission> OWNER_DIRECTORY = PosixFilePermissions.fromString("rwx------");
 
-    /** Bytes read at once: Java copies them through a buffer outside the heap, and each thread keeps its largest one. */
+    /** The maximum size of one read. Java copies reads through a direct buffer, and each thread keeps its largest. */
     private static final int READ_BYTES_MAX = 256 << 10;
 
     private final Path directory;
-    /** Found once: to find it, Java reads the list of all mounts. */
+    /** Cached, because Java reads the whole mount table to look it up. */
     private final FileStore fileStore;
 
     private final boolean posix;
 
     /**
-     * Makes the directory, for its owner only, when it is not there. One that is there keeps the rights that its owner gave
-     * it; the files made in it are for their owner only.
+     * Creates the directory with owner-only permissions if it is missing. An existing directory keeps its permissions.
+     * New files are always owner-only.
      */
     public DiskFiles(Path directory) throws IOException {
         this.directory = directory;
@@ -48,7 +48,7 @@ public final class DiskFiles implements FileSystemPort {
         }
     }
 
-    /** Makes an empty file with the rights that everything in a data directory has. */
+    /** Creates an empty file with owner-only permissions. */
     public void createEmpty(String name) throws IOException {
         Files.createFile(directory.resolve(name), ownerOnly());
     }
@@ -113,7 +113,7 @@ public final class DiskFiles implements FileSystemPort {
         try {
             createEmpty(name);
         } catch (FileAlreadyExistsException left) {
-            // A lock file stays behind on purpose: what counts is who holds the lock on it.
+            // The lock file is never deleted. Only the lock on it matters, not its existence.
         }
         return ProcessLocks.tryLock(directory.resolve(name));
     }
@@ -124,7 +124,7 @@ public final class DiskFiles implements FileSystemPort {
                 : new FileAttribute<?>[0];
     }
 
-    /** @param channel owned by this file */
+    /** @param channel closed together with this file */
     private record DiskFile(FileChannel channel) implements OpenFile {
         @Override
         public void write(long position, ByteBuffer bytes) throws IOException {

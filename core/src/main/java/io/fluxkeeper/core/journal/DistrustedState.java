@@ -2,7 +2,7 @@ package io.fluxkeeper.core.journal;
 
 import java.io.IOException;
 
-/** The empty file whose presence says that the state in this directory was found wrong, and must not be used again. */
+/** An empty marker file, which says that this directory's state was found to be corrupt and must not be used again. */
 public final class DistrustedState {
     static final String NAME = "state.distrusted";
 
@@ -19,7 +19,7 @@ public final class DistrustedState {
         return files.list().contains(NAME);
     }
 
-    /** Another state counts by now, durably. */
+    /** Removes the marker, once the state has been durably replaced. */
     public static void forget(FileSystemPort files) throws IOException {
         if (isNoted(files)) {
             files.delete(NAME);

@@ -20,8 +20,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The text file with what a peer remembers of its ensemble beside the log. It is replaced as a whole. The first releases neither
- * read nor write it; {@code core/docs/storage.md} has its format.
+ * Reads and writes {@code peer.ensemble}, the text file with a peer's {@link EnsembleMemory}. The file is replaced
+ * atomically. Early releases ignore it. {@code core/docs/storage.md} describes the format.
  */
 public final class EnsembleFile {
     static final String NAME = "peer.ensemble";
@@ -36,7 +36,7 @@ public final class EnsembleFile {
 
     private EnsembleFile() {}
 
-    /** It cannot be read. */
+    /** The file is corrupt. */
     public static final class Damaged extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -45,7 +45,7 @@ public final class EnsembleFile {
         }
     }
 
-    /** Nothing, when there is no such file. */
+    /** Returns {@link EnsembleMemory#NONE} if the file does not exist. */
     public static EnsembleMemory read(FileSystemPort files) throws IOException, Damaged {
         if (!files.list().contains(NAME)) {
             return EnsembleMemory.NONE;
@@ -54,7 +54,7 @@ public final class EnsembleFile {
             String text = new String(file.read(0, Math.toIntExact(file.size())), StandardCharsets.UTF_8);
             int end = text.lastIndexOf(CRC + " ");
             if (end < 0 || !text.substring(end).equals(crcLine(text.substring(0, end)))) {
-                throw new Damaged("its last line does not match the others");
+                throw new Damaged("checksum mismatch");
             }
             return parse(text.substring(0, end).lines().toList());
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
@@ -62,7 +62,7 @@ public final class EnsembleFile {
         }
     }
 
-    /** Nothing, also when the file is damaged. */
+    /** Returns {@link EnsembleMemory#NONE} if the file is missing or damaged. */
     public static EnsembleMemory readIfIntact(FileSystemPort files) throws IOException {
         try {
             return read(files);
@@ -71,21 +71,21 @@ public final class EnsembleFile {
         }
     }
 
-    /** Whether the peer has served since its operator first accepted a loss; false if the file is damaged. */
+    /** Whether the peer has already served with {@code --accept-loss}; false if the file is damaged. */
     public static boolean saysLossWasAccepted(FileSystemPort files) throws IOException {
         return readIfIntact(files).lossAccepted();
     }
 
-    /** Whether the stored member list gives this peer other voters, whatever {@code --ensemble} says; false if damaged. */
+    /** Whether the stored member list has other voters, whatever {@code --ensemble} says; false if it is damaged. */
     public static boolean listsOtherVoters(FileSystemPort files, PeerId self) throws IOException {
         return readIfIntact(files).listsVotersOtherThan(self);
     }
 
-    /** Makes it durable. */
+    /** Replaces the file atomically and durably. */
     public static void write(FileSystemPort files, EnsembleMemory memory) throws IOException {
         String lines = text(memory);
         byte[] text = (lines + crcLine(lines)).getBytes(StandardCharsets.UTF_8);
-        files.delete(NEW_NAME); // what a crash left
+        files.delete(NEW_NAME); // may be left over from a crash
         try (FileSystemPort.OpenFile file = files.create(NEW_NAME)) {
             file.write(0, ByteBuffer.allocateDirect(text.length).put(text).flip());
             file.force();
@@ -141,7 +141,7 @@ public final class EnsembleFile {
                 .append('\n');
     }
 
-    /** Lines that a later version may have added say nothing here. */
+    /** Ignores unknown lines, which a later release may have added. */
     private static EnsembleMemory parse(List<String> lines) {
         MemberSet settled = null;
         List<MemberSet> begun = new ArrayList<>();

@@ -7,18 +7,21 @@ import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 
-/** Which parts of log entries a file has, and where; by zxid. Numbers in one array, since there is one for each large value. */
+/**
+ * An index of the parts of log entries that a file contains, sorted by zxid. It uses one primitive array, because there
+ * is an extent for every blob.
+ */
 final class Extents {
-    /** The offset of a value that the file says is lost. */
+    /** The offset of a blob that the file records as lost. */
     static final long NOWHERE = -1;
 
-    /** Zxid; where it begins in the entry and its length; offset in the file. */
+    /** Each extent has three longs: the zxid, its offset and length within the entry, and its offset in the file. */
     private static final int FIELDS = 3;
 
     private long[] fields = new long[0];
     private int count;
 
-    /** Cheap where they come nearly in order. */
+    /** Fast if extents are added in nearly ascending zxid order. */
     void add(long zxid, int at, int length, long offset) {
         if (fields.length == count * FIELDS) {
             fields = Arrays.copyOf(fields, (count + count / 2 + 8) * FIELDS);
@@ -31,7 +34,7 @@ final class Extents {
         count++;
     }
 
-    /** Leaves this one empty. */
+    /** Moves all extents to {@code other}, leaving this index empty. */
     void moveTo(Extents other) {
         for (int i = 0; i < count; i++) {
             other.add(zxid(i), at(i), length(i), offset(i));
@@ -51,7 +54,7 @@ final class Extents {
         return count == 0 ? 0 : zxid(count - 1);
     }
 
-    /** Where that value may be, what was written last first: a slot of Multi-Paxos can have had other entries before. */
+    /** The blob's possible file offsets, newest first. A Multi-Paxos slot may have been written with several values. */
     List<Long> offsetsOf(ValueName name) {
         if (name.zxid() < lowest() || name.zxid() > highest()) {
             return List.of();
@@ -65,11 +68,11 @@ final class Extents {
         return offsets;
     }
 
-    /** The indexes of those values that may be here. */
+    /** The indexes in {@code sorted} of the blobs that this file may contain. */
     BitSet among(List<ValueName> sorted) {
         BitSet found = new BitSet();
         for (int i = 0; i < count; i++) {
-            int next = -1 - Collections.binarySearch(sorted, new ValueName(zxid(i), at(i), 0, 0)); // none is that short
+            int next = -1 - Collections.binarySearch(sorted, new ValueName(zxid(i), at(i), 0, 0)); // no blob is empty
             for (; next < sorted.size() && beginsIn(i, sorted.get(next)); next++) {
                 if (covers(i, sorted.get(next))) {
                     found.set(next);

@@ -16,9 +16,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A disk in memory that does to its files what bad luck does to real ones. A write is visible at once and durable
- * after {@code force}; a crash keeps any of the writes between, in any combination, and may cut one short. Creations,
- * renames and deletions are durable in order, after {@code syncDirectory}.
+ * An in-memory file system for fault injection. A write is visible immediately and durable after {@code force}. A crash
+ * keeps an arbitrary subset of the unsynced writes, and may tear them. Creations, renames and deletions become durable
+ * in order, and at the latest with {@code syncDirectory}.
  */
 public final class FaultyFiles implements FileSystemPort {
     private TreeMap<String, Content> visible = new TreeMap<>();
@@ -31,7 +31,7 @@ public final class FaultyFiles implements FileSystemPort {
     private int generation;
     private final Set<String> locked = new HashSet<>();
 
-    /** The machine loses power: of what was not synced, chance keeps some. Open files are dead. */
+    /** Simulates a power loss: a random part of the unsynced changes survives, and open files become unusable. */
     public void crash(RandomGenerator random) {
         if (!unsyncedDirectories.isEmpty()) {
             int kept = random.nextInt(unsyncedDirectories.size() + 1);
@@ -45,7 +45,7 @@ public final class FaultyFiles implements FileSystemPort {
         die();
     }
 
-    /** The process dies, the machine stays up: nothing is lost, and nothing becomes durable. Open files are dead. */
+    /** Simulates a process crash: nothing is lost and nothing becomes durable, but open files become unusable. */
     public void die() {
         generation++;
         locked.clear();
@@ -54,7 +54,7 @@ public final class FaultyFiles implements FileSystemPort {
         freeBytes = Long.MAX_VALUE;
     }
 
-    /** Another disk with the files as they are seen now. */
+    /** Returns an independent file system with the currently visible contents. */
     public FaultyFiles copy() throws IOException {
         FaultyFiles copy = new FaultyFiles();
         for (String name : visible.keySet()) {
@@ -67,22 +67,22 @@ public final class FaultyFiles implements FileSystemPort {
         return copy;
     }
 
-    /** The {@code n}-th force from now on fails, and what it was to make durable may be lost. */
+    /** Makes the {@code n}-th force from now fail. The writes that it should have made durable may be lost. */
     public void failForce(int n) {
         forcesUntilFailure = n;
     }
 
-    /** The process is dead before it comes to its {@code n}-th deletion from now on. */
+    /** Simulates a process crash just before the {@code n}-th deletion from now. */
     public void dieBeforeDeletion(int n) {
         deletionsUntilDeath = n;
     }
 
-    /** Writes that make files longer take from this, and fail at its end. */
+    /** Sets the free space. Writes that grow a file consume it, and fail when it runs out. */
     public void setFreeBytes(long bytes) {
         freeBytes = bytes;
     }
 
-    /** Flips a bit, on the disk and in what is read from it. */
+    /** Flips a bit in both the visible and the durable contents. */
     public void flipBit(String name, long position, int bit) {
         Content content = existing(name);
         content.seen[(int) position] ^= (byte) (1 << bit);
@@ -91,19 +91,19 @@ public final class FaultyFiles implements FileSystemPort {
         }
     }
 
-    /** Zeroes a block, on the disk and in what is read from it. */
+    /** Zeroes a range in both the visible and the durable contents. */
     public void zero(String name, int from, int to) {
         Content content = existing(name);
         Arrays.fill(content.seen, from, Math.min(to, content.size), (byte) 0);
         Arrays.fill(content.synced, Math.min(from, content.syncedSize), Math.min(to, content.syncedSize), (byte) 0);
     }
 
-    /** Whether nothing was ever made here, or all of it is gone. */
+    /** Whether there are no files. */
     public boolean isEmpty() {
         return visible.isEmpty();
     }
 
-    /** Cuts a file as a bad repair would. */
+    /** Durably truncates a file, as a faulty file system repair might. */
     public void cut(String name, long size) throws IOException {
         try (OpenFile file = open(name)) {
             file.truncate(size);
@@ -116,7 +116,7 @@ public final class FaultyFiles implements FileSystemPort {
         return Arrays.copyOf(content.seen, content.size);
     }
 
-    /** How often something was forced, files and directory together. */
+    /** The number of fsyncs so far, of both files and the directory. */
     public int forces() {
         return forces;
     }

@@ -10,7 +10,11 @@ public final class FileCopy {
 
     private FileCopy() {}
 
-    /** Durable when it returns. @param name must not exist */
+    /**
+     * Copies the file. The copy is durable when this returns.
+     *
+     * @param name the target file, which must not exist
+     */
     public static void write(FileSystemPort.OpenFile from, FileSystemPort directory, String name) throws IOException {
         try (FileSystemPort.OpenFile to = directory.create(name)) {
             for (long at = 0; at < from.size(); at += STEP_BYTES) {

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The journal in segment files; formats and order of writes are in {@code core/docs/storage.md}. */
+/** The journal, stored in segment files. {@code core/docs/storage.md} describes the formats and the write order. */
 public final class FileJournal implements Journal {
     private final FileSystemPort files;
     private final JournalSettings settings;
@@ -27,7 +27,7 @@ public final class FileJournal implements Journal {
     private SegmentWriter writer;
     private BatchOutput output;
     private HardState state;
-    /** Never lower than that of a batch before: who cannot read one of them must not start on the rest. */
+    /** Never decreases: a release that cannot read an earlier batch must not start on the later ones. */
     private int format;
 
     private long lastNumber;
@@ -72,9 +72,9 @@ public final class FileJournal implements Journal {
     }
 
     /**
-     * Begins to write where {@code found} ends. One batch is written at once, with what is in force and what recovery
-     * decided; its number is {@link #lastNumber}. Only after it is durable is anything void removed, so that a crash
-     * at any point leaves what the next start reads the same way.
+     * Opens the journal for writing after recovery. It first writes one batch, numbered {@link #lastNumber}, with the
+     * hard state and the outcome of recovery. Obsolete data is removed only after that batch is durable, so a crash at
+     * any point leads to the same result at the next startup.
      */
     public static FileJournal start(
             FileSystemPort files, JournalSettings settings, JournalRecovery found, ValueFiles values)
@@ -82,7 +82,7 @@ public final class FileJournal implements Journal {
         return new FileJournal(files, settings, found, values);
     }
 
-    /** The number of the last batch; the next one appended has the number after it. */
+    /** The number of the last batch. The next batch must have this number plus one. */
     public long lastNumber() {
         return lastNumber;
     }
@@ -92,7 +92,7 @@ public final class FileJournal implements Journal {
         begin();
         remember(batches);
         for (JournalBatch batch : batches) {
-            Invariant.check(batch.number() == lastNumber + 1, "batch %s after batch %s", batch.number(), lastNumber);
+            Invariant.check(batch.number() == lastNumber + 1, "batch %s does not follow batch %s", batch.number(), lastNumber);
             add(batch.ofJournal());
         }
         forceBatches();
@@ -109,7 +109,7 @@ public final class FileJournal implements Journal {
         sidecar.write(durable, state, Zxid.max(state.last(), highestAccepted), format);
     }
 
-    /** The sidecar is durable first: it makes older programs refuse the directory, in which they would find no journal. */
+    /** Fsyncs the sync marker first. It makes older releases reject the directory, where they would find no journal. */
     private void renameFilesOnce() throws IOException {
         if (format >= SemanticsVersion.DATA_SUFFIX && !values.suffix().equals(DataFileNames.SUFFIX)) {
             sidecar.force();
@@ -122,7 +122,7 @@ public final class FileJournal implements Journal {
         return Segment.nameOf(lastNumber + 1, values.suffix());
     }
 
-    /** Before the batches, which may rest on it. */
+    /** Writes the membership state before the batches, which may depend on it. */
     private void remember(List<JournalBatch> batches) throws IOException {
         EnsembleMemory newest = null;
         for (JournalBatch batch : batches) {
@@ -186,7 +186,7 @@ public final class FileJournal implements Journal {
         }
     }
 
-    /** The files beside the segments that a running member has, and that are not in the directory. */
+    /** The files that a running member needs besides its segments, but that are missing from the directory. */
     public static List<String> missingCompanions(FileSystemPort files) throws IOException {
         List<String> missing = new ArrayList<>(List.of(Sidecar.NAME, EnsembleFile.NAME));
         missing.removeAll(files.list());
@@ -203,9 +203,9 @@ public final class FileJournal implements Journal {
         }
     }
 
-    /** Until the caller gets through, something has failed: then nothing may be written any more. */
+    /** Marks the journal as failed until the caller completes, so that no write can follow an exception. */
     private void begin() {
-        Invariant.check(!failed, "the journal is used after an error");
+        Invariant.check(!failed, "the journal must not be used after an error");
         failed = true;
     }
 
@@ -273,19 +273,19 @@ public final class FileJournal implements Journal {
         } else if (record instanceof DurableRecord.Accepted accepted) {
             Invariant.check(
                     accepted.slot().isAfter(state.last()),
-                    "slot %s is accepted, but decided up to %s",
+                    "cannot accept slot %s: the log is already decided up to %s",
                     accepted.slot(),
                     state.last());
         } else if (record instanceof DurableRecord.Decided decided) {
             Invariant.check(
-                    !state.last().isAfter(decided.last()), "decided goes back from %s to %s", state.last(), decided);
+                    !state.last().isAfter(decided.last()), "the decided position must not move back from %s to %s", state.last(), decided);
         }
     }
 
     /**
-     * Recovered batches may so far be only in the operating system's memory, left there by a process that died before
-     * its fsync: nothing may rest on them before they are on disk. Likewise the newest slot of the sidecar: the other one,
-     * perhaps the only one on disk, is the next to be written over.
+     * Fsyncs the recovered batches before anything depends on them: a process that died before its fsync may have left
+     * them only in the page cache. The sync marker's newest slot is fsynced too, because the other slot, possibly the
+     * only durable one, is overwritten next.
      */
     private void makeDurable(JournalContents contents) throws IOException {
         if (!contents.segments().isEmpty()) {
@@ -309,7 +309,7 @@ public final class FileJournal implements Journal {
         values.retire(segment);
     }
 
-    /** @param keepsTail whether this or another peer may need values that lie behind the last readable batch */
+    /** @param keepsTail whether this or another peer may need blobs located after the last readable batch */
     private void clean(JournalContents contents, boolean keepsTail) throws IOException {
         if (!contents.segments().isEmpty() && !keepsTail) {
             Segment last = contents.segments().get(contents.segments().size() - 1);
@@ -327,10 +327,11 @@ public final class FileJournal implements Journal {
     }
 
     /**
-     * A crash may leave some of those before it: the reader knows what cannot be a beginning, and passes over it.
+     * The index of the first segment that trimming must keep. A crash may leave some earlier segments behind; the
+     * reader skips those that cannot start a journal.
      *
-     * <p>The segment written to always stays; so do those that a later truncation reaches back into, and those with votes that
-     * no record calls decided yet: without them the journal would seem to end before the state.
+     * <p>The active segment is always kept. So are segments that a later truncation reaches back into, and segments
+     * with votes not yet recorded as decided, without which the journal would appear to end before the checkpoint.
      */
     private int firstToKeep(Zxid zxid) {
         int keepFrom = 0;

@@ -7,41 +7,41 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the journal needs of a disk: one flat directory. Names are file names without a path. Small, so that a test can
- * put a disk behind it that loses, tears and flips what it was given.
+ * The file system as the journal sees it: one flat directory, with file names that have no path. The interface is
+ * small, so that tests can substitute a disk that loses, tears and corrupts writes.
  *
- * <p>Each file is used by one thread at a time, but for {@link #aside}. Nobody interrupts them: an interrupted
- * {@code FileChannel} closes.
+ * <p>Each file is used by one thread at a time, except through {@link #aside}. These threads must not be interrupted,
+ * because an interrupt closes a {@code FileChannel}.
  */
 public interface FileSystemPort {
-    /** Where the directory is, for messages. */
+    /** The directory's location, for messages. */
     String location();
 
     /** All files, sorted by name. */
     List<String> list() throws IOException;
 
-    /** Opens a file for reading and writing; it must exist. */
+    /** Opens an existing file for reading and writing. */
     OpenFile open(String name) throws IOException;
 
-    /** Makes an empty file for reading and writing; it must not exist. Durable only after {@link #syncDirectory}. */
+    /** Creates and opens a file, which must not exist. The creation is durable only after {@link #syncDirectory}. */
     OpenFile create(String name) throws IOException;
 
     /** Durable only after {@link #syncDirectory}. */
     void rename(String from, String to) throws IOException;
 
-    /** Nothing happens when it is not there. Durable only after {@link #syncDirectory}. */
+    /** Deletes the file if it exists. Durable only after {@link #syncDirectory}. */
     void delete(String name) throws IOException;
 
     /** Makes creations, renames and deletions durable. */
     void syncDirectory() throws IOException;
 
-    /** Bytes that can still be written. */
+    /** The free disk space, in bytes. */
     long freeBytes() throws IOException;
 
-    /** Takes the file of that name, made if need be, until the result is closed; null when somebody has it. */
+    /** Locks the file, creating it if necessary, until the result is closed. Returns null if it is already locked. */
     @Nullable Closeable tryLock(String name) throws IOException;
 
-    /** Runs an fsync that nobody waits for: at once, or on another thread, while its file is written to. */
+    /** Runs an fsync that the caller need not wait for, either inline or on another thread while writes continue. */
     default void aside(Runnable fsync) {
         fsync.run();
     }
@@ -51,17 +51,21 @@ public interface FileSystemPort {
         /** Writes all of {@code bytes} at {@code position}; the file grows as needed. */
         void write(long position, ByteBuffer bytes) throws IOException;
 
-        /** The bytes from {@code position} on: {@code length} of them, or fewer at the end of the file. */
+        /** Reads {@code length} bytes at {@code position}, or fewer at the end of the file. */
         byte[] read(long position, int length) throws IOException;
 
-        /** Fills the array with the bytes from {@code position} on. @return false if the file ends before */
+        /**
+         * Fills the array with the bytes at {@code position}.
+         *
+         * @return false if the file is too short
+         */
         default boolean readInto(long position, byte[] into) throws IOException {
             byte[] found = read(position, into.length);
             System.arraycopy(found, 0, into, 0, found.length);
             return found.length == into.length;
         }
 
-        /** Makes everything written durable. Never tried again after it failed. */
+        /** Makes all writes durable (fsync). Must never be retried after a failure. */
         void force() throws IOException;
 
         long size() throws IOException;

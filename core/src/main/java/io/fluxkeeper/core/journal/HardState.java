@@ -6,18 +6,18 @@ import io.fluxkeeper.core.consensus.DurableRecord;
 import io.fluxkeeper.core.consensus.Membership;
 
 /**
- * Everything that is in force at one point of the journal, apart from the entries. Immutable; each record gives the
- * next one. It stands at the head of every segment, so that the segments before it can go.
+ * The journal's state at one point, apart from the entries. Immutable; applying a record yields the next state. Every
+ * segment starts with a copy, so that earlier segments can be deleted.
  *
- * @param membership how far this peer's membership has come
- * @param ensembleId 0 before there is one
- * @param accepted the highest epoch promised; with Multi-Paxos the ballot
- * @param current the epoch whose leader's history this is
- * @param last the last entry of the history
- * @param chain the chain at {@code last}; means nothing unless {@code chainKnown}
- * @param chainKnown false between a truncation and the next entry: a writer keeps no chains of the past
- * @param committed the last transaction known committed
- * @param stateFile the state file that counts
+ * @param membership this peer's membership status
+ * @param ensembleId 0 until the peer has an ensemble
+ * @param accepted the highest epoch promised; under Multi-Paxos, the highest ballot
+ * @param current the epoch of the last leader that this peer synchronized with
+ * @param last the last log entry
+ * @param chain the chain hash at {@code last}; valid only if {@code chainKnown}
+ * @param chainKnown false between a truncation and the next entry, because the writer keeps no earlier chain hashes
+ * @param committed the last transaction known to be committed
+ * @param stateFile the name of the current state file
  */
 record HardState(
         Membership membership,
@@ -29,7 +29,7 @@ record HardState(
         boolean chainKnown,
         Zxid committed,
         String stateFile) {
-    /** Of a new journal that begins with an empty state in {@code stateFile}. */
+    /** The hard state of a new journal, whose empty state is in {@code stateFile}. */
     static HardState first(String stateFile) {
         return new HardState(Membership.NONE, 0, 0, 0, Zxid.ZERO, ChainHash.EMPTY, true, Zxid.ZERO, stateFile);
     }
@@ -100,7 +100,7 @@ record HardState(
         return new HardState(membership, ensembleId, accepted, current, last, chain, chainKnown, committed, file);
     }
 
-    /** History ends at another place. */
+    /** Returns a copy with a different end of the log. */
     HardState at(Zxid newLast, long newChain, boolean newChainKnown) {
         return new HardState(
                 membership, ensembleId, accepted, current, newLast, newChain, newChainKnown, committed, stateFile);

@@ -10,15 +10,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A data directory whose journal is in another one, on a disk that nothing else keeps busy. Whoever uses the files sees one
- * directory. The {@link Sidecar} stays with the data, where it shows that the journal's disk was lost or set back.
+ * Presents a data directory and a journal directory on a dedicated disk as one directory. The {@link Sidecar} stays in
+ * the data directory, where it reveals a lost or rolled-back journal disk.
  */
 public final class JournalApart implements FileSystemPort {
     private final FileSystemPort data;
     private final FileSystemPort journal;
     private final Consumer<Runnable> background;
 
-    /** Of the data directory's entries; the first stands for what an earlier process left. With this object as the lock. */
+    /**
+     * Counts changes to the data directory's entries, from 1 to cover the previous process. Guarded by {@code this}.
+     */
     private long dataChanges = 1;
 
     private long dataChangesSynced;
@@ -29,18 +31,18 @@ public final class JournalApart implements FileSystemPort {
         this.background = background;
     }
 
-    /** For a tool, which may wait for either disk. */
+    /** For offline tools, which can afford to wait for either disk. */
     public static FileSystemPort of(DiskFiles data, @Nullable Path journal) throws IOException {
         return of(data, journal, Runnable::run);
     }
 
     /**
-     * Makes the other directory for a peer that has never had a journal.
+     * Opens both directories, and creates the journal directory if the peer has never had a journal.
      *
-     * @param journal null for the same one
-     * @param background runs fsyncs of the data's disk on another thread; at most two are under way
-     * @throws DataDirectoryException if the other directory is gone, or if there is a journal among the data too, so that nobody
-     *     knows which one counts
+     * @param journal the journal directory; null to use the data directory
+     * @param background runs fsyncs of the data disk on another thread; at most two are pending
+     * @throws DataDirectoryException if the journal directory has disappeared, or if the data directory also contains a
+     *     journal, so that it is unclear which one is current
      */
     public static FileSystemPort of(DiskFiles data, @Nullable Path journal, Consumer<Runnable> background)
             throws IOException {
@@ -54,13 +56,13 @@ public final class JournalApart implements FileSystemPort {
             throw new DataDirectoryException("The data directory " + data.location()
                     + " has a journal, but journal.directory is " + journal + ": move the files "
                     + Segment.PREFIX + "* and " + ValueFiles.PREFIX + "*"
-                    + " there, unless it has newer ones.");
+                    + " to that directory, unless it has newer ones.");
         }
         if (Files.notExists(journal) && Sidecar.exists(data)) {
             throw new DataDirectoryException(
                     "The data directory " + data.location()
-                            + " has had a journal, but journal.directory " + journal
-                            + " does not exist: mount its disk, or correct the key. If the journal is lost, create the directory.");
+                            + " belongs to a peer with an existing journal, but journal.directory " + journal
+                            + " does not exist: mount its disk, or correct the setting. If the journal is lost, create the directory.");
         }
         return new JournalApart(data, new DiskFiles(journal), background);
     }
@@ -106,7 +108,7 @@ public final class JournalApart implements FileSystemPort {
     @Override
     public void rename(String from, String to) throws IOException {
         if (isOfJournal(from) != isOfJournal(to)) {
-            throw new IOException(from + " cannot become " + to + " on another disk");
+            throw new IOException(from + " cannot be renamed to " + to + ", which belongs on another disk");
         }
         placeOf(from).rename(from, to);
         changed(from);
@@ -118,7 +120,9 @@ public final class JournalApart implements FileSystemPort {
         changed(name);
     }
 
-    /** A new or trimmed segment does not wait for the data's disk. */
+    /**
+     * Syncs the data directory only if it changed, so creating or trimming a segment does not wait for the data disk.
+     */
     @Override
     public void syncDirectory() throws IOException {
         journal.syncDirectory();
@@ -140,13 +144,13 @@ public final class JournalApart implements FileSystemPort {
         background.accept(fsync);
     }
 
-    /** Of the disk that is fuller: the peer needs both. */
+    /** The smaller of the two disks' free space, because the peer needs both. */
     @Override
     public long freeBytes() throws IOException {
         return Math.min(data.freeBytes(), journal.freeBytes());
     }
 
-    /** In both directories: neither a copy of one nor the other alone is for another process. */
+    /** Locks both directories, so that another process cannot use either one, even with a copy of the other. */
     @Override
     public @Nullable Closeable tryLock(String name) throws IOException {
         Closeable first = data.tryLock(name);

@@ -6,19 +6,19 @@ import io.fluxkeeper.core.consensus.DurableRecord;
 import java.util.List;
 
 /**
- * What becomes durable at once or not at all.
+ * A group of records that becomes durable atomically.
  *
- * @param number one higher than that of the batch before
- * @param format of its bytes: the semantics version that whoever reads them must know
- * @param committed the last transaction known committed when it was made: a restart executes no further than that
- * @param records in order
+ * @param number one higher than the previous batch's
+ * @param format the semantics version that a reader must support
+ * @param committed the commit position when the batch was created; a restart applies no entries beyond it
+ * @param records the records, in order
  */
 public record JournalBatch(long number, int format, Zxid committed, List<DurableRecord> records) {
     public JournalBatch {
         records = List.copyOf(records);
     }
 
-    /** Without what is in files of its own. */
+    /** Returns this batch without the records that are stored in separate files. */
     JournalBatch ofJournal() {
         List<DurableRecord> ofJournal = records.stream()
                 .filter(record -> !(record instanceof DurableRecord.Remembered))
@@ -26,7 +26,7 @@ public record JournalBatch(long number, int format, Zxid committed, List<Durable
         return ofJournal.size() == records.size() ? this : new JournalBatch(number, format, committed, ofJournal);
     }
 
-    /** One that every program reads. */
+    /** Creates a batch in the oldest format, which every release can read. */
     public JournalBatch(long number, Zxid committed, List<DurableRecord> records) {
         this(number, SemanticsVersion.FOUNDING, committed, records);
     }

@@ -9,25 +9,24 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What the segment files hold, read and verified; nothing has been changed yet.
+ * The verified contents of the segment files, before recovery changes anything.
  *
- * @param format the highest of any batch that counts
- * @param state in force after the last readable batch
- * @param base the last transaction before the entries
- * @param baseChain the chain at {@code base}
- * @param entries in order, without a gap, chained from {@code base}
- * @param accepted of Multi-Paxos, after the entries, in slot order
- * @param beforeBase of Multi-Paxos: decided values up to the base, without a gap at their end
- * @param runs of readable batches without a number left out: the first of each, and its last. Numbers are left out where
- *     damage took batches
- * @param lastNumber the last readable batch; 0 for none
- * @param lastCrc its CRC
- * @param durable the last batch that some readable header, also behind {@code lastNumber}, calls fsynced
- * @param highestNumber no batch and no file has a higher number
- * @param lastHeader the last batch whose header is readable, whether or not it counts
- * @param segments those that count, in order
- * @param voidFiles segment files that hold nothing that counts
- * @param lastSegmentBytes where the last of {@code segments} ends; what follows is void
+ * @param format the highest format of any valid batch
+ * @param state the hard state after the last readable batch
+ * @param base the last transaction before {@code entries}
+ * @param baseChain the chain hash at {@code base}
+ * @param entries the consecutive entries after {@code base}
+ * @param accepted Multi-Paxos: the undecided values after the entries, in slot order
+ * @param beforeBase Multi-Paxos: the remaining decided values that lead up to the base
+ * @param runs the ranges of consecutive readable batches, from first number to last; gaps mark damaged batches
+ * @param lastNumber the last readable batch; 0 if there is none
+ * @param lastCrc that batch's CRC
+ * @param durable the last batch that any readable header, even after {@code lastNumber}, reports as fsynced
+ * @param highestNumber the highest number of any batch or segment file
+ * @param lastHeader the last batch with a readable header, whether or not the batch is valid
+ * @param segments the valid segments, in order
+ * @param voidFiles the segment files without valid content
+ * @param lastSegmentBytes the valid length of the last of {@code segments}
  */
 record JournalContents(
         int format,

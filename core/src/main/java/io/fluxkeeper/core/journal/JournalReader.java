@@ -15,8 +15,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads all segments once, in order, each as far as its batches are chained to what came before. A segment may end
- * anywhere, in zeros or in rubbish, if a later one goes on from its last good batch: so recovery, too, only ever adds.
+ * Reads all segments in order, each for as long as its batches chain to the previous ones. A segment may end anywhere,
+ * in zeros or garbage, provided that a later segment continues from its last valid batch. That lets recovery be
+ * append-only too.
  */
 final class JournalReader {
     private final FileSystemPort files;
@@ -26,7 +27,7 @@ final class JournalReader {
     private final List<String> voidFiles = new ArrayList<>();
     private final List<Entry> entries = new ArrayList<>();
     private final AcceptedTail accepted = new AcceptedTail();
-    /** Values up to the base whose chain only the state store knows, since those before them were trimmed. */
+    /** Values up to the base whose predecessors were trimmed, so that only the checkpoint has their starting hash. */
     private final AcceptedTail beforeBase = new AcceptedTail();
 
     private int format = SemanticsVersion.FOUNDING;
@@ -40,7 +41,7 @@ final class JournalReader {
     private long highestNumber;
     private long lastHeader;
     private int end;
-    /** The first segment that was read is the rest of a trim that a crash cut short: it goes on from one that is gone. */
+    /** Whether the first segment read depends on a deleted one, because a crash interrupted trimming. */
     private boolean severed;
 
     private JournalReader(FileSystemPort files, PeerId self, int formatMax) {
@@ -49,7 +50,9 @@ final class JournalReader {
         this.formatMax = formatMax;
     }
 
-    /** @throws DataDirectoryException if it is another peer's journal, or has a format above {@code formatMax} */
+    /**
+     * @throws DataDirectoryException if the journal belongs to another peer, or its format exceeds {@code formatMax}
+     */
     static JournalContents read(FileSystemPort files, PeerId self, int formatMax) throws IOException {
         List<String> names = files.list().stream().filter(Segment::isName).toList();
         int first = 0;
@@ -61,12 +64,12 @@ final class JournalReader {
     }
 
     /**
-     * Trimming deletes from the front, one file after another, and some must go together: a crash between them leaves
-     * segments that cannot begin a journal. They are void, and nothing is lost with them: whether the state reaches to
-     * where the journal begins is for the caller to compare.
+     * Reads the journal from one segment on. Trimming deletes the oldest segments one by one, so a crash can leave
+     * segments that depend on a deleted one and cannot start a journal. Skipping them loses nothing; the caller checks
+     * that the checkpoint reaches the start of the remaining journal.
      *
-     * @param first the files before it are known to be such a rest
-     * @return null if {@code first} is one, too
+     * @param first the index of the segment to start at; earlier ones are known to be such leftovers
+     * @return null if segment {@code first} is a leftover too
      */
     private @Nullable JournalContents readFrom(List<String> names, int first) throws IOException {
         byte[] lastBytes = new byte[0];
@@ -116,9 +119,9 @@ final class JournalReader {
     }
 
     /**
-     * Whether the file's first batch goes on from the last one read.
+     * Whether the file's first batch continues from the last batch read.
      *
-     * @param first it goes on from whatever was trimmed
+     * @param first whether this is the first segment, which continues from trimmed data and cannot be checked
      */
     private boolean isNext(byte[] bytes, boolean first) throws IOException {
         BatchHeader header = soundHeader(bytes, 0);
@@ -178,7 +181,7 @@ final class JournalReader {
             baseChain = start.state().chain();
             severed = !start.state().chainKnown();
         } else if (start.state().last().isAfter(state.last()) && !accepted.isEmpty()) {
-            // Recovery found more decided than any record said.
+            // An earlier recovery found more decided slots than the records show.
             decide(start.state().last(), start.state().chain());
         } else if (!start.state().last().equals(state.last())) {
             throw new IOException(name + " begins at " + start.state().last() + ", after " + state.last());
@@ -216,8 +219,8 @@ final class JournalReader {
     }
 
     /**
-     * Values join the history. If some are not there, the segments with them are gone, because the state store had them:
-     * then history begins here, and goes back as far as the state once that is known.
+     * Turns accepted values into log entries. If some are missing, their segments were trimmed after a checkpoint. The
+     * log then starts at {@code last}, and is extended back to the checkpoint once that is known.
      */
     private void decide(Zxid last, long chain) throws IOException {
         List<Entry> decided = accepted.chained(lastEntry(), lastChain(), last);
@@ -238,7 +241,7 @@ final class JournalReader {
         }
     }
 
-    /** What the writer thought and what the records give must be the same: a difference is a defect, not damage. */
+    /** Checks that the header and the records agree on the log's end. A mismatch is a bug, not disk corruption. */
     private void checkEnd(BatchHeader header) throws IOException {
         if (header.after() != state.last().value() || !state.last().equals(lastEntry())) {
             throw new IOException("batch " + header.number() + " ends at " + lastEntry() + ", its header says "
@@ -256,8 +259,8 @@ final class JournalReader {
     }
 
     /**
-     * Readable headers behind the last good batch count for nothing but what they know to be fsynced: they tell damage
-     * from a torn tail.
+     * Scans for readable headers after the last valid batch. They are used only to learn which batches were fsynced,
+     * which distinguishes corruption from a torn tail.
      */
     private void lookBehindTheEnd(byte[] lastSegment) throws IOException {
         scan(lastSegment, end);
@@ -296,7 +299,7 @@ final class JournalReader {
         try {
             return BatchBody.read(bytes, at + BatchHeader.BYTES, header.bodyLength());
         } catch (MalformedBytesException defect) {
-            throw new IOException("batch " + header.number() + " has a sound CRC and senseless records", defect);
+            throw new IOException("batch " + header.number() + " has a valid CRC but malformed records", defect);
         }
     }
 }

@@ -14,8 +14,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the journal says when a peer starts, judged: a torn tail is cut in silence, damage of what was acknowledged
- * makes a learner of the peer. Reads only; {@link FileJournal#start} then writes the outcome down.
+ * Crash recovery: evaluates the journal at startup. A torn tail is dropped silently, while damage to acknowledged
+ * batches demotes the peer to a learner. This class only reads; {@link FileJournal#start} persists the outcome.
  */
 public final class JournalRecovery {
     private static final String BOTH_KEYS = "data and journal.directory name the directories of one peer";
@@ -26,7 +26,7 @@ public final class JournalRecovery {
     private final boolean acceptLoss;
     private final JournalContents contents;
     private final List<Sidecar.Slot> slots;
-    /** As read, and what {@link #decideUpTo} adds. */
+    /** The entries read from the journal, plus those that {@link #decideUpTo} adds. */
     private final List<Entry> entries;
 
     private final AcceptedTail accepted = new AcceptedTail();
@@ -39,13 +39,13 @@ public final class JournalRecovery {
     private @Nullable String damageFound;
     private String note = "";
 
-    /** A state file, and the chain at the zxid that it has applied. */
+    /** A state file, and the chain hash at the last zxid that it has applied. */
     public record Checkpoint(String file, long chain) {}
 
-    /** The state files of the directory. */
+    /** Looks up checkpoints among the directory's state files. */
     @FunctionalInterface
     public interface Checkpoints {
-        /** One that has applied exactly that zxid; null if there is none. */
+        /** Returns a checkpoint at exactly this zxid; null if there is none. */
         @Nullable Checkpoint at(Zxid applied) throws IOException;
     }
 
@@ -66,9 +66,9 @@ public final class JournalRecovery {
     }
 
     /**
-     * Whose journal a data directory has, as its first readable header says; null if it has none.
+     * The peer that wrote the directory's journal, according to the first readable header; null if there is no journal.
      *
-     * @throws IOException also if no file says it
+     * @throws IOException if reading fails, or no file identifies the peer
      */
     public static @Nullable PeerId writerOf(FileSystemPort files) throws IOException {
         List<String> segments = files.list().stream().filter(Segment::isName).toList();
@@ -85,15 +85,15 @@ public final class JournalRecovery {
         }
         PeerId ofSidecar = Sidecar.writerOf(files);
         if (ofSidecar == null) {
-            throw new IOException(segments.get(0) + " does not begin as a journal");
+            throw new IOException(segments.get(0) + " does not start with a valid journal header");
         }
         return ofSidecar;
     }
 
     /**
-     * Reads the journal of a data directory, in every format that this program knows.
+     * Reads a data directory's journal, in any format that this release supports.
      *
-     * @throws DataDirectoryException if the peer must not start on it
+     * @throws DataDirectoryException if the peer must not start on this directory
      */
     public static JournalRecovery read(FileSystemPort files, PeerId self, boolean alone, boolean acceptLoss)
             throws IOException {
@@ -101,20 +101,20 @@ public final class JournalRecovery {
     }
 
     /**
-     * Reads the journal of a data directory.
+     * Reads a data directory's journal.
      *
-     * @param self whose journal it must be
-     * @param alone the ensemble has one peer, so nobody can heal it
-     * @param acceptLoss the operator has said to go on with what is left
-     * @param formatMax the newest semantics version that is known here
-     * @throws DataDirectoryException if the peer must not start on it
+     * @param self the peer that must own the journal
+     * @param alone whether this is the ensemble's only peer, so that no other can restore lost data
+     * @param acceptLoss whether {@code --accept-loss} is in effect
+     * @param formatMax the newest supported semantics version
+     * @throws DataDirectoryException if the peer must not start on this directory
      */
     public static JournalRecovery read(
             FileSystemPort files, PeerId self, boolean alone, boolean acceptLoss, int formatMax) throws IOException {
         return read(files, self, alone, acceptLoss, formatMax, applied -> null);
     }
 
-    /** Like the other one, but damage costs no vote if a checkpoint has everything that the journal held. */
+    /** Like the overload above, but the peer keeps its vote despite damage if a checkpoint covers the whole journal. */
     public static JournalRecovery read(
             FileSystemPort files,
             PeerId self,
@@ -142,32 +142,32 @@ public final class JournalRecovery {
         return recovery;
     }
 
-    /** Which acknowledged batches are unreadable, as a clause; null if none are. */
+    /** A message about the acknowledged batches that are unreadable, without a final period; null if there are none. */
     public @Nullable String damageFound() {
         return damageFound;
     }
 
-    /** Whether the peer had its vote until this start. */
+    /** Whether the peer lost its vote during this startup. */
     public boolean hasJustLostVote() {
         return voteLost;
     }
 
-    /** Whether there is no other peer that could heal this one. */
+    /** Whether there is no other peer to recover data from. */
     public boolean isAlone() {
         return alone;
     }
 
-    /** Whether nothing was there at all. */
+    /** Whether the directory had neither a journal nor a sync marker. */
     public boolean isNew() {
         return contents.isEmpty() && slots.isEmpty();
     }
 
-    /** The semantics version that is needed to read what is in it. */
+    /** The semantics version needed to read the journal. */
     public int format() {
         return format;
     }
 
-    /** What is written from now on needs at least that version: the state does. */
+    /** Raises the format of future batches to at least the version that the state requires. */
     public void raiseFormat(int least) {
         format = Math.max(format, least);
     }
@@ -197,7 +197,7 @@ public final class JournalRecovery {
         return reset ? state.chain() : baseChain;
     }
 
-    /** Lets the history begin at a durable state before {@link #base}, if decided values lead from there to it. */
+    /** Extends the log back to a checkpoint before {@link #base}, if the decided values in between are available. */
     public void reachBack(Zxid applied, long chain) {
         List<Entry> between = contents.beforeBase().chained(applied, chain, base);
         if (!reset && between != null && leadsTo(baseChain, between)) {
@@ -211,12 +211,12 @@ public final class JournalRecovery {
         return reset ? List.of() : List.copyOf(entries);
     }
 
-    /** Of Multi-Paxos: what was accepted after the entries, in slot order, perhaps with gaps. */
+    /** Multi-Paxos: the undecided values after the entries, in slot order, possibly with gaps. */
     public List<DurableRecord.Accepted> accepted() {
         return reset ? List.of() : accepted.all();
     }
 
-    /** Which algorithm wrote it: Zab has a current epoch as soon as it has a history, Multi-Paxos never. */
+    /** Infers the algorithm that wrote the journal: a non-empty Zab log has a current epoch, Multi-Paxos never has. */
     @Nullable Algorithm writtenBy() {
         if (state.current() > 0) {
             return Algorithm.ZAB;
@@ -225,8 +225,8 @@ public final class JournalRecovery {
     }
 
     /**
-     * What was accepted up to {@code known} is known decided, though no record says so: it joins the entries, as far as it
-     * is there.
+     * Turns the accepted values up to {@code known} into entries, stopping at the first gap. They are known to be
+     * decided, although no Decided record says so.
      */
     private void decideUpTo(Zxid known) {
         Zxid end = Zxid.min(known, accepted.contiguousAfter(last()));
@@ -234,9 +234,9 @@ public final class JournalRecovery {
     }
 
     /**
-     * Likewise for what a state that was made durable has applied.
+     * Turns the accepted values that a checkpoint has already applied into entries.
      *
-     * @return false when it is not there, or another chain leads to it; then nothing has changed
+     * @return false, without changing anything, if values are missing or the chain hash does not match
      */
     public boolean decide(Zxid applied, long chain) {
         List<Entry> decided = accepted.chained(last(), state.chain(), applied);
@@ -267,17 +267,17 @@ public final class JournalRecovery {
         return Zxid.min(state.committed(), state.last());
     }
 
-    /** The state file that counts; empty for a new directory, or when that was lost with the journal. */
+    /** The current state file; empty for a new directory, or if its name was lost with the journal. */
     public String stateFile() {
         return state.stateFile();
     }
 
-    /** In words, what was found and done about it; empty for nothing. */
+    /** What recovery found and did, for the operator; may be empty. */
     public String note() {
         return note;
     }
 
-    /** What {@link FileJournal#start} is to begin with. */
+    /** The hard state that {@link FileJournal#start} begins with. */
     HardState state() {
         return state.withCommitted(committed());
     }
@@ -294,7 +294,7 @@ public final class JournalRecovery {
         return slots.isEmpty() ? null : slots.get(0);
     }
 
-    /** No batch that was ever written, as far as anything says, has a higher number. */
+    /** The highest batch number that any file shows evidence of. */
     long highestNumber() {
         long highest = contents.highestNumber();
         for (Sidecar.Slot slot : slots) {
@@ -307,50 +307,51 @@ public final class JournalRecovery {
         return self;
     }
 
-    /** From now on this state file counts; what it holds is at the base, or an entry after it. */
+    /** Makes this the current state file. Its checkpoint must be at the base or at a later entry. */
     public void useStateFile(String file) {
         state = state.withStateFile(file);
     }
 
-    /** The state is rebuilt from the journal alone: nothing is lost. */
+    /** Switches to a new state file that is rebuilt by replaying the journal, without data loss. */
     public void rebuildState(String newStateFile, String why) {
         useStateFile(newStateFile);
         note(why + ": rebuilt from the journal, which is complete.");
     }
 
-    /** The journal's entries are void, and history begins at the state in {@code stateFile}. */
+    /** Discards the journal's entries, and restarts the log at the checkpoint in {@code stateFile}. */
     public void restartAt(String stateFile, Zxid last, long chain) {
         reset = true;
         state = state.withStateFile(stateFile).at(last, chain, true);
     }
 
     /**
-     * The peer has lost something it acknowledged: it is a learner until it has healed.
+     * Demotes the peer to a learner until it has caught up, because it has lost acknowledged data.
      *
-     * @param why a clause without a full stop, for the operator
-     * @throws DataDirectoryException if nobody could heal it
+     * @param why the reason for the operator, without a final period
+     * @throws DataDirectoryException if there is no other peer to recover from
      */
     public void loseVote(String why) throws DataDirectoryException {
         if (state.membership() == Membership.NONE) {
             note(why + ".");
         } else if (acceptLoss && alone) {
             state = state.with(Membership.FOUNDED, state.ensembleId());
-            note(why + ": going on with what is left, as --accept-loss says; acknowledged writes may be lost.");
+            note(why + ": continuing with the remaining data because of --accept-loss; acknowledged writes may be lost.");
         } else if (alone) {
             throw new DataDirectoryException(why + " (data directory " + files.location()
-                    + "): restore a backup, or start once with --accept-loss to go on with what is left.");
+                    + "): restore a backup, or start once with --accept-loss to continue with the remaining data.");
         } else {
             voteLost |= state.membership() != Membership.LEARNER
                     || slots.stream().limit(1).anyMatch(slot -> slot.state().membership() == Membership.FOUNDED);
             state = state.with(Membership.LEARNER, state.ensembleId());
             note(why
                     + (acceptLoss
-                            ? ": unless others serve, whoever has most goes on, as --accept-loss says."
-                            : ": this peer does not vote until it has healed from the others."));
+                            ? ": because of --accept-loss, the peer with the newest data becomes the only voter"
+                                    + " unless a leader is found."
+                            : ": this peer does not vote until it has recovered its data from the others."));
         }
     }
 
-    /** @throws DataDirectoryException if it was the one of a founded peer, unless loss is accepted */
+    /** @throws DataDirectoryException if the missing state file was a voter's, unless {@code --accept-loss} is set */
     public void refuseMissingStateFile() throws DataDirectoryException {
         if (state.membership() == Membership.FOUNDED && !acceptLoss) {
             throw missing(state.stateFile(), "");
@@ -364,7 +365,7 @@ public final class JournalRecovery {
                     "the journal (" + Segment.PREFIX + "*)",
                     isJournalApart()
                             ? "check that journal.directory is right and its disk is mounted"
-                            : "if it has a directory of its own, set journal.directory");
+                            : "if it is in a separate directory, set journal.directory");
         }
         if (contents.state().membership() == Membership.FOUNDED && !Sidecar.exists(files)) {
             throw missing(
@@ -389,18 +390,19 @@ public final class JournalRecovery {
         return files instanceof JournalApart;
     }
 
-    /** @param harmless what to try before anything that gives up data; empty for nothing */
+    /** @param harmless advice to try before any step that discards data; may be empty */
     private DataDirectoryException missing(String part, String harmless) {
         String directories = isJournalApart() ? "both directories" : "the directory";
-        return new DataDirectoryException("The data directory " + files.location() + " of a founded peer lacks " + part
+        return new DataDirectoryException("The data directory " + files.location() + " of an ensemble member lacks " + part
                 + (harmless.isEmpty() ? ": restore it," : ": " + harmless + ". Only if it is lost: restore it,")
                 + (alone ? "" : " or empty " + directories + " so that the peer comes back as a learner,")
                 + " or start once with --accept-loss.");
     }
 
     /**
-     * An idle peer writes the committed position to the sidecar alone. A slot of a batch that damage took speaks of a
-     * history that is not here: what this one has at such a position may never have been decided.
+     * Takes the commit position from the sync marker, the only place where an idle peer records it. Ignores a slot
+     * whose batch is unreadable: it describes a lost log, and the surviving value at its commit position may never have
+     * been decided.
      */
     private void addCommittedOfSlots() {
         for (Sidecar.Slot slot : slots) {
@@ -411,7 +413,7 @@ public final class JournalRecovery {
         }
     }
 
-    /** Null when every batch that was ever fsynced is readable. */
+    /** Describes the damage; null if every fsynced batch is readable. */
     private @Nullable String damage() throws IOException {
         long last = contents.lastNumber();
         long durable = contents.durable();
@@ -423,7 +425,7 @@ public final class JournalRecovery {
                     + " were acknowledged";
         }
         if (slots.isEmpty() && contents.state().membership() == Membership.FOUNDED && Sidecar.exists(files)) {
-            return "Both slots of " + Sidecar.NAME + " are damaged, so nobody knows how long the journal was";
+            return "Both slots of " + Sidecar.NAME + " are damaged, so the journal's length is unknown";
         }
         for (Sidecar.Slot slot : slots) {
             if (slot.lastBatch() == last && disagrees(slot.state())) {
@@ -443,8 +445,9 @@ public final class JournalRecovery {
     }
 
     /**
-     * The sidecar has the promises, and says how far the journal went. If a checkpoint goes as far, nothing acknowledged is lost.
-     * A slot is not fsynced after each batch, so it counts only if the last header in the files is that of its batch.
+     * Recovers from journal damage without losing the vote, if possible. The sync marker has the peer's promises and
+     * the journal's end, so no acknowledged write is lost if a checkpoint reaches that end. The marker is not fsynced
+     * after every batch, so it is trusted only if its batch has the last header in the segments.
      */
     private boolean restartAtCheckpoint(String damage, Checkpoints checkpoints) throws IOException {
         Sidecar.Slot slot = newestSlot();
@@ -470,7 +473,7 @@ public final class JournalRecovery {
     }
 
     private void judge(String damage) throws DataDirectoryException {
-        // A promise that only the sidecar still knows is kept.
+        // Keep any promise that survives only in the sync marker.
         for (Sidecar.Slot slot : slots) {
             HardState known = slot.state();
             state = state.withEpochsAtLeast(known.accepted(), known.current());
@@ -481,7 +484,7 @@ public final class JournalRecovery {
         loseVote(damage);
     }
 
-    /** Tells the operator, too. */
+    /** Appends a sentence to the message for the operator. */
     public void note(String sentence) {
         note = note.isEmpty() ? sentence : note + " " + sentence;
     }

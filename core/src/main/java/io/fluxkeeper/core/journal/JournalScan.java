@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads every readable batch of a journal, including those behind damage, at which {@link JournalReader} stops. */
+/** Reads every readable batch of a journal, including those after damage, where {@link JournalReader} stops. */
 public final class JournalScan {
 
     private static final int ALIGNMENT = 8;
@@ -17,11 +17,11 @@ public final class JournalScan {
     private JournalScan() {}
 
     interface Visitor {
-        /** @param body null if it is damaged */
+        /** @param body null if the body is damaged */
         void batch(BatchHeader header, @Nullable BatchBody body);
     }
 
-    /** In the order of their batches. */
+    /** The names of the segment files, in batch order. */
     public static List<String> segments(FileSystemPort files) throws IOException {
         return files.list().stream().filter(Segment::isName).toList();
     }
@@ -69,12 +69,12 @@ public final class JournalScan {
         return out.toByteArray();
     }
 
-    /** @throws MalformedBytesException if the bytes are no records */
+    /** @throws MalformedBytesException if the bytes are not valid records */
     public static List<DurableRecord> decode(byte[] entries) {
         return BatchBody.read(entries, 0, entries.length).records();
     }
 
-    /** Of an entry or a vote; zero for other records. */
+    /** The zxid of an entry or a vote; zero for other records. */
     public static Zxid zxidOf(DurableRecord record) {
         if (record instanceof DurableRecord.Append append) {
             return append.entry().zxid();

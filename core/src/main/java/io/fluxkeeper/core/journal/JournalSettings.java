@@ -1,13 +1,13 @@
 package io.fluxkeeper.core.journal;
 
 /**
- * Sizes of the journal's files.
+ * The journal's file and buffer sizes.
  *
- * @param segmentBytes a segment is closed before it would become longer, unless one batch alone is longer. Only whole ones
- *     are trimmed, and a start has all that is left in its heap, small entries at three times their size
- * @param aheadBytes zeros are written that far ahead of small records, in one piece: an fsync into written zeros costs half of
- *     one that makes the file grow
- * @param pieceBytes batches are written out before they would take more than that in memory
+ * @param segmentBytes the maximum size of a segment, unless a single batch is larger. Only whole segments are trimmed,
+ *     and startup loads all remaining ones into the heap, where small entries take three times their size
+ * @param aheadBytes how much space is preallocated with zeros at a time while records are small. An fsync into
+ *     preallocated space costs half as much as one that grows the file
+ * @param pieceBytes the write buffer's size; larger batches are written in chunks
  */
 public record JournalSettings(long segmentBytes, int aheadBytes, int pieceBytes) {
     public static final JournalSettings DEFAULT = new JournalSettings(16L << 20, 4 << 20, 1 << 20);
@@ -15,10 +15,10 @@ public record JournalSettings(long segmentBytes, int aheadBytes, int pieceBytes)
     public JournalSettings {
         if (segmentBytes < 1024 || aheadBytes < 1024) {
             throw new IllegalArgumentException(
-                    "segmentBytes (" + segmentBytes + ") and aheadBytes (" + aheadBytes + ") must be 1024 at least");
+                    "segmentBytes (" + segmentBytes + ") and aheadBytes (" + aheadBytes + ") must be at least 1024");
         }
         if (pieceBytes < 1) {
-            throw new IllegalArgumentException("pieceBytes (" + pieceBytes + ") must be 1 at least");
+            throw new IllegalArgumentException("pieceBytes (" + pieceBytes + ") must be at least 1");
         }
     }
 }

@@ -3,7 +3,7 @@ package io.fluxkeeper.core.journal;
 import io.fluxkeeper.core.binary.MalformedBytesException;
 import io.fluxkeeper.core.consensus.Membership;
 
-/** The numbers that stand for memberships on disk, whatever the order of the enum. */
+/** The on-disk codes of {@link Membership}, which do not depend on the enum's order. */
 final class MembershipCode {
     private MembershipCode() {}
 
@@ -16,14 +16,14 @@ final class MembershipCode {
         };
     }
 
-    /** @throws MalformedBytesException if no membership has that number */
+    /** @throws MalformedBytesException if the code is unknown */
     static Membership membership(int code) {
         return switch (code) {
             case 0 -> Membership.NONE;
             case 1 -> Membership.FOUNDING;
             case 2 -> Membership.LEARNER;
             case 3 -> Membership.FOUNDED;
-            default -> throw new MalformedBytesException("no membership has the number " + code);
+            default -> throw new MalformedBytesException("unknown membership code " + code);
         };
     }
 }

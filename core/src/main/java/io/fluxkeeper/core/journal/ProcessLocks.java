@@ -14,21 +14,21 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Locks on files, against other processes and within this one. An operating system of the POSIX kind gives a lock to a
- * process, and drops it when the process closes <i>any</i> channel of that file. So a file that is locked here is not
- * opened a second time to find that out.
+ * File locks that exclude both other processes and other users within this process. A POSIX lock belongs to the
+ * process, and is dropped when the process closes <i>any</i> channel to the file. So a file that is already locked here
+ * must not be opened again to test its lock.
  */
 final class ProcessLocks {
     /**
-     * By what the files are, whatever they are called. The channels are held on to here: were one that is forgotten
-     * collected, its deleted file's identity could be given to another. Guarded by itself: peers of one process start on
-     * threads of their own.
+     * The held locks, by file identity rather than path. Holding the channels prevents their garbage collection, after
+     * which a deleted file's identity could be reused. Guarded by itself, because peers in one process start on
+     * separate threads.
      */
     private static final Map<Object, FileChannel> HELD = new HashMap<>();
 
     private ProcessLocks() {}
 
-    /** @param file is there; null when it is locked, by whomever */
+    /** Locks an existing file. Returns null if this process or another one already holds the lock. */
     static @Nullable Closeable tryLock(Path file) throws IOException {
         Object identity = identity(file);
         synchronized (HELD) {
@@ -45,7 +45,7 @@ final class ProcessLocks {
         }
     }
 
-    /** Where the system has no such key, locks are not dropped with another channel either. */
+    /** Falls back to the path on systems without file keys, where closing another channel does not drop a lock. */
     private static Object identity(Path file) throws IOException {
         Object key = Files.readAttributes(file, BasicFileAttributes.class).fileKey();
         return key == null ? file.toRealPath() : key;
@@ -53,7 +53,7 @@ final class ProcessLocks {
 
     private static void release(Object identity, FileChannel channel) throws IOException {
         synchronized (HELD) {
-            if (channel.isOpen()) { // closed a second time, it is perhaps somebody else's
+            if (channel.isOpen()) { // on a second close, the lock may have a new owner
                 HELD.remove(identity);
                 channel.close();
             }

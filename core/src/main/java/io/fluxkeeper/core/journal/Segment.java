@@ -4,7 +4,9 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.DurableRecord;
 import org.jspecify.annotations.Nullable;
 
-/** What trimming must know of a segment file. Changes only while it is read or is the one written to. */
+/**
+ * A segment file's metadata, as needed for trimming. It changes only during recovery or while the segment is active.
+ */
 final class Segment {
     static final String PREFIX = "journal-";
 
@@ -13,16 +15,16 @@ final class Segment {
     private Zxid highest = Zxid.ZERO;
     private @Nullable Zxid truncatedTo;
 
-    /** Where its last readable batch ended when it was read. */
+    /** The end offset of the last readable batch, as found during recovery. */
     private int readBytes;
 
-    /** @param start in force at its beginning */
+    /** @param start the hard state at the start of the segment */
     Segment(String name, HardState start) {
         this.name = name;
         this.start = start;
     }
 
-    /** Sorted by name, segments are in the order of their batches. */
+    /** Segment names sort in batch order. */
     static String nameOf(long firstNumber, String suffix) {
         return String.format("%s%016x%s", PREFIX, firstNumber, suffix);
     }
@@ -31,7 +33,7 @@ final class Segment {
         return name.startsWith(PREFIX) && DataFileNames.hasSuffix(name);
     }
 
-    /** The number of the first batch; 0 when the name is none that {@link #nameOf} gives. */
+    /** The number of the segment's first batch; 0 if the name did not come from {@link #nameOf}. */
     static long firstNumber(String name) {
         String hex = DataFileNames.stemOf(name).substring(PREFIX.length());
         try {
@@ -69,12 +71,12 @@ final class Segment {
         return start;
     }
 
-    /** The highest zxid of an entry or state in it; 0:0 for none. */
+    /** The highest zxid of any entry or snapshot recorded in the segment; 0:0 if there is none. */
     Zxid highest() {
         return highest;
     }
 
-    /** Whether a record in it takes away entries that come before {@code position}. */
+    /** Whether a record in this segment truncates the log to before {@code position}. */
     boolean truncatesBelow(Zxid position) {
         return truncatedTo != null && position.isAfter(truncatedTo);
     }

@@ -1,11 +1,11 @@
 package io.fluxkeeper.core.journal;
 
 /**
- * The first record of every segment: what is in force there, and where the journal goes on from. A process begins a
- * new segment, so one of these also says what recovery decided.
+ * The first record of every segment: the hard state, and the batch that the segment continues from. Every startup
+ * begins a new segment, so this record also persists the outcome of recovery.
  *
- * @param previousNumber the batch before; numbers between it and this one's are void
- * @param reset the entries before do not count: history begins at {@code state.last()}
- * @param state in force before this batch
+ * @param previousNumber the previous valid batch; any batches numbered in between are obsolete
+ * @param reset whether all earlier entries are discarded, so that the log restarts at {@code state.last()}
+ * @param state the hard state before this batch
  */
 record SegmentStart(long previousNumber, boolean reset, HardState state) {}

@@ -3,9 +3,9 @@ package io.fluxkeeper.core.journal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Writes to the end of one segment file; small records into zeros that were written before. */
+/** Appends to one segment file. Small records go into space that was preallocated with zeros. */
 final class SegmentWriter implements AutoCloseable {
-    /** Bytes written at once; batches are copied through one buffer of that size outside the heap. */
+    /** The maximum size of one write. Batches are copied through a direct buffer of this size. */
     private static final int COPY_BYTES = 256 << 10;
 
     private static final byte[] ZEROS = new byte[COPY_BYTES];
@@ -24,12 +24,16 @@ final class SegmentWriter implements AutoCloseable {
         this.buffer = buffer;
     }
 
-    /** A buffer for {@link #create}: one for all segments of a journal, one after another. */
+    /** Allocates a buffer for {@link #create}. All segments of a journal share it, one at a time. */
     static ByteBuffer newBuffer() {
         return ByteBuffer.allocateDirect(COPY_BYTES);
     }
 
-    /** Makes the file; its directory entry is durable when this returns. @param zeros the same for all of a journal */
+    /**
+     * Creates the file. Its directory entry is durable when this returns.
+     *
+     * @param zeros shared by all segments of a journal
+     */
     static SegmentWriter create(
             FileSystemPort files, String name, JournalSettings settings, ZerosAhead zeros, ByteBuffer buffer)
             throws IOException {
@@ -39,17 +43,17 @@ final class SegmentWriter implements AutoCloseable {
         return writer;
     }
 
-    /** Whether so many bytes fit; into an empty segment everything does. */
+    /** Whether this many more bytes fit within the segment size. */
     boolean hasRoom(long bytes) {
         return position + bytes <= settings.segmentBytes();
     }
 
-    /** Where the next byte goes. */
+    /** The file offset of the next write. */
     long position() {
         return position;
     }
 
-    /** Writes the bytes behind what is there. Durable after {@link #force}. */
+    /** Appends the bytes. They are durable after {@link #force}. */
     void write(byte[] bytes, int length) throws IOException {
         long end = position + length;
         if (end > zeroedTo && zeros.bytes() > 0) {
@@ -60,7 +64,7 @@ final class SegmentWriter implements AutoCloseable {
         zeroedTo = Math.max(zeroedTo, end);
     }
 
-    /** Writes over bytes that were written before. Durable after {@link #force}. */
+    /** Overwrites bytes written earlier. They are durable after {@link #force}. */
     void overwrite(long at, byte[] bytes) throws IOException {
         put(at, bytes, bytes.length);
     }
@@ -76,7 +80,7 @@ final class SegmentWriter implements AutoCloseable {
         file.force();
     }
 
-    /** While there is nothing to write: zeros ahead, so that the next writes need not wait for that. */
+    /** Preallocates space while the journal is idle, so that later writes need not wait for it. */
     void prepare() throws IOException {
         if (zeroedTo - position < zeros.bytes() / 2 && zeroedTo < settings.segmentBytes()) {
             zeroTo(Math.min(settings.segmentBytes(), position + zeros.bytes()));
@@ -84,7 +88,7 @@ final class SegmentWriter implements AutoCloseable {
         }
     }
 
-    /** Gives back the zeros that were not used. */
+    /** Releases the unused preallocated space. */
     void cut() throws IOException {
         file.truncate(position);
         file.force();

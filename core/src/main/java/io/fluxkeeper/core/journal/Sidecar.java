@@ -15,49 +15,49 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The small file that remembers, apart from the journal, how far the journal was fsynced: without it, damage at the
- * journal's end would look like a write that a crash cut short. Two slots; the one fsynced last is never written to,
- * so one of them is readable whatever a crash does to the other. For one thread, and the one that {@link #forceAside} uses.
+ * The sync marker: a small, separate file that records how far the journal was fsynced. Without it, corruption at the
+ * end of the journal would look like a torn write. It has two slots, and the last one fsynced is never overwritten, so
+ * one always survives a crash. Used by one thread, plus the background thread of {@link #forceAside}.
  */
 final class Sidecar implements AutoCloseable {
     static final String NAME = "journal.state";
-    /** Older programs must refuse a directory whose journal has the new suffix, rather than take the journal for lost. */
+    /** Makes older releases reject a directory with the new journal suffix, rather than assume the journal is lost. */
     static final int FORMAT = 2;
 
     private static final int FIRST_FORMAT = 1;
-    /** One slot a disk block. */
+    /** Each slot has its own disk block. */
     static final int SLOT_STRIDE = 4096;
 
     private static final int MAGIC = 0x464b4a53;
     private static final int SLOT_BYTES = 80;
 
-    /** Of format 2: the highest zxid, and a checksum over it and the slot. */
+    /** The slot size in format 2, which adds the highest zxid and a checksum over that zxid and the slot. */
     private static final int EXTENDED_BYTES = SLOT_BYTES + Long.BYTES + Integer.BYTES;
 
     private final FileSystemPort.OpenFile file;
     private final PeerId self;
     private final BinaryWriter encoded = new BinaryWriter(EXTENDED_BYTES);
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(EXTENDED_BYTES);
-    /** Held during an fsync: of two at once, only one might learn of a failure. */
+    /** Serializes fsyncs, because only one of two concurrent fsyncs might report a failure. */
     private final Object forcing = new Object();
 
-    /** This and all that follow have this object as their lock. */
+    /** This field and the following ones are guarded by {@code this}. */
     private int slotToWrite;
 
     private long sequence;
     private boolean dirty;
     private boolean forceWaiting;
 
-    /** Of an fsync; thrown by whatever comes next. */
+    /** A failed fsync's exception, which every later operation throws. */
     private @Nullable IOException failure;
 
     /**
-     * What a slot says.
+     * The contents of one slot.
      *
-     * @param sequence a higher one is newer
-     * @param lastBatch fsynced
-     * @param state in force after it; without a state file
-     * @param highest no entry, and no vote of Multi-Paxos, up to that batch has a higher zxid; null if the slot does not say
+     * @param sequence higher in the newer slot
+     * @param lastBatch the last fsynced batch
+     * @param state the hard state after that batch, without the state file's name
+     * @param highest the highest zxid of any entry or Multi-Paxos vote up to that batch; null if not recorded
      */
     record Slot(
             int index,
@@ -78,9 +78,9 @@ final class Sidecar implements AutoCloseable {
     }
 
     /**
-     * The readable slots, the newest first.
+     * Returns the readable slots, newest first.
      *
-     * @throws DataDirectoryException if it is another peer's, or of a newer format
+     * @throws DataDirectoryException if the file belongs to another peer, or has a newer format
      */
     static List<Slot> read(FileSystemPort files, PeerId self) throws IOException {
         List<Slot> slots = new ArrayList<>();
@@ -99,7 +99,7 @@ final class Sidecar implements AutoCloseable {
         return slots;
     }
 
-    /** Whose it is; null if no slot is readable. */
+    /** The peer that wrote the file; null if no slot is readable. */
     static @Nullable PeerId writerOf(FileSystemPort files) throws IOException {
         if (!exists(files)) {
             return null;
@@ -119,7 +119,11 @@ final class Sidecar implements AutoCloseable {
         return bytes.length >= SLOT_BYTES && new BinaryReader(bytes).readInt() == MAGIC && crcOf(bytes) == crc(bytes);
     }
 
-    /** Opens it for writing, or makes it. @param newest of {@link #read}; null for none */
+    /**
+     * Opens the file for writing, creating it if necessary.
+     *
+     * @param newest the newest slot from {@link #read}; null if there is none
+     */
     static Sidecar open(FileSystemPort files, PeerId self, @Nullable Slot newest) throws IOException {
         if (exists(files)) {
             return new Sidecar(files.open(NAME), self, newest);
@@ -129,7 +133,11 @@ final class Sidecar implements AutoCloseable {
         return sidecar;
     }
 
-    /** Durable with the next {@link #force}. @param journalFormat the semantics version that the journal needs */
+    /**
+     * Writes a slot, which is durable after the next {@link #force}.
+     *
+     * @param journalFormat the semantics version that the journal needs
+     */
     synchronized void write(long lastBatch, HardState state, Zxid highest, int journalFormat) throws IOException {
         boolean extended = journalFormat >= SemanticsVersion.DATA_SUFFIX;
         throwFailure();
@@ -161,7 +169,7 @@ final class Sidecar implements AutoCloseable {
         throwFailure();
     }
 
-    /** Like {@link #force}, but does not wait for a disk that is not the journal's. */
+    /** Like {@link #force}, but runs in the background if this file is not on the journal's disk. */
     void forceAside(FileSystemPort files) throws IOException {
         if (needsAnotherForce()) {
             files.aside(this::forceOrNoteFailure);
@@ -196,7 +204,7 @@ final class Sidecar implements AutoCloseable {
         }
     }
 
-    /** A slot that was written again meanwhile may still be torn, so the other one must stay as it is. */
+    /** Switches slots after an fsync. If the slot was rewritten meanwhile it may be torn, so the other must be kept. */
     private synchronized void forced(long written) {
         if (written == sequence) {
             slotToWrite = 1 - slotToWrite;
@@ -210,7 +218,7 @@ final class Sidecar implements AutoCloseable {
         }
     }
 
-    /** Writes the file again, after it was deleted while open. */
+    /** Recreates the file after it was deleted while open. */
     void copyTo(FileSystemPort files) throws IOException {
         FileCopy.write(file, files, NAME);
     }
@@ -270,7 +278,7 @@ final class Sidecar implements AutoCloseable {
         Membership membership = MembershipCode.membership(flags >> 1);
         HardState state =
                 new HardState(membership, ensembleId, accepted, current, last, chain, (flags & 1) == 1, committed, "");
-        boolean isZab = current > 0; // it has no votes beyond its last entry
+        boolean isZab = current > 0; // Zab has no votes beyond its last entry
         return new Slot(index, sequence, lastBatch, state, isZab ? last : highest);
     }
 

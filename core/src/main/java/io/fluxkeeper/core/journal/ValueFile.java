@@ -8,27 +8,27 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A file with large values in it: a segment of the journal, one that was trimmed from it, or one of values alone. Thread-safe. */
+/** A file that contains blobs: a journal segment, a trimmed segment, or a dedicated blob file. Thread-safe. */
 public final class ValueFile {
     private final FileSystemPort files;
 
-    /** What is durable in it. Its own lock, so that the journal never waits for a reader's disk to add some. */
+    /** The durable blobs. Has its own lock, so that the journal never waits for a reader's disk I/O to add some. */
     private final Extents extents = new Extents();
 
-    /** Whether this process has known it as a segment: then its history may have entries that are only here. */
+    /** Whether the file was a segment during this run, so that the in-memory log may refer to payloads only it has. */
     final boolean wasSegment;
 
-    /** Changed with this object as the lock, as are the next two. */
+    /** Writes to this field and the next two are guarded by {@code this}. */
     private volatile String name;
 
     private FileSystemPort.@Nullable OpenFile open;
     private boolean deleted;
     private volatile long bytes;
 
-    /** Of a segment: where its last durable batch ends. */
+    /** For a segment, the end offset of its last durable batch. */
     private volatile long batchesEnd;
 
-    /** Whether somebody else has deleted it. It stays known, so that the values which it had are missed. */
+    /** Whether the file was deleted externally. It stays registered, so that its blobs are detected as missing. */
     private volatile boolean vanished;
 
     private volatile boolean hasDamagedBatch;
@@ -51,7 +51,7 @@ public final class ValueFile {
         batchesEnd = position;
     }
 
-    /** Of a segment: whether a start could not read all its batches. */
+    /** For a segment, whether the next startup would fail to read some of its batches. */
     public boolean isDamagedSegment() {
         return vanished || hasDamagedBatch;
     }
@@ -60,12 +60,12 @@ public final class ValueFile {
         hasDamagedBatch = true;
     }
 
-    /** Whether it has been deleted, by the peer or by somebody else. */
+    /** Whether the file has been deleted, by the peer or externally. */
     synchronized boolean isGone() {
         return deleted || vanished;
     }
 
-    /** Looks under the lock, because the peer itself may be renaming or deleting the file. */
+    /** Detects external deletion. Holds the lock, because the peer itself may be renaming or deleting the file. */
     synchronized boolean hasJustVanished() throws IOException {
         if (isGone() || files.list().contains(name)) {
             return false;
@@ -75,12 +75,12 @@ public final class ValueFile {
         return true;
     }
 
-    /** What it takes on the disk. */
+    /** The file's size. */
     public long bytes() {
         return bytes;
     }
 
-    /** It has that size now, and those values are durable in it; they are taken out of the argument. */
+    /** Records the file's new size, and moves the newly durable extents from {@code durable} into this file's index. */
     void grew(long size, Extents durable) {
         bytes = size;
         synchronized (extents) {
@@ -88,7 +88,7 @@ public final class ValueFile {
         }
     }
 
-    /** The indexes of those values that it may have: only reading them tells. */
+    /** The indexes in {@code sorted} of the blobs that this file may contain. Only reading them gives certainty. */
     public BitSet mayHave(List<ValueName> sorted) {
         return ask(known -> known.among(sorted));
     }
@@ -99,7 +99,7 @@ public final class ValueFile {
         }
     }
 
-    /** @return false if it ends before, is gone, or the disk reports an error */
+    /** @return false if the file is too short or gone, or the disk reports an error */
     synchronized boolean read(long offset, byte[] into) {
         if (isGone()) {
             return false;
@@ -110,8 +110,7 @@ public final class ValueFile {
             }
             return open.readInto(offset, into);
         } catch (IOException unreadable) {
-            return false; // a bad sector or a deleted file is damage like a wrong checksum, and is repaired the same
-            // way
+            return false; // a bad sector or a deleted file is repaired like a checksum mismatch
         }
     }
 
@@ -139,7 +138,7 @@ public final class ValueFile {
         files.delete(name);
     }
 
-    /** Until it is read again. */
+    /** Closes the file handle. The next read reopens it. */
     synchronized void close() throws IOException {
         try (FileSystemPort.OpenFile closing = open) {
             open = null;

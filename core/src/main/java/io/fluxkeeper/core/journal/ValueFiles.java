@@ -14,9 +14,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds large values by their names. Where they are is written down nowhere: a start reads it from the files themselves, so
- * moving a value changes no state. Thread-safe: the journal adds and retires segments, the store's thread moves values, and
- * any thread that may wait for a disk reads.
+ * Locates blobs by reference. Their locations are not persisted: startup rebuilds the index by scanning the files, so
+ * moving a blob changes no state. Thread-safe: the journal adds and retires segments, the store's thread moves blobs
+ * during compaction, and any thread that may block on disk I/O can read.
  */
 public final class ValueFiles implements Closeable {
     static final String PREFIX = "values-";
@@ -24,14 +24,14 @@ public final class ValueFiles implements Closeable {
     private static final Pattern NAME = Pattern.compile(PREFIX + "([0-7][0-9a-f]{15})(?:"
             + Pattern.quote(DataFileNames.SUFFIX) + "|" + Pattern.quote(DataFileNames.OLD_SUFFIX) + ")");
 
-    /** Files that are kept open for reading. */
+    /** The maximum number of files kept open for reading. */
     private static final int OPEN_MAX = 128;
 
-    /** What became of a value; the later, the better. */
+    /** The result of looking up a blob, ordered from worst to best. */
     public enum Found {
-        /** No file has it unharmed. */
+        /** No file has an intact copy. */
         NOTHING,
-        /** An operator has given it up. */
+        /** The blob has been recorded as lost. */
         LOST,
         WHOLE
     }
@@ -41,16 +41,18 @@ public final class ValueFiles implements Closeable {
     private final ValueHolds holds = new ValueHolds();
     private final DamagedValues damage = new DamagedValues();
 
-    /** Newest first. Replaced as a whole, with this object as the lock; which also guards the next three. */
+    /** Newest first; copy-on-write. Writes to this field and the next three are guarded by {@code this}. */
     private volatile List<ValueFile> all = List.of();
 
-    /** The one that was read last is last. */
+    /** The open files, least recently read first. */
     private final Set<ValueFile> open = new LinkedHashSet<>();
 
     private long lastNumber;
     private long deletions;
 
-    /** Until a state or a history may name values, trimmed segments are deleted, as older programs expect. */
+    /**
+     * Whether the state or the log may refer to blobs. Until then, trimmed segments are deleted, as older releases do.
+     */
     private volatile boolean inUse;
 
     private volatile String suffix = DataFileNames.OLD_SUFFIX;
@@ -60,7 +62,7 @@ public final class ValueFiles implements Closeable {
         this.fileBytes = fileBytes;
     }
 
-    /** Looks through the directory and changes nothing in it. */
+    /** Scans the directory without modifying it. */
     public static ValueFiles open(FileSystemPort files, JournalSettings settings) throws IOException {
         ValueFiles values = new ValueFiles(files, settings.segmentBytes());
         List<String> names = files.list();
@@ -89,14 +91,14 @@ public final class ValueFiles implements Closeable {
         try (FileSystemPort.OpenFile content = files.open(name)) {
             Extents found = ValueScan.of(content);
             if (!found.isEmpty()) {
-                content.force(); // a killed process may have left a copy in the cache, for which the original would go
+                content.force(); // a killed process may have left this copy only in the page cache
             }
             file.grew(content.size(), found);
         }
         add(file);
     }
 
-    /** From now on, segments with large values stay when they are trimmed. */
+    /** From now on, keeps trimmed segments that contain blobs. */
     public void beginUse() {
         inUse = true;
     }
@@ -109,28 +111,28 @@ public final class ValueFiles implements Closeable {
         return damage;
     }
 
-    /** Whether some file should have the value. If none should, the cleaner has deleted it or it never was here. */
+    /** Whether any file's index lists the blob. If none does, compaction has deleted it or this peer never had it. */
     public boolean shouldHave(ValueName name) {
         return all.stream()
                 .anyMatch(file -> !file.ask(extents -> extents.offsetsOf(name)).isEmpty());
     }
 
-    /** Newest first. */
+    /** All files, newest first. */
     public List<ValueFile> all() {
         return all;
     }
 
-    /** Those that are not part of the journal, newest first. */
+    /** The files that are not part of the journal, newest first. */
     public List<ValueFile> retired() {
         return all.stream().filter(file -> !Segment.isName(file.name())).toList();
     }
 
-    /** What those take on the disk. */
+    /** The total size of the {@link #retired} files. */
     public long retiredBytes() {
         return retired().stream().mapToLong(ValueFile::bytes).sum();
     }
 
-    /** The usual size of a file. */
+    /** The target size of a file. */
     public long fileBytes() {
         return fileBytes;
     }
@@ -143,18 +145,22 @@ public final class ValueFiles implements Closeable {
         return new ValueWriter(files, this);
     }
 
-    /** Reads and checks a value. @param into as long as it is */
+    /**
+     * Reads a blob and verifies its checksum.
+     *
+     * @param into an array of exactly the blob's length
+     */
     public Found read(ValueName name, byte[] into) throws IOException {
         Found found;
         long before;
         do {
             before = deletions();
             found = read(name, into, Set.of());
-        } while (found != Found.WHOLE && before != deletions()); // it may have moved meanwhile
+        } while (found != Found.WHOLE && before != deletions()); // compaction may have moved the blob
         return found;
     }
 
-    /** As if some files were gone; for the thread that deletes them. */
+    /** Reads a blob while ignoring some files. For the thread that is about to delete them. */
     public Found read(ValueName name, byte[] into, Set<ValueFile> without) throws IOException {
         Found found = Found.NOTHING;
         for (ValueFile file : all) {
@@ -181,7 +187,7 @@ public final class ValueFiles implements Closeable {
         return complete;
     }
 
-    /** @return one that is to be closed for it; null for none */
+    /** Marks the file as recently used, and returns the file to close to stay within the limit, or null. */
     private synchronized @Nullable ValueFile used(ValueFile file) {
         open.remove(file);
         open.add(file);
@@ -190,12 +196,12 @@ public final class ValueFiles implements Closeable {
         return idle;
     }
 
-    /** Of new files. */
+    /** The suffix for new files. */
     String suffix() {
         return suffix;
     }
 
-    /** Gives all files, and those to come, the current suffix. Durable with the directory. */
+    /** Switches existing and future files to the current suffix. Durable after the next directory sync. */
     void dropOldSuffix() throws IOException {
         suffix = DataFileNames.SUFFIX;
         for (ValueFile file : all) {
@@ -203,7 +209,7 @@ public final class ValueFiles implements Closeable {
         }
     }
 
-    /** Adds a complete file, which may have been begun before the suffix changed. */
+    /** Registers a complete file, renaming it if it was created before the suffix changed. */
     void publish(ValueFile file) throws IOException {
         add(file);
         if (suffix.equals(DataFileNames.SUFFIX)) {
@@ -236,14 +242,14 @@ public final class ValueFiles implements Closeable {
                 .orElseThrow();
     }
 
-    /** The journal has begun that segment. */
+    /** Registers a new journal segment. */
     ValueFile begun(String segment) {
         ValueFile file = new ValueFile(files, segment);
         add(file);
         return file;
     }
 
-    /** The journal is through with that segment: it is deleted, or stays for its values. Durable with the directory. */
+    /** Deletes a trimmed segment, or renames it if it contains blobs. Durable after the next directory sync. */
     void retire(String segment) throws IOException {
         ValueFile file = named(segment);
         if (inUse && !file.ask(Extents::isEmpty)) {
@@ -253,7 +259,7 @@ public final class ValueFiles implements Closeable {
         }
     }
 
-    /** Whatever is still needed of it must be durable elsewhere. */
+    /** Deletes a file. Any of its blobs that are still needed must be durable elsewhere. */
     public void delete(ValueFile file) throws IOException {
         synchronized (this) {
             all = all.stream().filter(each -> each != file).toList();

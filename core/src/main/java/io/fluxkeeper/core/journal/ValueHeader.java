@@ -8,9 +8,9 @@ import io.fluxkeeper.core.value.ValueName;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The 32 bytes before a value that is not in a batch: a magic number, its name, and a CRC32C of both.
+ * The 32-byte header of a blob that is stored outside a batch: a magic number, the reference, and their CRC32C.
  *
- * @param lost whether no bytes follow, since they were given up
+ * @param lost whether the blob was given up as lost, so that no bytes follow
  */
 record ValueHeader(ValueName name, boolean lost) {
     static final int BYTES = 32;
@@ -25,7 +25,7 @@ record ValueHeader(ValueName name, boolean lost) {
         out.writeInt(BatchHeader.crc(out.array(), at, CRC_AT));
     }
 
-    /** The header at {@code at}; null when there is none, or one that is damaged. */
+    /** Reads the header at offset {@code at}; null if it is missing or damaged. */
     static @Nullable ValueHeader read(byte[] bytes, int at) {
         int magic = at > bytes.length - BYTES ? 0 : (int) BigEndian.INT.get(bytes, at);
         if (magic != MAGIC && magic != MAGIC_OF_LOST
@@ -41,7 +41,12 @@ record ValueHeader(ValueName name, boolean lost) {
         }
     }
 
-    /** Notes where its value is. @param position of the header @return where the next one is */
+    /**
+     * Adds the blob's location to the index.
+     *
+     * @param position the file offset of this header
+     * @return the file offset of the next header
+     */
     long addTo(Extents extents, long position) {
         extents.add(name.zxid(), name.at(), name.length(), lost ? Extents.NOWHERE : position + BYTES);
         return position + BYTES + (lost ? 0 : Integer.toUnsignedLong(BatchHeader.padded(name.length())));

@@ -4,15 +4,22 @@ import io.fluxkeeper.core.Zxid;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** Who still reads values that the newest state may not name any more. Thread-safe, and never waits for a disk. */
+/**
+ * Protects blobs from compaction while readers need them, even if the current state no longer refers to them.
+ * Thread-safe, and never blocks on disk I/O.
+ */
 public final class ValueHolds {
-    /** By number: the zxid up to which values are held. */
+    /** By hold id, the zxid up to which blobs are protected. */
     private final TreeMap<Long, Long> holds = new TreeMap<>();
 
     private long last;
     private Zxid historyBase = Zxid.ZERO;
 
-    /** Until it is released, no value up to that zxid goes that is needed now. @return its number */
+    /**
+     * Protects the currently needed blobs up to {@code zxid} until {@link #release}.
+     *
+     * @return the hold's id
+     */
     public synchronized long hold(long zxid) {
         holds.put(++last, zxid);
         return last;
@@ -22,12 +29,12 @@ public final class ValueHolds {
         holds.remove(number);
     }
 
-    /** The history has no entries up to there any more, and will not ask for them. */
+    /** Records that the in-memory log was trimmed up to this zxid, and will not read those payloads again. */
     public synchronized void entriesForgotten(Zxid upTo) {
         historyBase = upTo;
     }
 
-    /** Tells whether a file is still needed by anybody who is here now. Whoever comes later reads a newer state. */
+    /** Returns a test of whether the log or any current holder needs a file. Later holders read a newer state. */
     public synchronized Predicate<ValueFile> neededByThosePresent() {
         long present = last;
         long base = historyBase.value();

@@ -7,13 +7,13 @@ import io.fluxkeeper.core.value.ValueName;
 import java.io.IOException;
 
 /**
- * Finds the values in a file, by its headers alone. Behind damage it goes on at the next header, so that one bad block
- * costs few values; whether a value is sound shows when it is read.
+ * Finds the blobs in a file by reading only headers. After damage it resumes at the next header, so one bad block loses
+ * few blobs. A blob's contents are verified only when it is read.
  */
 final class ValueScan {
     private static final int WINDOW_BYTES = 8 << 10;
 
-    /** No header is longer, nor any record without its payload. */
+    /** An upper bound on the size of a header, or of a record without its payload. */
     private static final int HEAD_BYTES_MAX = 512;
 
     private static final int ALIGNMENT = 8;
@@ -63,12 +63,12 @@ final class ValueScan {
                     BatchBody.addTo(found, zxid, length, position);
                 }
             } catch (MalformedBytesException damaged) {
-                return; // the rest of the batch is missed by whoever needs it
+                return; // blobs in the rest of the batch are reported missing when they are needed
             }
         }
     }
 
-    /** @return where that position is in the window */
+    /** Moves the read window to cover {@code position}, and returns the position's offset within the window. */
     private int show(long position) throws IOException {
         if (position < windowAt || Math.min(size, position + HEAD_BYTES_MAX) > windowAt + window.length) {
             window = file.read(position, WINDOW_BYTES);

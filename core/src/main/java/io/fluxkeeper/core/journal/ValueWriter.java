@@ -10,12 +10,12 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Writes values into files of their own: those that the cleaner moves, and those that come from another peer. */
+/** Writes blobs to dedicated files: those that compaction moves, and those received from another peer. */
 public final class ValueWriter implements Closeable {
     private static final int PIECE_BYTES = 256 << 10;
     private static final byte[] PADDING = new byte[8];
 
-    /** A file, and what is written to it and not published. */
+    /** A file being written, with its unpublished blobs. */
     private static final class Begun {
         final ValueFile file;
         final FileSystemPort.OpenFile open;
@@ -33,15 +33,15 @@ public final class ValueWriter implements Closeable {
     private final ValueFiles values;
     private final BinaryWriter piece = new BinaryWriter();
 
-    /** All but the last are durable and closed. */
+    /** The files being written. All but the last are durable and closed. */
     private final ArrayDeque<Begun> begun = new ArrayDeque<>();
 
     private boolean unpublished;
 
-    /** Unpublished values that replace damaged ones. */
+    /** Unpublished blobs that replace damaged ones. */
     private final List<ValueName> repairs = new ArrayList<>();
 
-    /** Unpublished notes of lost values. */
+    /** Unpublished markers for lost blobs. */
     private final List<ValueName> losses = new ArrayList<>();
 
     ValueWriter(FileSystemPort files, ValueFiles values) {
@@ -49,7 +49,7 @@ public final class ValueWriter implements Closeable {
         this.values = values;
     }
 
-    /** @param value without bytes for one that is lost */
+    /** @param value the blob's bytes; empty to mark the blob as lost */
     public void add(ValueName name, byte[] value) throws IOException {
         Begun into = withRoom();
         ValueHeader header = new ValueHeader(name, value.length == 0);
@@ -70,7 +70,7 @@ public final class ValueWriter implements Closeable {
         }
     }
 
-    /** Makes everything durable that was added, and only then lets it be found. */
+    /** Makes all added blobs durable, and only then visible to readers. */
     public void publish() throws IOException {
         if (!unpublished) {
             return;
@@ -101,7 +101,7 @@ public final class ValueWriter implements Closeable {
         losses.clear();
     }
 
-    /** Deletes the files of which nothing was published. */
+    /** Deletes the files that were never published. */
     @Override
     public void close() throws IOException {
         for (Begun each = begun.pollLast(); each != null; each = begun.pollLast()) {

@@ -1,14 +1,14 @@
 package io.fluxkeeper.core.journal;
 
 /**
- * How far ahead of a journal's end zeros are written. An fsync of small records costs half as much where the file does not
- * grow. Of large ones it costs what their bytes cost, and with zeros ahead each of those would be written twice.
+ * Decides how much of a segment to preallocate with zeros. For small records, an fsync costs half as much if the file
+ * does not grow. For large records the cost depends on the bytes written, which preallocation would double.
  */
 final class ZerosAhead {
-    /** From so many bytes a record on, zeros cost more than they save. */
+    /** Above this average record size, preallocation costs more than it saves. */
     static final int LARGE_BYTES = 512;
 
-    /** The usual size follows that of the last batch by this part of the difference. */
+    /** The smoothing divisor of the moving average of record sizes. */
     private static final int SHARE = 8;
 
     private final int bytesMax;
@@ -18,12 +18,12 @@ final class ZerosAhead {
         this.bytesMax = bytesMax;
     }
 
-    /** 0 while large records are written. */
+    /** The number of bytes to preallocate; 0 while records are large. */
     int bytes() {
         return usualBytes > LARGE_BYTES ? 0 : bytesMax;
     }
 
-    /** A batch of so many bytes and records was written. */
+    /** Updates the average record size after a batch was written. */
     void written(long bytes, int records) {
         usualBytes += (bytes / Math.max(1, records) - usualBytes) / SHARE;
     }

@@ -1,9 +1,9 @@
 /**
- * The write-ahead journal, which makes a write durable before it is acknowledged: the port
- * {@link io.fluxkeeper.core.journal.Journal}, its implementation in segment files
- * ({@link io.fluxkeeper.core.journal.FileJournal}), and what a start makes of them
- * ({@link io.fluxkeeper.core.journal.JournalRecovery}). Imports {@code core.consensus}' records; touches files only
- * through {@link io.fluxkeeper.core.journal.FileSystemPort}. Formats and recovery: {@code core/docs/storage.md}.
+ * The write-ahead log, which makes a write durable before it is acknowledged.
+ * {@link io.fluxkeeper.core.journal.Journal} is the interface, {@link io.fluxkeeper.core.journal.FileJournal}
+ * implements it with segment files, and {@link io.fluxkeeper.core.journal.JournalRecovery} evaluates them at startup.
+ * Depends on the records of {@code core.consensus}, and accesses files only through
+ * {@link io.fluxkeeper.core.journal.FileSystemPort}. {@code core/docs/storage.md} describes formats and recovery.
  */
 @NullMarked
 package io.fluxkeeper.core.journal;

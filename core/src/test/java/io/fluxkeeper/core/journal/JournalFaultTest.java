@@ -119,7 +119,7 @@ class JournalFaultTest {
                     .isEqualTo(6);
             assertThat(journal.found.note())
                     .isEqualTo("Batch 5 of the journal cannot be read, and batches up to 13 were acknowledged:"
-                            + " this peer does not vote until it has healed from the others.");
+                            + " this peer does not vote until it has recovered its data from the others.");
         }
         JournalRecovery again = TestJournal.read(files);
         assertThat(again.note()).as("the damage is dealt with").isEmpty();
@@ -178,7 +178,7 @@ class JournalFaultTest {
                 .isInstanceOf(DataDirectoryException.class)
                 .hasMessage("Batch 5 of the journal cannot be read, and batches up to 13 were acknowledged"
                         + " (data directory memory): restore a backup, or start once with --accept-loss"
-                        + " to go on with what is left.");
+                        + " to continue with the remaining data.");
     }
 
     @Test
@@ -209,7 +209,7 @@ class JournalFaultTest {
         writeAndDamageTheThirdEntry();
         JournalRecovery found = JournalRecovery.read(files, SELF, false, true);
         assertThat(found.membership()).isEqualTo(Membership.LEARNER);
-        assertThat(found.note()).endsWith("unless others serve, whoever has most goes on, as --accept-loss says.");
+        assertThat(found.note()).endsWith("because of --accept-loss, the peer with the newest data becomes the only voter unless a leader is found.");
     }
 
     @Test
@@ -267,8 +267,8 @@ class JournalFaultTest {
         JournalRecovery found = TestJournal.read(files);
         assertThat(found.membership()).isEqualTo(Membership.LEARNER);
         assertThat(found.note())
-                .isEqualTo("Both slots of journal.state are damaged, so nobody knows how long the journal was:"
-                        + " this peer does not vote until it has healed from the others.");
+                .isEqualTo("Both slots of journal.state are damaged, so the journal's length is unknown:"
+                        + " this peer does not vote until it has recovered its data from the others.");
     }
 
     @Test
@@ -289,12 +289,12 @@ class JournalFaultTest {
         files.delete(Sidecar.NAME);
         assertThatThrownBy(() -> TestJournal.read(files))
                 .isInstanceOf(DataDirectoryException.class)
-                .hasMessage("The data directory memory of a founded peer lacks journal.state: restore it, or empty the"
+                .hasMessage("The data directory memory of an ensemble member lacks journal.state: restore it, or empty the"
                         + " directory so that the peer comes back as a learner, or start once with --accept-loss.");
         assertThatThrownBy(() -> JournalRecovery.read(files, SELF, true, false))
                 .as("with nobody to learn from, an empty directory is all lost")
                 .isInstanceOf(DataDirectoryException.class)
-                .hasMessage("The data directory memory of a founded peer lacks journal.state: restore it, or start once"
+                .hasMessage("The data directory memory of an ensemble member lacks journal.state: restore it, or start once"
                         + " with --accept-loss.");
         FaultyFiles other = new FaultyFiles();
         try (FileSystemPort.OpenFile file = other.create(Sidecar.NAME)) {
@@ -303,7 +303,7 @@ class JournalFaultTest {
         assertThatThrownBy(() -> TestJournal.read(other))
                 .isInstanceOf(DataDirectoryException.class)
                 .hasMessageContaining(
-                        "lacks the journal (journal-*): if it has a directory of its own, set journal.directory."
+                        "lacks the journal (journal-*): if it is in a separate directory, set journal.directory."
                                 + " Only if it is lost: restore it");
     }
 
@@ -363,7 +363,7 @@ class JournalFaultTest {
         assertThatThrownBy(() -> journal.appendEntry("lost")).hasMessage("Input/output error");
         assertThatThrownBy(() -> journal.appendEntry("more"))
                 .isInstanceOf(Invariant.Broken.class)
-                .hasMessage("the journal is used after an error");
+                .hasMessage("the journal must not be used after an error");
         assertThatThrownBy(() -> journal.journal.idle(Zxid.ZERO)).isInstanceOf(Invariant.Broken.class);
         journal.close();
     }

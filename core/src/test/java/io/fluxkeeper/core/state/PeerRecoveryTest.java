@@ -133,8 +133,8 @@ class PeerRecoveryTest {
 
         assertThatThrownBy(() -> PeerRecovery.start(files, stores, with(Algorithm.MULTI_PAXOS)))
                 .isInstanceOf(DataDirectoryException.class)
-                .hasMessage("The data directory memory was written with zab, and this peer is to run multi-paxos:"
-                        + " start it with --consensus=zab, or give it a directory of its own.");
+                .hasMessage("The data directory memory was written with zab, but this peer is configured for multi-paxos:"
+                        + " start it with --consensus=zab, or give it a new data directory.");
         start().close();
     }
 
@@ -188,7 +188,7 @@ class PeerRecoveryTest {
     void aDamagedStateThatTheJournalCannotRebuildMakesALearnerWithoutHistory() throws IOException {
         trimmedPeer();
         damageState();
-        for (String note : List.of("does not vote until it has healed from the others.", "")) {
+        for (String note : List.of("does not vote until it has recovered its data from the others.", "")) {
             try (StartedPeer peer = start()) {
                 assertThat(peer.log().note()).endsWith(note);
                 assertThat(peer.log().membership()).isEqualTo(Membership.LEARNER);
@@ -209,7 +209,7 @@ class PeerRecoveryTest {
         assertThatThrownBy(() -> PeerRecovery.start(files, stores, alone))
                 .isInstanceOf(DataDirectoryException.class)
                 .hasMessageStartingWith("The state file state-0000000000000000.mv is damaged")
-                .hasMessageEndingWith("start once with --accept-loss to go on with what is left.");
+                .hasMessageEndingWith("start once with --accept-loss to continue with the remaining data.");
         assertThat(stores.names()).hasSize(1);
     }
 
@@ -219,7 +219,7 @@ class PeerRecoveryTest {
         stores.delete("state-0000000000000000.mv");
         assertThatThrownBy(this::start)
                 .isInstanceOf(DataDirectoryException.class)
-                .hasMessageStartingWith("The data directory memory of a founded peer lacks state-0000000000000000.mv");
+                .hasMessageStartingWith("The data directory memory of an ensemble member lacks state-0000000000000000.mv");
     }
 
     @Test
@@ -307,7 +307,7 @@ class PeerRecoveryTest {
             assertThat(peer.log().note())
                     .isEqualTo(
                             "The state was found to differ from what a quorum has: this peer does not vote until it has"
-                                    + " healed from the others.");
+                                    + " recovered its data from the others.");
             peer.append(new DurableRecord.MembershipMark(Membership.FOUNDED, 77));
         }
         try (StartedPeer peer = start()) {

@@ -101,8 +101,8 @@ class EmbeddedTest {
                         .start()
                         .block(SOON))
                 .isInstanceOf(StartException.class)
-                .hasMessage("The data directory " + directory + " was written with zab, and this peer is to run"
-                        + " multi-paxos: start it with --consensus=zab, or give it a directory of its own.");
+                .hasMessage("The data directory " + directory + " was written with zab, but this peer is configured for"
+                        + " multi-paxos: start it with --consensus=zab, or give it a new data directory.");
     }
 
     @ParameterizedTest

@@ -137,9 +137,9 @@ class JournalDirectoryTest {
         Files.createDirectory(directory.resolve("mount-point"));
 
         assertThatThrownBy(() -> start("a", null))
-                .hasMessageContaining("if it has a directory of its own, set journal.directory. Only if it is lost:");
+                .hasMessageContaining("if it is in a separate directory, set journal.directory. Only if it is lost:");
         assertThatThrownBy(() -> start("a", "unmounted/journal"))
-                .hasMessageContaining("does not exist: mount its disk, or correct the key");
+                .hasMessageContaining("does not exist: mount its disk, or correct the setting");
         assertThat(directory.resolve("unmounted")).doesNotExist();
         assertThatThrownBy(() -> start("a", "mount-point"))
                 .hasMessageContaining(

@@ -48,7 +48,7 @@ class DivergedStateIT {
             assertThat(wrong.outputSinceStart())
                     .contains(
                             "The state was found to differ from what a quorum has: this peer does not vote until it has"
-                                    + " healed from the others.")
+                                    + " recovered its data from the others.")
                     .contains("synchronised with leader");
             write(ensemble, "after");
             FluxkeeperClient healed = ensemble.connectTo(wrong);

@@ -125,8 +125,8 @@ class StartRefusalIT {
         assertThat(run("--data", data(), "--client", ANYWHERE, "--consensus", "multi-paxos"))
                 .isEqualTo(new Ended(
                         1,
-                        "fluxkeeper: The data directory " + data() + " was written with zab, and this peer is to run"
-                                + " multi-paxos: start it with --consensus=zab, or give it a directory of its own.\n"));
+                        "fluxkeeper: The data directory " + data() + " was written with zab, but this peer is configured for"
+                                + " multi-paxos: start it with --consensus=zab, or give it a new data directory.\n"));
 
         raiseFormat(directory.resolve("data").resolve("journal.state"));
         assertThat(run("--data", data(), "--client", ANYWHERE))
