@@ -2,14 +2,14 @@ package io.fluxkeeper.core;
 
 import org.jspecify.annotations.Nullable;
 
-/** Says in words what must be true, in production too: a peer that broke a rule stops and restarts from its log. */
+/** Assertions that also run in production. A peer that violates an invariant stops and restarts from its log. */
 public final class Invariant {
     private Invariant() {}
 
     /**
-     * Throws when {@code holds} is false.
+     * Checks an invariant.
      *
-     * @throws Broken with the formatted sentence
+     * @throws Broken with the formatted message, if {@code holds} is false
      */
     public static void check(boolean holds, String sentence, Object... values) {
         if (!holds) {
@@ -18,9 +18,9 @@ public final class Invariant {
     }
 
     /**
-     * The value, which must be there.
+     * Returns the value, which must not be null.
      *
-     * @throws Broken with the formatted sentence when it is null
+     * @throws Broken with the formatted message, if the value is null
      */
     public static <T> T present(@Nullable T value, String sentence, Object... values) {
         if (value == null) {
@@ -29,7 +29,7 @@ public final class Invariant {
         return value;
     }
 
-    /** A rule of the protocol does not hold here; the peer must not go on with the state it has in memory. */
+    /** A protocol invariant was violated. The peer must not continue with its in-memory state. */
     public static final class Broken extends IllegalStateException {
         private static final long serialVersionUID = 1L;
 

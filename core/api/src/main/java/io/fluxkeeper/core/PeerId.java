@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
 /**
- * A server process of the ensemble; ZooKeeper's {@code myid}.
+ * Identifies a server in the ensemble, like ZooKeeper's {@code myid}.
  *
  * @param value 1 to 255
  */
@@ -14,7 +14,7 @@ public record PeerId(@JsonValue int value) implements Comparable<PeerId> {
     @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
     public PeerId {
         if (value < 1 || value > MAX) {
-            throw new IllegalArgumentException("a peer id is 1.." + MAX + ", not " + value);
+            throw new IllegalArgumentException("a peer id must be between 1 and " + MAX + ", not " + value);
         }
     }
 

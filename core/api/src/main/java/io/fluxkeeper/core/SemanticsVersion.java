@@ -1,83 +1,83 @@
 package io.fluxkeeper.core;
 
 /**
- * Numbers the rules by which transactions are executed, and with them the formats of what is logged and stored. The
- * version in force is part of the replicated state and rises by a transaction only: until then a newer program writes
- * what an older one reads ({@code core/docs/formats.md}).
+ * Versions of the rules for executing transactions, and of the log and storage formats. The active version is part of
+ * the replicated state and is raised only by a transaction. Until then, a newer release writes only what an older one
+ * can read ({@code core/docs/formats.md}).
  */
 public final class SemanticsVersion {
-    /** Every ensemble is founded with it, also by newer programs. */
+    /** The version that every new ensemble starts with, whichever release bootstraps it. */
     public static final int FOUNDING = 1;
 
-    /** From it on settings can be changed while the ensemble runs. */
+    /** From this version on, settings can be changed while the ensemble runs. */
     public static final int CHANGEABLE_SETTINGS = 2;
 
-    /** From it on there are containers, which the ensemble deletes some time after their last child has gone. */
+    /** Adds container znodes, which the ensemble deletes some time after their last child is deleted. */
     public static final int CONTAINERS = 3;
 
-    /** From it on the time of the log follows a leader's clock that is far behind it. */
+    /** From this version on, log time follows the leader's clock even if that clock is far behind it. */
     public static final int TIME_FOLLOWS_CLOCK = 4;
 
-    /** From it on each transaction in the change log says which history it belongs to. */
+    /** From this version on, each transaction in the change log identifies the history that it belongs to. */
     public static final int HISTORY_IN_CHANGES = 4;
 
-    /** From it on access control lists can be changed, and are enforced where the ensemble's settings say so. */
+    /** From this version on, ACLs can be changed, and are enforced if the ensemble's settings enable them. */
     public static final int ACCESS_CONTROL = 4;
 
-    /** From it on znodes can have a time to live. */
+    /** Adds znodes with a time to live. */
     public static final int TTL = 4;
 
-    /** From it on quotas are heeded. */
+    /** From this version on, quotas are enforced. */
     public static final int QUOTAS = 4;
 
-    /** From it on a znode can be created with its parents, or only if there is none, or with a long number. */
+    /** Adds create options: create missing parents, create only if absent, and long sequence numbers. */
     public static final int CREATE_OPTIONS = 4;
 
-    /** From it on a subtree can be deleted by one operation. */
+    /** Adds recursive deletion of a subtree in one operation. */
     public static final int SUBTREE_DELETION = 4;
 
-    /** From it on a transaction can do one thing or another. */
+    /** Adds conditional (if/then/else) transactions. */
     public static final int CONDITIONS = 4;
 
-    /** From it on a write can return what it replaces. */
+    /** From this version on, a write can return the previous value. */
     public static final int PREVIOUS_VALUES = 4;
 
-    /** From it on there are users, and a session belongs to the one that opened it. */
+    /** Adds users. A session belongs to the user who opened it. */
     public static final int USERS = 4;
 
-    /** From it on operators can write down who belongs to the ensemble. */
+    /** Adds the member list, with which operators set the ensemble's members. */
     public static final int MEMBERS = 4;
 
-    /** From it on large values stay in the journal, and the state has their names. */
+    /** From this version on, blobs (large values) stay in the journal, and the state holds only references to them. */
     public static final int VALUES_IN_JOURNAL = 5;
 
-    /** From it on a state file may have blocks of the change log that are newer than its state. */
+    /** From this version on, a state file may contain change log blocks that are newer than its checkpoint. */
     public static final int BLOCKS_AHEAD = 5;
 
-    /** From this version on, the recorded replies of all sessions together are limited. */
+    /** From this version on, the total size of all sessions' recorded replies is limited. */
     public static final int REPLY_EVICTION = 6;
 
-    /** Programs that know this version give each other values, rows and entries for repair, whichever version is in force. */
+    /** Peers that know this version exchange blobs, rows and entries for repair, whichever version is active. */
     public static final int REPAIR = 6;
 
-    /** From this version on, the journal's files do not end in {@code .log}, which cleanup jobs take for disposable. */
+    /** From this version on, journal files do not end in {@code .log}, because cleanup jobs delete such files. */
     public static final int DATA_SUFFIX = 6;
 
     /** From this version on, the leader can truncate the change log to free disk space. */
     public static final int CHANGE_LOG_TRUNCATION = 6;
 
-    /** Peers that know this version understand each other's health reports, whichever version is in force. */
+    /** Peers that know this version understand each other's health reports, whichever version is active. */
     public static final int HEALTH_REPORTS = 6;
 
-    /** Peers that know this version announce their addresses to each other, whichever version is in force. */
+    /** Peers that know this version announce their addresses to each other, whichever version is active. */
     public static final int ADDRESS_ANNOUNCEMENTS = 6;
 
-    /** The setting that says which one is in force; it rises and never falls. */
+    /** The name of the setting that holds the active version. It can only be raised. */
     public static final String SETTING = "semanticsVersion";
 
     private SemanticsVersion() {}
 
-    /** The newest that this program knows; it knows all before. */
+    /** The newest version that this release supports. It also supports all earlier ones. */
     public static int known() {
         return REPLY_EVICTION;
     }

@@ -4,9 +4,9 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
 /**
- * Names a session for ever: the packed zxid of the log entry that opened it.
+ * A session id, never reused: the packed zxid of the log entry that opened the session.
  *
- * @param value never negative; 0 is "no session"
+ * @param value never negative; 0 means "no session"
  */
 public record SessionId(@JsonValue long value) implements Comparable<SessionId> {
     /** Stands for "no session", as in {@code Stat.ephemeralOwner} of a persistent znode. */
@@ -15,7 +15,7 @@ public record SessionId(@JsonValue long value) implements Comparable<SessionId> 
     @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
     public SessionId {
         if (value < 0) {
-            throw new IllegalArgumentException("a session id is not negative: " + value);
+            throw new IllegalArgumentException("a session id must not be negative: " + value);
         }
     }
 

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The output of a command. Lines often contain text that other clients chose, so {@link #println} escapes every character
+ * The output of a command. Lines often contain text from other clients, so {@link #println} escapes every character
  * that could control the terminal, start another line or reorder the line.
  */
 public final class TerminalOutput {
@@ -67,7 +67,7 @@ public final class TerminalOutput {
         return text.chars().noneMatch(TerminalOutput::isUnsafe);
     }
 
-    /** Joiners and other format characters are safe, and emoji and several scripts need them. */
+    /** Joiners and other format characters are allowed, because emoji and several scripts need them. */
     private static boolean isUnsafe(int c) {
         return Character.isISOControl(c) // C0, DEL and C1
                 || c == 0x061c // the three direction marks

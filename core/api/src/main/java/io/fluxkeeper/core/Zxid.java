@@ -4,21 +4,21 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
 /**
- * Position of a transaction in the total order: sign bit 0, 23 bits of epoch, 40 bits of counter.
+ * The position of a transaction in the total order: sign bit 0, 23 bits of epoch, 40 bits of counter.
  *
- * <p>ZooKeeper gives the counter 32 bits, which run out after 49.7 days at 1,000 writes a second and force an
- * election (ZOOKEEPER-1277); 40 bits last 34 years at that rate.
+ * <p>ZooKeeper gives the counter 32 bits, which run out after 49.7 days at 1,000 writes a second and force an election
+ * (ZOOKEEPER-1277); 40 bits last 34 years at that rate.
  *
- * @param value the packed form; never negative; 0 is "before everything"
+ * @param value the packed form; never negative; 0 comes before every transaction
  */
 public record Zxid(@JsonValue long value) implements Comparable<Zxid> {
     /** Bits of the counter within an epoch. */
     public static final int COUNTER_BITS = 40;
 
-    /** The last counter of an epoch; a leader gives up leadership before it would have to go beyond. */
+    /** The highest counter of an epoch. A leader steps down rather than exceed it. */
     public static final long COUNTER_MAX = (1L << COUNTER_BITS) - 1;
 
-    /** The last epoch that can be established. */
+    /** The highest possible epoch. */
     public static final long EPOCH_MAX = (1L << 23) - 1;
 
     /** Before the first transaction of the first epoch. */
@@ -27,11 +27,11 @@ public record Zxid(@JsonValue long value) implements Comparable<Zxid> {
     @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
     public Zxid {
         if (value < 0) {
-            throw new IllegalArgumentException("a zxid is not negative: " + value);
+            throw new IllegalArgumentException("a zxid must not be negative: " + value);
         }
     }
 
-    /** The zxid of a counter in an epoch; counter 0 is "nothing of this epoch yet". */
+    /** Returns the zxid with this epoch and counter. Counter 0 comes before the epoch's first transaction. */
     public static Zxid of(long epoch, long counter) {
         if (epoch < 0 || epoch > EPOCH_MAX) {
             throw new IllegalArgumentException("epoch " + epoch + " is outside 0.." + EPOCH_MAX);
@@ -56,8 +56,8 @@ public record Zxid(@JsonValue long value) implements Comparable<Zxid> {
     }
 
     /**
-     * Whether this zxid may come right after {@code previous} in a history: the next counter of the same epoch, or
-     * counter 1 of a higher one.
+     * Whether this zxid may directly follow {@code previous} in a log: it has the next counter of the same epoch, or
+     * counter 1 of a higher epoch.
      */
     public boolean follows(Zxid previous) {
         return epoch() == previous.epoch()

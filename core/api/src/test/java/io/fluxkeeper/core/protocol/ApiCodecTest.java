@@ -412,7 +412,7 @@ class ApiCodecTest {
             {"path":"/a","stamp":{"session":1,"cxid":1.5}}     | MALFORMED     | stamp.cxid is not a whole number of 64 bits, as decimal string or number
             {"path":"/a","stamp":{"session":1,"cxid":9223372036854775808}} | MALFORMED | stamp.cxid is not a whole number of 64 bits, as decimal string or number
             {"path":"/a","stamp":{"session":1,"cxid":"9223372036854775808"}} | MALFORMED | stamp.cxid is not a whole number of 64 bits, as decimal string or number
-            {"path":"/a","stamp":{"session":-1,"cxid":1}}      | BAD_ARGUMENTS | stamp.session: a session id is not negative: -1
+            {"path":"/a","stamp":{"session":-1,"cxid":1}}      | BAD_ARGUMENTS | stamp.session: a session id must not be negative: -1
             {"path":"/a","stamp":{"session":1,"cxid":0}}       | BAD_ARGUMENTS | stamp: cxid starts at 1: 0
             {"path":"/a","stamp":{"cxid":1}}         | BAD_ARGUMENTS | stamp: session is missing
             {"path":"/a","stamp":{"session":1,"cxid":2,"acked":2}}  | BAD_ARGUMENTS | stamp: acked (2) is 0 or more and below cxid (2)
@@ -489,7 +489,7 @@ class ApiCodecTest {
             When | {"when":[{"is":"exists","path":"/a"}],"then":[{"op":"create","path":"/b","mode":"EPHEMERAL"}]} | BAD_ARGUMENTS | an ephemeral znode needs a session: stamp is missing
             OpenSession | {"timeoutMillis":0}                          | BAD_ARGUMENTS | timeoutMillis is 1 or more: 0
             OpenSession | {"timeoutMillis":1000,"session":5}           | BAD_ARGUMENTS | session and password come together or not at all
-            OpenSession | {"timeoutMillis":1000,"atLeast":-1}          | BAD_ARGUMENTS | atLeast: a zxid is not negative: -1
+            OpenSession | {"timeoutMillis":1000,"atLeast":-1}          | BAD_ARGUMENTS | atLeast: a zxid must not be negative: -1
             OpenSession | {"timeoutMillis":4294967296}                 | MALFORMED     | timeoutMillis is not a whole number of 32 bits
             Heartbeat   | {}                                           | BAD_ARGUMENTS | session is missing
             GetData     | {"path":"/a","stamp":{"after":1}}             | BAD_ARGUMENTS | stamp: after needs a session
