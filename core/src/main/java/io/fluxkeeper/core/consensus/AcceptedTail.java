@@ -7,42 +7,42 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an acceptor of Multi-Paxos holds after the end of its history: for each slot the value it accepted last. Slots
- * may be missing. A slot is a zxid, and the next slot is the next zxid.
+ * The undecided tail of a Multi-Paxos acceptor's log: for each slot, the last value accepted. There may be gaps. Slots
+ * are numbered with consecutive zxids.
  */
 public final class AcceptedTail {
     private final TreeMap<Zxid, DurableRecord.Accepted> bySlot = new TreeMap<>();
     private long bytes;
 
-    /** The slot after {@code slot}: an epoch's worth of numbers lasts 34 years at 1,000 a second, then comes the next. */
+    /** The slot after {@code slot}. When the counter runs out (34 years at 1,000 a second), the next epoch starts. */
     public static Zxid next(Zxid slot) {
         return slot.counter() == Zxid.COUNTER_MAX ? Zxid.of(slot.epoch() + 1, 1) : slot.next();
     }
 
-    /** The slot before {@code slot}; 0:0 before the first. */
+    /** The slot before {@code slot}; 0:0 for the first slot. */
     public static Zxid previous(Zxid slot) {
         return slot.counter() == 1 && slot.epoch() > 0
                 ? Zxid.of(slot.epoch() - 1, Zxid.COUNTER_MAX)
                 : Zxid.of(slot.epoch(), slot.counter() - 1);
     }
 
-    /** Takes the place of what was accepted for the slot before. */
+    /** Replaces any value accepted earlier for the same slot. */
     public void put(DurableRecord.Accepted accepted) {
         DurableRecord.Accepted before = bySlot.put(accepted.slot(), accepted);
         bytes += accepted.size() - (before == null ? 0 : before.size());
     }
 
-    /** Null for a slot for which nothing was accepted. */
+    /** Returns null if no value was accepted for the slot. */
     public DurableRecord.@Nullable Accepted at(Zxid slot) {
         return bySlot.get(slot);
     }
 
-    /** In slot order, from {@code from} on. */
+    /** The accepted values from slot {@code from} on, in slot order. */
     public List<DurableRecord.Accepted> from(Zxid from) {
         return List.copyOf(bySlot.tailMap(from, true).values());
     }
 
-    /** In slot order, up to {@code last}. */
+    /** The accepted values up to and including slot {@code last}, in slot order. */
     public List<DurableRecord.Accepted> upTo(Zxid last) {
         return List.copyOf(bySlot.headMap(last, true).values());
     }
@@ -51,7 +51,7 @@ public final class AcceptedTail {
         return List.copyOf(bySlot.values());
     }
 
-    /** The last slot for which something was accepted; {@code none} when there is none. */
+    /** The highest slot with an accepted value, or {@code none} if the tail is empty. */
     public Zxid lastOr(Zxid none) {
         return bySlot.isEmpty() ? none : bySlot.lastKey();
     }
@@ -64,12 +64,15 @@ public final class AcceptedTail {
         return bySlot.size();
     }
 
-    /** Of all values, roughly. */
+    /** The approximate total size of all values. */
     public long bytes() {
         return bytes;
     }
 
-    /** The values up to {@code last}, as entries of a history that ends at {@code before}; null when a slot is missing. */
+    /**
+     * Converts the values up to {@code last} into entries that continue a log ending at {@code before}. Returns null if
+     * a slot is missing.
+     */
     public @Nullable List<Entry> chained(Zxid before, long chain, Zxid last) {
         List<Entry> entries = new ArrayList<>();
         Zxid previous = before;
@@ -87,7 +90,7 @@ public final class AcceptedTail {
         return entries;
     }
 
-    /** The last slot such that something was accepted for every one after {@code end} up to it. */
+    /** The last slot of the gap-free run of accepted values that follows {@code end}. */
     public Zxid contiguousAfter(Zxid end) {
         Zxid last = end;
         while (bySlot.containsKey(next(last))) {
@@ -96,7 +99,7 @@ public final class AcceptedTail {
         return last;
     }
 
-    /** Slots up to there belong to the history now. */
+    /** Removes the slots up to and including {@code slot}, once they are decided. */
     public void dropUpTo(Zxid slot) {
         while (!bySlot.isEmpty() && !bySlot.firstKey().isAfter(slot)) {
             bytes -= bySlot.pollFirstEntry().getValue().size();

@@ -2,7 +2,10 @@ package io.fluxkeeper.core.consensus;
 
 import java.util.Optional;
 
-/** The algorithms that can stand behind {@link AtomicBroadcast}. All peers of an ensemble use one, for good. */
+/**
+ * The consensus algorithms that implement {@link AtomicBroadcast}. All peers of an ensemble use the same one, and it
+ * cannot be changed.
+ */
 public enum Algorithm {
     ZAB("zab"),
     MULTI_PAXOS("multi-paxos");
@@ -13,7 +16,7 @@ public enum Algorithm {
         this.text = text;
     }
 
-    /** Empty when there is none of that name. */
+    /** Parses an algorithm's name; empty if it is unknown. */
     public static Optional<Algorithm> of(String text) {
         for (Algorithm algorithm : values()) {
             if (algorithm.text.equals(text)) {
@@ -23,7 +26,7 @@ public enum Algorithm {
         return Optional.empty();
     }
 
-    /** Its name in the configuration, in a data directory and between peers. */
+    /** The name used in the configuration, in data directories and between peers. */
     @Override
     public String toString() {
         return text;

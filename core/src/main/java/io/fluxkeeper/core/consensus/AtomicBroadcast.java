@@ -6,78 +6,85 @@ import io.fluxkeeper.core.value.ValueSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts payloads into one order at all peers and delivers each, once, everywhere: a deterministic state machine without
- * threads, clocks, sockets or disks. The same constructor arguments and the same inputs give the same effects.
+ * The consensus interface: leader election and log replication that deliver each payload exactly once, in the same
+ * order, at every peer. An implementation is a deterministic state machine without threads, clocks, sockets or disks:
+ * the same constructor arguments and inputs produce the same effects.
  */
 public interface AtomicBroadcast {
-    /** Handles one input. */
     void handle(Input input, Effects effects);
 
-    /** Whether another drain is wanted even without an input: there is more to deliver. */
+    /** Whether entries are waiting for delivery, so the host should run another input batch even if it is empty. */
     boolean hasMoreToDo();
 
-    /** Whether {@link #propose} would take a payload now. */
+    /** Whether {@link #propose} would accept a payload now. */
     Availability availability();
 
     /**
-     * Whether this leader and, of the voters that follow it, enough for a quorum have room on their disks. If not, what
-     * can wait should not be proposed: {@link #propose} would take it. True where none is known to lack room.
+     * Whether this leader, and enough followers for a quorum, have enough free disk space. If not, the caller should
+     * hold back writes that can wait; {@link #propose} does not check this. True unless a disk is known to be low.
      */
     boolean hasDiskRoom();
 
-    /** Whether they can at least take deletes, which may use half of the free space that other writes must leave. */
+    /**
+     * Like {@link #hasDiskRoom}, but for deletes, which may use half of the space that other writes must leave free.
+     */
     default boolean hasDiskReserve() {
         return hasDiskRoom();
     }
 
-    /** Reports whether the state store is so far behind that the replica waits for it. */
+    /** Reports whether the state store lags so much that the replica is waiting for it. */
     default void storeBehind(boolean behind) {}
 
     /**
-     * Whether history has room for clients' data beside what it keeps for peers that this leader sends the state. If not,
-     * they wait a while: writes at full speed would outrun the transfer. {@link #propose} would take them, too.
+     * Whether the log retained for snapshot transfers may grow further now. If not, the caller should delay client
+     * writes, which at full speed would outrun the transfer; {@link #propose} does not check this.
      */
     boolean hasTransferRoom();
 
     /**
-     * Gives the payload the next place in the log; it is sent and delivered as {@link Effect}s.
+     * Appends the payload to the log. Replication and delivery follow as {@link Effect}s.
      *
-     * @return its zxid; null when {@link #availability} is not READY, and then nothing happened
+     * @return the new entry's zxid; null, with no effect, if {@link #availability} is not READY
      */
     @Nullable Zxid propose(byte[] payload, Effects effects);
 
     /**
-     * Asks for a read index. Answered by ReadIndexReady or ReadIndexLost with the token.
-     * Only an established leader may be asked.
+     * Requests a read index. The result is a ReadIndexReady or ReadIndexLost effect with the same token. Call only on
+     * an established leader.
      */
     void requestReadIndex(long token, Effects effects);
 
     Effect.Status status();
 
-    /** How many followers of this leader serve; 0 where it does not lead. */
+    /** The number of this leader's followers that are serving; 0 if this peer is not the leader. */
     default int servingFollowers() {
         return 0;
     }
 
-    /** Whose majorities decide, as far as this peer knows; null while it does not. */
+    /** The voting configuration as this peer knows it; null if it knows none yet. */
     @Nullable Members members();
 
     /**
-     * Why that peer could not take over leadership from this one at once, in words; null if it could.
+     * Explains why a leader transfer cannot happen right now; null if it can.
      *
-     * @param to null for any other peer
+     * @param to the successor; null for any other peer
      */
     default @Nullable String whyNotHandOver(@Nullable PeerId to) {
-        return "this peer does not lead";
+        return "this peer is not the leader";
     }
 
-    /** From now on it may forget large payloads that it has delivered, and get them from there when another peer lacks them. */
+    /**
+     * Lets the log drop large delivered payloads from memory, and reload them from {@code journal} when another peer
+     * needs them.
+     */
     default void leaveLargeEntriesIn(ValueSource journal) {}
 
-    /** The payload of that entry cannot be read any more: peers that lack it must get a snapshot instead. */
+    /** Reports that the entry's payload is unreadable, so peers that lack the entry must get a snapshot instead. */
     default void entryLost(Zxid zxid) {}
 
-    /** It will not ask the journal for any payload up to there. */
+    /**
+     * The last entry dropped from the in-memory log. No payload up to this zxid will be read from the journal again.
+     */
     default Zxid lastForgotten() {
         return lastCommitted();
     }
@@ -85,22 +92,22 @@ public interface AtomicBroadcast {
     /** The last transaction in the log, durable or not. */
     Zxid lastLogged();
 
-    /** The last transaction known committed. */
+    /** The last transaction known to be committed. */
     Zxid lastCommitted();
 
     /**
-     * The latest tick (counted from construction) such that a quorum, this peer included, has been heard at or after
-     * it while leading; -1 when not leading. A leader expires no session on less than this.
+     * The latest tick (counted from construction) at or after which this leader has heard from a quorum, counting
+     * itself; -1 if not leading. Session expiry relies on it, so that an isolated leader expires no sessions.
      */
     long quorumHeardTick();
 
     enum Availability {
         READY,
-        /** Another peer leads, or nobody. */
+        /** Another peer is the leader, or there is no leader. */
         NOT_LEADING,
-        /** A hand-over is under way. */
+        /** A leader transfer is in progress. */
         HANDING_OVER,
-        /** Too much is in flight: not committed, or not durable. */
+        /** Back-pressure: too many entries are not yet committed or not yet durable. */
         FULL
     }
 }

@@ -2,15 +2,15 @@ package io.fluxkeeper.core.consensus;
 
 import io.fluxkeeper.core.Zxid;
 
-/** A peer's log, as far as it is the same whatever the algorithm. */
+/** The part of a peer's log that is common to both consensus algorithms. */
 public interface BroadcastLog {
-    /** A step begins: its effects go there. */
+    /** Starts a step, whose effects go to {@code stepEffects}. */
     void begin(Effects stepEffects, long tick);
 
     /** The last transaction, durable or not. */
     Zxid last();
 
-    /** The last transaction known committed. */
+    /** The last transaction known to be committed. */
     Zxid committed();
 
     HistoryRetention retention();
@@ -18,31 +18,35 @@ public interface BroadcastLog {
     /** Whether there is room for one more proposal. */
     boolean hasRoom();
 
-    /** For how many ticks the oldest batch has not become durable; 0 when all are. */
+    /** The age in ticks of the oldest journal batch that is not durable yet; 0 if all are durable. */
     long stalledTicks();
 
-    /** The batch is on the disk, and all before it. */
+    /** Reports that this batch and all earlier ones are durable. */
     void persisted(long batch);
 
-    /** Whether that batch is on the disk, and all before it. */
+    /** Whether this batch and all earlier ones are durable. */
     boolean isDurable(long batch);
 
-    /** What this leader holds durably itself, as it counts for a commit. */
+    /** The last entry that is durable locally: the leader's own acknowledgement in a commit quorum. */
     Zxid heldDurably();
 
-    /** The highest epoch, or ballot, promised. */
+    /** The highest epoch or ballot that this peer has promised. */
     long promisedNumber();
 
-    /** Puts it on the disk. @return the batch that it is in */
+    /**
+     * Persists the membership state.
+     *
+     * @return the number of the batch that contains it
+     */
     long remember(EnsembleMemory memory);
 
-    /** Hands over what is committed and durable here, no more than a drain's share. */
+    /** Delivers entries that are committed and locally durable, within the {@link DeliveryShare}. */
     void deliver();
 
     boolean hasMoreToDeliver();
 
     void endOfDrain();
 
-    /** The state on the disk has come so far. */
+    /** Reports that the state store has a durable checkpoint at this zxid. */
     void stateCommitted(Zxid zxid);
 }

@@ -3,9 +3,12 @@ package io.fluxkeeper.core.consensus;
 import io.fluxkeeper.core.Zxid;
 import java.util.zip.CRC32C;
 
-/** Binds each entry of a history to all before it. Finds divergence and damage; no defence against an attacker. */
+/**
+ * A running hash that links each log entry to all earlier ones. It detects divergence and corruption, but is not
+ * cryptographic.
+ */
 public final class ChainHash {
-    /** The chain of the empty history. */
+    /** The chain hash of an empty log. */
     public static final long EMPTY = 0;
 
     private ChainHash() {}
@@ -17,7 +20,7 @@ public final class ChainHash {
         return mix(mix(previousChain ^ 0x9e3779b97f4a7c15L) + mix(zxid.value() ^ content * 0xff51afd7ed558ccdL));
     }
 
-    /** The finaliser of MurmurHash3: every input bit reaches every output bit. */
+    /** MurmurHash3's finalizer: every input bit affects every output bit. */
     private static long mix(long z) {
         long x = (z ^ z >>> 33) * 0xff51afd7ed558ccdL;
         x = (x ^ x >>> 33) * 0xc4ceb9fe1a85ec53L;

@@ -1,15 +1,15 @@
 package io.fluxkeeper.core.consensus;
 
 /**
- * How much may still be delivered within this drain; the rest waits for the next one. Executing tens of thousands of
- * entries at once, as after a DIFF, would leave pings unanswered for longer than a leader waits for them; and what is
- * executed goes to the state store as one piece, of which a small heap must hold several.
+ * Limits how much is delivered per input batch; the rest waits for the next one. Applying tens of thousands of entries
+ * at once, as after a DIFF, would delay ping responses beyond the leader's timeout. Also, the changes of one batch go
+ * to the state store as a unit, and a small heap must hold several such units.
  */
 public final class DeliveryShare {
-    /** Entries delivered within one drain at most. */
+    /** The maximum number of entries delivered per input batch. */
     public static final int ENTRIES_MAX = 500;
 
-    /** Bytes of entries after which no further one is delivered within the drain. */
+    /** Delivery stops for the current input batch once this many bytes have been delivered. */
     public static final int BYTES_MAX = 1 << 20;
 
     private int entries;
@@ -24,7 +24,7 @@ public final class DeliveryShare {
         bytes += entry.size();
     }
 
-    /** The next drain begins. */
+    /** Resets the budget for the next input batch. */
     public void renew() {
         entries = 0;
         bytes = 0;

@@ -1,10 +1,10 @@
 package io.fluxkeeper.core.consensus;
 
-/** How much room a peer has on its disk: the less, the less it takes on. */
+/** How much free disk space a peer has. With less space, it accepts fewer kinds of write. */
 public enum DiskRoom {
     PLENTY,
-    /** Below the floor: what can wait is refused where it comes in, and it takes only what its leader sends. */
+    /** Below the configured minimum. The peer rejects client writes that can wait, but still replicates its leader. */
     LOW,
-    /** So little that it takes nothing from its leader either: full, it could not even start again. */
+    /** So low that the peer also stops replicating its leader, because it could not restart on a full disk. */
     NONE
 }

@@ -33,7 +33,7 @@ final class DiskStall {
         storeBehindTicks += storeBehind ? 1 : 0;
         long waited = Math.max(pendingTicks, storeBehindTicks);
         if (reason == null) {
-            // While the store is behind, the replica withholds the journal's confirmations.
+            // While the store is behind, the replica withholds the journal's acknowledgements.
             if (waited > (storeBehind ? (long) STORE_TIMEOUTS * timeoutTicks : timeoutTicks)) {
                 reason = storeBehind ? STORE : JOURNAL;
                 healthyTicks = 0;

@@ -2,32 +2,30 @@ package io.fluxkeeper.core.consensus;
 
 import io.fluxkeeper.core.Zxid;
 
-/** What a step wants on disk. A batch of them is atomic; a later record supersedes an earlier one. */
+/** A record that consensus writes to the journal. Batches are atomic, and later records supersede earlier ones. */
 public sealed interface DurableRecord {
     /**
-     * Zab's hard state: the paper's f.p and f.a.
+     * Zab's hard state: f.p and f.a in the paper.
      *
-     * @param accepted the highest epoch this peer has promised to accept
-     * @param current the epoch whose leader's history this peer holds
+     * @param accepted the highest epoch that this peer has promised
+     * @param current the epoch of the last leader that this peer synchronized with
      */
     record Epochs(long accepted, long current) implements DurableRecord {}
 
-    /** One more transaction at the end of the history. */
+    /** Appends an entry to the log. */
     record Append(Entry entry) implements DurableRecord {}
 
-    /**
-     * Multi-Paxos's hard state: the highest ballot promised, as one number. No proposal of a lower one is accepted.
-     */
+    /** Multi-Paxos's hard state: the highest ballot promised. Proposals with a lower ballot are rejected. */
     record Promised(long ballot) implements DurableRecord {}
 
     /**
-     * Multi-Paxos: this peer's acceptance of a value for a slot. A later one for the same slot takes its place.
+     * Multi-Paxos: this peer accepted a value for a slot. A later record for the same slot replaces this one.
      *
-     * @param ballot as one number
-     * @param slot after the end of the history
+     * @param ballot the ballot in packed form
+     * @param slot a slot after the last decided entry
      */
     record Accepted(long ballot, Zxid slot, byte[] payload) implements DurableRecord {
-        /** Rough bytes it takes in memory and on the wire. */
+        /** The approximate size in bytes, in memory and on the wire. */
         public int size() {
             return Entry.sizeWith(payload);
         }
@@ -39,29 +37,29 @@ public sealed interface DurableRecord {
     }
 
     /**
-     * Multi-Paxos: the values accepted last for all slots up to {@code last} are the chosen ones and join the history.
+     * Multi-Paxos: for every slot up to {@code last}, the last accepted value was chosen and becomes a log entry.
      *
-     * @param chain at {@code last}
+     * @param chain the chain hash at {@code last}
      */
     record Decided(Zxid last, long chain) implements DurableRecord {}
 
-    /** Everything after {@code last} leaves the history; ZooKeeper's TRUNC. */
+    /** Removes all entries after {@code last} from the log, like ZooKeeper's TRUNC. */
     record TruncateAfter(Zxid last) implements DurableRecord {}
 
     /**
-     * The state file of a finished state transfer counts from now on, and history begins at its zxid: whatever the
-     * journal held before is void.
+     * Completes a snapshot transfer: the received file becomes the current state file, and the log restarts at its
+     * zxid. All earlier entries in the journal are obsolete.
      *
      * @param file the file's name within the data directory
-     * @param zxid the last transaction in that state
-     * @param chain the chain at that transaction
-     * @param digest the digest of that state
+     * @param zxid the last transaction in the snapshot
+     * @param chain the chain hash at that transaction
+     * @param digest the snapshot's digest
      */
     record StateInstalled(String file, Zxid zxid, long chain, long digest) implements DurableRecord {}
 
-    /** What this peer remembers of its ensemble. It is in a file of its own, which is durable before the batch is. */
+    /** This peer's membership state. It goes to a separate file, which is made durable before the batch. */
     record Remembered(EnsembleMemory memory) implements DurableRecord {}
 
-    /** How far this peer's membership has come; see {@link Membership}. */
+    /** A change of this peer's {@link Membership} status. */
     record MembershipMark(Membership membership, long ensembleId) implements DurableRecord {}
 }

@@ -4,12 +4,12 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import org.jspecify.annotations.Nullable;
 
-/** What a broadcast wants done. Their order is the promise. */
+/** An action that the consensus state machine asks its host to perform. The host must preserve their order. */
 public sealed interface Effect {
-    /** Tells the handler which one this is. */
+    /** Calls the handler's method for this kind of effect. */
     void handledBy(Handler handler);
 
-    /** What is done with each: a new kind does not compile until it is handled. */
+    /** A visitor, so that a new kind of effect does not compile until every host handles it. */
     interface Handler extends TransferHandler {
         void onPersist(Persist effect);
 
@@ -32,9 +32,9 @@ public sealed interface Effect {
         void onHandOverDone(HandOverDone effect);
     }
 
-    /** A step of a state transfer, which the host carries out. */
+    /** A step of a snapshot transfer, which the host performs. */
     sealed interface Transfer extends Effect {
-        /** As {@link #handledBy(Handler)}, for who handles transfers alone. */
+        /** Like {@link #handledBy(Handler)}, for a handler of snapshot transfers only. */
         void handledBy(TransferHandler handler);
 
         @Override
@@ -43,7 +43,7 @@ public sealed interface Effect {
         }
     }
 
-    /** What is done with each step of a transfer. */
+    /** A visitor for the steps of a snapshot transfer. */
     interface TransferHandler {
         void onOfferState(OfferState effect);
 
@@ -56,7 +56,7 @@ public sealed interface Effect {
         void onInstallState(InstallState effect);
     }
 
-    /** Put the record into the open journal batch ({@link Effects#openBatch}). */
+    /** Adds the record to the open journal batch ({@link Effects#openBatch}). */
     record Persist(DurableRecord record) implements Effect {
         @Override
         public void handledBy(Handler handler) {
@@ -64,7 +64,7 @@ public sealed interface Effect {
         }
     }
 
-    /** Tell a peer, by that link and no other; dropped in silence when the link is gone. */
+    /** Sends a message over exactly this link. The message is silently dropped if the link is gone. */
     record Send(PeerId to, long link, PeerMessage message, When when) implements Effect {
         @Override
         public void handledBy(Handler handler) {
@@ -72,18 +72,19 @@ public sealed interface Effect {
         }
     }
 
-    /** When a message may leave. */
+    /** When a message may be sent. */
     enum When {
-        /** After every record emitted so far, by any step, is durable. The rule. */
+        /** The default: only after every record emitted so far, by any step, is durable. */
         DURABLE,
         /**
-         * At once, though never before an earlier message of its lane. Only for what promises nothing of this disk:
-         * proposals, commits, synchronisation by a leader, pings, forwarded requests, votes of durable state.
+         * Immediately, but never ahead of an earlier message in the same lane. Only for messages that make no claim
+         * about this peer's disk: proposals, commits, a leader's synchronization messages, pings, forwarded requests,
+         * and votes based on durable state.
          */
         NOW
     }
 
-    /** Committed, and durable here: apply it. In zxid order, each once. */
+    /** Applies an entry that is committed and locally durable. Entries are delivered once each, in zxid order. */
     record Deliver(Entry entry) implements Effect {
         @Override
         public void handledBy(Handler handler) {
@@ -91,7 +92,7 @@ public sealed interface Effect {
         }
     }
 
-    /** The role, the leader or the epoch changed, or whether this peer serves. */
+    /** The role, leader or epoch changed, or this peer started or stopped serving. */
     record StatusChanged(Status status) implements Effect {
         @Override
         public void handledBy(Handler handler) {
@@ -99,7 +100,7 @@ public sealed interface Effect {
         }
     }
 
-    /** Close the link: it cannot go on and is to be made anew. */
+    /** Closes a link that is unusable, so that it gets re-established. */
     record Disconnect(PeerId peer, long link, String reason) implements Effect {
         @Override
         public void handledBy(Handler handler) {
@@ -107,7 +108,7 @@ public sealed interface Effect {
         }
     }
 
-    /** Pin a version of the state for a peer; answered by {@link Input.StatePinned}. */
+    /** Pins a snapshot for another peer to fetch. The host responds with {@link Input.StatePinned}. */
     record OfferState(PeerId to, long link, long transfer) implements Transfer {
         @Override
         public void handledBy(TransferHandler handler) {
@@ -115,7 +116,7 @@ public sealed interface Effect {
         }
     }
 
-    /** Give up a pin. */
+    /** Releases a pinned snapshot. */
     record ReleaseState(long transfer) implements Transfer {
         @Override
         public void handledBy(TransferHandler handler) {
@@ -123,7 +124,7 @@ public sealed interface Effect {
         }
     }
 
-    /** Fetch the leader's pinned state into a new file; answered by StateFetched or StateFetchFailed. */
+    /** Downloads a pinned snapshot into a new file. The host responds with StateFetched or StateFetchFailed. */
     record FetchState(PeerId from, long link, long transfer, Zxid zxid, long digest) implements Transfer {
         @Override
         public void handledBy(TransferHandler handler) {
@@ -131,7 +132,7 @@ public sealed interface Effect {
         }
     }
 
-    /** Throw the fetched file away: the synchronisation it was for did not finish. */
+    /** Deletes a downloaded snapshot, because its synchronization was aborted. */
     record DiscardState(long transfer, String file) implements Transfer {
         @Override
         public void handledBy(TransferHandler handler) {
@@ -140,10 +141,11 @@ public sealed interface Effect {
     }
 
     /**
-     * The journal holds StateInstalled for this file: the state in memory is to be replaced by it, before the next
-     * Deliver.
+     * Replaces the in-memory state with a downloaded snapshot, before the next Deliver. The journal already holds the
+     * StateInstalled record for this file.
      *
-     * @param keepOld nobody can tell whether it has all that the one before has: that one is to be kept for the operator
+     * @param keepOld whether to keep the old state file for the operator, because the snapshot is not proven to contain
+     *     all of its changes
      */
     record InstallState(long transfer, String file, Zxid zxid, long digest, boolean keepOld) implements Transfer {
         public static InstallState of(Input.StateFetched fetched) {
@@ -161,7 +163,7 @@ public sealed interface Effect {
         }
     }
 
-    /** Everything committed at the moment of the request has this zxid or a lower one; confirmed by a quorum. */
+    /** A read index confirmed by a quorum: no entry after {@code zxid} was committed when the index was requested. */
     record ReadIndexReady(long token, Zxid zxid) implements Effect {
         @Override
         public void handledBy(Handler handler) {
@@ -170,11 +172,11 @@ public sealed interface Effect {
     }
 
     /**
-     * This peer has taken over its leader's history. For the log and the operator; nothing depends on it.
+     * This peer has synchronized with its leader. Informational only.
      *
-     * @param begin where what was received begins: the end of its own history (DIFF), the entry it was cut to (TRUNC),
-     *     the position of the state (SNAP)
-     * @param entryCount entries received behind that
+     * @param begin where the received entries start: after this peer's last entry (DIFF), the truncation point (TRUNC)
+     *     or the snapshot's position (SNAP)
+     * @param entryCount the number of entries received after {@code begin}
      */
     record Synchronized(PeerId leader, SyncMode mode, Zxid begin, int entryCount) implements Effect {
         @Override
@@ -183,7 +185,7 @@ public sealed interface Effect {
         }
     }
 
-    /** Other peers decide from now on, or are about to. For the log and the operator. */
+    /** A membership change started or was committed. Informational only. */
     record MembersChanged(Members members) implements Effect {
         @Override
         public void handledBy(Handler handler) {
@@ -191,17 +193,17 @@ public sealed interface Effect {
         }
     }
 
-    /** What a follower gets from its leader before it serves. */
+    /** How a follower catches up with its leader before it serves. */
     enum SyncMode {
-        /** The entries that it lacks. */
+        /** The follower receives the missing entries. */
         DIFF,
-        /** An order to drop the end of its own history, and then the entries that it lacks. */
+        /** The follower truncates its log, then receives the missing entries. */
         TRUNC,
-        /** A state, and then the entries after it. */
+        /** The follower receives a snapshot, then the entries after it. */
         SNAP
     }
 
-    /** The read index could not be confirmed: leadership was lost. */
+    /** The read index could not be confirmed, because this peer lost leadership. */
     record ReadIndexLost(long token) implements Effect {
         @Override
         public void handledBy(Handler handler) {
@@ -209,7 +211,7 @@ public sealed interface Effect {
         }
     }
 
-    /** No other peer waits for this one: it leads no more, by its own will, or never did, or is its ensemble alone. */
+    /** The leader transfer is over: this peer has stepped down, was not the leader, or is the only peer. */
     record HandOverDone() implements Effect {
         @Override
         public void handledBy(Handler handler) {
@@ -218,11 +220,14 @@ public sealed interface Effect {
     }
 
     /**
-     * @param leader null when none is known
-     * @param link the link to the leader; 0 when this peer leads or knows none
-     * @param serving the peer is part of an established quorum: a leader takes proposals, a follower forwards
-     * @param note what an operator should know; null for nothing
-     * @param stalled it does not serve because its own disk hangs, so clients should not wait for an election
+     * A peer's consensus status.
+     *
+     * @param leader null if no leader is known
+     * @param link the link to the leader; 0 if this peer is the leader or knows none
+     * @param serving whether the peer is part of an established quorum, so that it accepts proposals (leader) or
+     *     forwards writes (follower)
+     * @param note a message for the operator; null if there is none
+     * @param stalled whether the peer is not serving because its disk hangs, so clients should not wait for an election
      */
     record Status(
             Role role,
@@ -234,7 +239,7 @@ public sealed interface Effect {
             @Nullable String note,
             boolean stalled) {
 
-        /** Of a peer whose disk works. */
+        /** The status of a peer whose disk is not stalled. */
         public Status(
                 Role role,
                 Membership membership,

@@ -1,9 +1,12 @@
 package io.fluxkeeper.core.consensus;
 
-/** Where a step puts its effects, in order. */
+/** Collects the effects of a step, in order. */
 public interface Effects {
     void emit(Effect effect);
 
-    /** The number of the journal batch that the next {@link Effect.Persist} goes into; Persisted names it when done. */
+    /**
+     * The journal batch that the next {@link Effect.Persist} goes into. {@link Input.Persisted} reports this number
+     * once the batch is durable.
+     */
     long openBatch();
 }

@@ -10,31 +10,32 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whose majorities decide, and whose word counts for nothing because its directory is a copy or was set back: as far as this
- * peer and those that it is linked with know. What it hears it writes down before it says anything else.
+ * Tracks the voting configuration (joint during a membership change), and the peers whose votes are ignored because
+ * their data directory was cloned or rolled back. Knowledge from connected peers is merged in, and is persisted before
+ * this peer sends any message that depends on it.
  */
 public final class Electorate {
     private final Ensemble ensemble;
     private EnsembleMemory memory;
     private Quorum quorum;
-    /** What each linked peer said last; of peers of the first releases there is nothing. */
+    /** The latest {@link Greeting} from each connected peer. Early releases send none. */
     private final TreeMap<PeerId, Greeting> heard = new TreeMap<>();
 
-    /** The highest number of a start of this peer that anybody told it of. */
+    /** The highest boot number of this peer that any other peer has reported. */
     private long told;
 
-    /** What it wants done. */
+    /** Callbacks to the owning peer. */
     interface Port {
-        /** The highest epoch, or ballot, that this peer has promised. */
+        /** The highest epoch or ballot that this peer has promised. */
         long promised();
 
-        /** Put it on the disk, and tell every peer then. */
+        /** Persists the membership state, then sends it to all connected peers. */
         void remember(EnsembleMemory memory);
 
-        /** Somebody knows a later start of this peer. */
+        /** Peer {@code by} has seen a boot that this data directory lacks, so it was cloned or rolled back. */
         void wasSetBack(PeerId by);
 
-        /** This peer had gone on alone, or followed one that had, and what that one says has ended it. */
+        /** The forced configuration that this peer created or followed was overruled by a message from {@code to}. */
         void gaveWay(PeerId to);
     }
 
@@ -48,22 +49,22 @@ public final class Electorate {
         return members == null ? ensemble.quorum() : members.quorum();
     }
 
-    /** What any decision needs now. */
+    /** The quorum that every decision currently needs. */
     public Quorum quorum() {
         return quorum;
     }
 
-    /** Null while this peer belongs to no ensemble, or nobody has told it. */
+    /** The voting configuration; null if this peer has not joined an ensemble or has not learned it yet. */
     public @Nullable Members members() {
         return memory.members();
     }
 
-    /** What that peer said last; null if it is not linked, or of a first release. */
+    /** The peer's latest {@link Greeting}; null if it is not connected or runs an early release. */
     public @Nullable Greeting heardOf(PeerId peer) {
         return heard.get(peer);
     }
 
-    /** Whether the vote of that peer may count: it knows of every start in which it was met. */
+    /** Whether the peer's vote may count: its boot history includes the last boot that this peer saw of it. */
     public boolean trusts(PeerId peer) {
         Greeting greeting = heard.get(peer);
         Start met = memory.met().get(peer);
@@ -71,8 +72,8 @@ public final class Electorate {
     }
 
     /**
-     * Whether that peer may lead others, as far as this one knows: not if only one of the two goes by a peer that went on
-     * alone. Null while it has not said so.
+     * Whether this peer may follow that one. False if their committed configurations differ and either is forced. Null
+     * until that peer has sent its configuration.
      */
     @Nullable Boolean mayLead(PeerId peer) {
         Greeting greeting = heard.get(peer);
@@ -87,7 +88,7 @@ public final class Electorate {
                 || theirs.settled().equals(ours.settled());
     }
 
-    /** What an operator should know of members that this peer is not configured with; empty for nothing. */
+    /** A warning about members that are missing from this peer's {@code --ensemble}; empty if there are none. */
     String leftOutNote() {
         Members members = memory.members();
         if (ensemble.isWritten()) {
@@ -98,26 +99,26 @@ public final class Electorate {
         leftOut.removeAll(ensemble.peers());
         return leftOut.isEmpty()
                 ? ""
-                : "of the ensemble's peers, " + leftOut
-                        + " are not in this one's --ensemble; if one of them leads, this"
-                        + " peer serves when a majority has been started without them";
+                : "members " + leftOut
+                        + " are missing from this peer's --ensemble. If one of them is the leader, this"
+                        + " peer cannot serve until a majority has been restarted without them";
     }
 
-    /** What an operator should know of a peer that is wanted no more; empty for nothing. */
+    /** A message for the operator if this peer was removed from the member list; otherwise empty. */
     String goneNote() {
         PeerId self = ensemble.self();
         return ensemble.isSelfRemoved()
-                ? "peer " + self + " is no member any more: stop it, or bring it back with `fluxkeeper ensemble " + self
+                ? "peer " + self + " is no longer a member: stop it, or add it again with `fluxkeeper ensemble " + self
                         + "=HOST:PEERPORT:CLIENTPORT`"
                 : "";
     }
 
-    /** Whether that peer's vote counts for anything, as far as this one knows. */
+    /** Whether the peer is a voter in the current, possibly joint, configuration. */
     public boolean counts(PeerId peer) {
         return quorum.voters().contains(peer);
     }
 
-    /** An operator has written down who should belong to the ensemble. */
+    /** Records that the ensemble has a member list. */
     void membersWritten(Port port) {
         change(memory.withWritten(), port);
     }
@@ -127,17 +128,17 @@ public final class Electorate {
         return memory.written() && !ensemble.isWritten();
     }
 
-    /** Whether this peer is a quorum by itself. */
+    /** Whether this peer alone is a quorum. */
     boolean isSoleVoter() {
         return quorum.isReachedWhere(ensemble.self()::equals);
     }
 
-    /** What each linked peer said last. */
+    /** The latest {@link Greeting} from each connected peer. */
     SortedMap<PeerId, Greeting> heardAll() {
         return heard;
     }
 
-    /** What it says of itself is the same for all but for when it met them. */
+    /** Builds the {@link Greeting} for a peer. Only the receiver's last seen boot differs between receivers. */
     Greeting greetingTo(
             PeerId peer, boolean votes, long promised, boolean serves, Position position, boolean acceptsLoss) {
         return new Greeting(
@@ -152,7 +153,12 @@ public final class Electorate {
                 acceptsLoss);
     }
 
-    /** @param votes whether this peer does @param serves whether it is part of an established leadership */
+    /**
+     * Merges another peer's membership state into this peer's.
+     *
+     * @param votes whether this peer is a voter
+     * @param serves whether this peer is part of an established quorum
+     */
     void heard(PeerId from, Greeting greeting, boolean votes, boolean serves, Port port) {
         heard.put(from, greeting);
         Start yours = greeting.yours();
@@ -188,23 +194,27 @@ public final class Electorate {
         heard.remove(peer);
     }
 
-    /** This peer belongs to an ensemble from now on. */
+    /** Records that this peer has joined an ensemble. */
     void founded(Port port) {
         change(memory.belongingTo(ensemble.voters()), port);
     }
 
-    /** This peer, which had lost its vote, has everything again. */
+    /** Records that this peer has caught up and regained its vote. */
     void hasNewVote(Port port) {
         change(memory.with(memory.starts().withNewVote(told)), port);
     }
 
-    /** This peer goes on alone. */
+    /** Unsafe recovery: forces a configuration with this peer as the only voter. */
     void goOnAlone(long leadership, Port port) {
         Members alone = new Members(MemberSet.alone(ensemble.self(), leadership), List.of());
         change(memory.with(alone), port);
     }
 
-    /** This peer serves. @param lossAccepted whether it was started with {@code --accept-loss} */
+    /**
+     * Records that this peer has started serving.
+     *
+     * @param lossAccepted whether {@code --accept-loss} is in effect
+     */
     void serves(boolean lossAccepted, Port port) {
         change(memory.withLossAccepted(lossAccepted || memory.lossAccepted()), port);
     }
@@ -225,7 +235,7 @@ public final class Electorate {
         }
     }
 
-    /** The set of members that was begun last and is not settled; null for none. */
+    /** The newest configuration that is proposed but not committed; null if no membership change is in progress. */
     public @Nullable MemberSet newestBegun() {
         Members members = memory.members();
         List<MemberSet> begun = members == null ? List.of() : members.begun();

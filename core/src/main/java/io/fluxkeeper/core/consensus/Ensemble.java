@@ -11,8 +11,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The peers that should be there, seen from one of them: those it was started with, until an operator has written down
- * others in the tree. Used on the replica's thread.
+ * The desired members of the ensemble, as one peer sees them: those in its {@code --ensemble} flag, until an operator
+ * stores a member list in the tree. Confined to the replica's thread.
  */
 public final class Ensemble {
     private final PeerId self;
@@ -31,7 +31,7 @@ public final class Ensemble {
     }
 
     /**
-     * @param addresses where they are, as {@code HOST:PEERPORT:CLIENTPORT}
+     * @param addresses the peers' addresses, as {@code HOST:PEERPORT:CLIENTPORT}
      * @throws IllegalArgumentException if {@code self} is not among {@code peers}
      */
     public Ensemble(PeerId self, Collection<PeerId> peers, NavigableMap<PeerId, String> addresses) {
@@ -47,9 +47,9 @@ public final class Ensemble {
     }
 
     /**
-     * From now on it is those. This peer may be none of them.
+     * Adopts a new member list, which need not include this peer.
      *
-     * @param everybody where they are, whether they vote or not
+     * @param everybody the addresses of all members, voters and observers
      */
     void follow(SortedSet<PeerId> voters, SortedMap<PeerId, String> everybody) {
         written = true;
@@ -60,12 +60,15 @@ public final class Ensemble {
         addresses = Collections.unmodifiableNavigableMap(new TreeMap<>(everybody));
     }
 
-    /** Records whether this peer runs at the address that the member list has for it; a copy does not. */
+    /** Records whether this peer runs at its address in the member list. A clone of its data directory does not. */
     public void setAtListedAddress(boolean atListedAddress) {
         this.atListedAddress = atListedAddress;
     }
 
-    /** Whether this peer can reach no other: it knows none, or its {@code --ensemble} names none and the list is not usable. */
+    /**
+     * Whether this peer cannot reach any other: it knows none, or its {@code --ensemble} names none and the member
+     * list's addresses must not be used.
+     */
     boolean isIsolated() {
         return others().isEmpty() || startedWith.size() == 1 && !atListedAddress;
     }
@@ -74,17 +77,17 @@ public final class Ensemble {
         return foreign;
     }
 
-    /** Whether an operator has written them down, so that it does not matter with whom peers are started. */
+    /** Whether there is a member list, which overrides the members in {@code --ensemble}. */
     public boolean isWritten() {
         return written;
     }
 
-    /** Whether an operator has written them down without this peer. */
+    /** Whether there is a member list that does not include this peer. */
     public boolean isSelfRemoved() {
         return written && !addresses.containsKey(self);
     }
 
-    /** What an operator is told about other peers, and where these are. */
+    /** Appends the other peers' addresses to a message for the operator. */
     @Nullable String withAddresses(@Nullable String note) {
         if (note == null || addresses.isEmpty() || others().isEmpty()) {
             return note;
@@ -102,22 +105,22 @@ public final class Ensemble {
         return places.isEmpty() ? note : note + " (peers: " + places + ")";
     }
 
-    /** Where other peers reach it, of {@code HOST:PEERPORT:CLIENTPORT}. */
+    /** Returns the {@code HOST:PEERPORT} part of {@code HOST:PEERPORT:CLIENTPORT}. */
     public static String forPeers(String place) {
         return place.substring(0, place.lastIndexOf(':'));
     }
 
-    /** Where they are, as {@code HOST:PEERPORT:CLIENTPORT}; of those that were not told where, nothing. */
+    /** The peers' addresses, as {@code HOST:PEERPORT:CLIENTPORT}. Peers without a known address are omitted. */
     public NavigableMap<PeerId, String> addresses() {
         return addresses;
     }
 
-    /** What this process was started with, itself included, whoever is in the ensemble by now. */
+    /** The peers in this process's {@code --ensemble}, including itself, regardless of later membership changes. */
     public SortedSet<PeerId> startedWith() {
         return startedWith;
     }
 
-    /** Where it was told that they are. */
+    /** The addresses in this process's {@code --ensemble}. */
     public NavigableMap<PeerId, String> startedAt() {
         return startedAt;
     }
@@ -126,24 +129,24 @@ public final class Ensemble {
         return self;
     }
 
-    /** All of them, whether they vote or not, and this one in any case; in id order. */
+    /** All voters and observers, in id order. Always includes this peer. */
     public SortedSet<PeerId> peers() {
         return peers;
     }
 
-    /** All but this one, in id order. */
+    /** All peers except this one, in id order. */
     public SortedSet<PeerId> others() {
         SortedSet<PeerId> others = new TreeSet<>(peers);
         others.remove(self);
         return others;
     }
 
-    /** Those that should vote, in id order. */
+    /** The desired voters, in id order. */
     public SortedSet<PeerId> voters() {
         return quorum.voters();
     }
 
-    /** Of those that should vote. Whose majority decides, {@link Electorate#quorum} says. */
+    /** A quorum of the desired voters. Decisions use {@link Electorate#quorum} instead. */
     public Quorum quorum() {
         return quorum;
     }

@@ -9,13 +9,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a peer remembers of its ensemble beside the log.
+ * The membership state that a peer persists outside the log.
  *
- * @param members null while it belongs to none, or nobody has told it
- * @param starts its own
- * @param met the newest start in which it met each other peer, as a voter
- * @param lossAccepted whether it served since it was last started without {@code --accept-loss}: that counts once
- * @param written whether an operator has written down the members, so that those it is started with do not matter
+ * @param members the voting configuration; null if the peer has not joined an ensemble or has not learned it yet
+ * @param starts this peer's boot history
+ * @param met for each other peer, the latest boot in which it was seen as a voter
+ * @param lossAccepted whether {@code --accept-loss} is used up: the peer has served with the flag, and has not been
+ *     started without it since
+ * @param written whether there is a member list, which overrides the members in {@code --ensemble}
  */
 public record EnsembleMemory(
         @Nullable Members members, Starts starts, SortedMap<PeerId, Start> met, boolean lossAccepted, boolean written) {
@@ -31,7 +32,7 @@ public record EnsembleMemory(
                 : new EnsembleMemory(newMembers, starts, met, lossAccepted, written);
     }
 
-    /** Of a peer that belongs to an ensemble: its members are those it was configured with, unless it knows better. */
+    /** Uses the configured peers as the initial configuration, unless a configuration is already known. */
     public EnsembleMemory belongingTo(Collection<PeerId> configured) {
         return members == null ? with(Members.first(configured)) : this;
     }
@@ -44,12 +45,12 @@ public record EnsembleMemory(
         return accepted == lossAccepted ? this : new EnsembleMemory(members, starts, met, accepted, written);
     }
 
-    /** Whether there is a member list, and that peer is no quorum by itself. */
+    /** Whether there is a member list, and {@code self} alone is not a quorum. */
     public boolean listsVotersOtherThan(PeerId self) {
         return written && members != null && !members.quorum().isReachedWhere(self::equals);
     }
 
-    /** An operator has written down the members. */
+    /** Returns a copy which records that there is a member list. */
     public EnsembleMemory withWritten() {
         return written ? this : new EnsembleMemory(members, starts, met, lossAccepted, true);
     }

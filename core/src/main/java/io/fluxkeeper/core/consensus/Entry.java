@@ -6,20 +6,20 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * A transaction in the log, bound to everything before it.
+ * A log entry, linked to all earlier entries by a chain hash.
  *
- * @param zxid its place
- * @param previous the zxid of the entry before it
- * @param payload opaque here; nobody changes the array
- * @param chain hash over the chain before it, its zxid and its payload: equal chains mean equal histories
+ * @param zxid the entry's position in the log
+ * @param previous the zxid of the preceding entry
+ * @param payload opaque to consensus; must not be modified
+ * @param chain a hash of the previous chain hash, the zxid and the payload; equal hashes mean equal logs
  */
 public record Entry(Zxid zxid, Zxid previous, byte[] payload, long chain) {
-    /** The entry after one with {@code previous} and {@code previousChain}. */
+    /** Creates the entry that follows the one with zxid {@code previous} and chain hash {@code previousChain}. */
     public static Entry after(Zxid previous, long previousChain, Zxid zxid, byte[] payload) {
         return new Entry(zxid, previous, payload, ChainHash.extend(previousChain, zxid, payload));
     }
 
-    /** The same consecutive entries, with their chain hashes computed from {@code previousChain} on. */
+    /** Copies consecutive entries, recomputing their chain hashes starting from {@code previousChain}. */
     public static List<Entry> rechained(long previousChain, Collection<Entry> entries) {
         List<Entry> rechained = new ArrayList<>(entries.size());
         long chain = previousChain;
@@ -31,17 +31,17 @@ public record Entry(Zxid zxid, Zxid previous, byte[] payload, long chain) {
         return rechained;
     }
 
-    /** Whether this entry is what its chain says, coming after an entry with {@code previousChain}. */
+    /** Whether this entry directly follows the given one, and its chain hash is correct. */
     public boolean isChainedTo(Zxid previousZxid, long previousChain) {
         return previous.equals(previousZxid) && chain == ChainHash.extend(previousChain, zxid, payload);
     }
 
-    /** Rough bytes it takes in memory and on the wire. */
+    /** The approximate size in bytes, in memory and on the wire. */
     public int size() {
         return sizeWith(payload);
     }
 
-    /** Likewise of an entry that is yet to be made. */
+    /** The {@link #size} that an entry with this payload would have. */
     static int sizeWith(byte[] payload) {
         return sizeWith(payload.length);
     }

@@ -7,9 +7,9 @@ import io.fluxkeeper.core.binary.MalformedBytesException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The byte form of entries that follow one another: the zxid before one is that of the entry before it. */
+/** Serializes consecutive entries. Only the first entry's previous zxid is written; the others are implied. */
 public final class EntryCodec {
-    /** Zxid, chain and the length of the payload. */
+    /** The zxid, the chain hash and the payload length. */
     private static final int ENTRY_BYTES_MIN = 20;
 
     private EntryCodec() {}
@@ -22,7 +22,7 @@ public final class EntryCodec {
         }
     }
 
-    /** @throws MalformedBytesException if these are not the bytes of entries; their chains are not looked at */
+    /** @throws MalformedBytesException if the bytes are not valid entries; chain hashes are not verified */
     public static List<Entry> read(BinaryReader in) {
         int count = in.readCount(ENTRY_BYTES_MIN);
         Zxid previous = readZxid(in);

@@ -7,9 +7,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Peers of other ensembles that this peer has recently refused, or that have refused it. A caller that this peer is not
- * configured with <em>claims</em> it: the caller's ensemble has a member with this id at this address. Used on the replica's
- * thread.
+ * Tracks peers of other ensembles whose connections to or from this peer were recently rejected. A connecting peer that
+ * is not in this peer's configuration <em>claims</em> this peer: its ensemble has a member with this id at this
+ * address. Confined to the replica's thread.
  */
 public final class ForeignContacts {
     private record Contact(long ensembleId, boolean claims, long expiresAt) {}
@@ -20,12 +20,12 @@ public final class ForeignContacts {
     private long now;
     private long bootstrapNotBefore;
 
-    /** Gives the members of an existing ensemble that many ticks to call before this peer bootstraps a new one. */
+    /** Gives the members of an existing ensemble this many ticks to connect before this peer bootstraps a new one. */
     public void delayBootstrap(int ticks) {
         bootstrapNotBefore = now + ticks;
     }
 
-    /** @param ticks how long the contact counts unless it is repeated */
+    /** @param ticks how long until the contact expires, unless it is repeated */
     public void met(PeerId peer, long ensembleId, boolean claims, int ticks) {
         contacts.put(peer, new Contact(ensembleId, claims, now + ticks));
     }
@@ -56,10 +56,10 @@ public final class ForeignContacts {
         return isClaimed()
                 ? claim() + ", so it does not start a new one. To rejoin them, restart it with all members in"
                         + " --ensemble. To start a new ensemble, stop them first"
-                : "waiting briefly for calls from an existing ensemble before starting a new one";
+                : "waiting briefly for connections from an existing ensemble before starting a new one";
     }
 
-    /** Why a claimed peer that is the only voter of its ensemble does not serve. */
+    /** Explains why the only voter of an ensemble stops serving while another ensemble claims it. */
     String whySuspended() {
         return claim() + ", but its data belongs to another one, so it has stopped serving. To rejoin them, move its"
                 + " data directory away and restart it with all members in --ensemble. To keep its data, stop them";
@@ -73,7 +73,7 @@ public final class ForeignContacts {
         return "peers " + claimants + " count this peer as a member of their ensemble";
     }
 
-    /** Null without contacts. */
+    /** A warning for the operator; null if there are no contacts. */
     public @Nullable String warning() {
         if (contacts.isEmpty()) {
             return null;

@@ -18,17 +18,18 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How an ensemble is born, and how a peer that forgot everything is kept from voting.
+ * Bootstraps a new ensemble, and keeps a peer that has lost its data from voting.
  *
- * <p>An ensemble is founded by its founders: all configured peers, or those the operator names because the others
- * cannot be there; these have some time all the same to say that there is an ensemble already. An un-marked founder
- * takes part only after every other founder has told it, since it started, that it is not founded: had this peer been
- * founded before its disk was wiped, then the leader it acknowledged to is founded still and says so. For founders that
- * are named, the operator answers for those that are not: that there is no ensemble yet. A peer that is no founder
- * waits until one is founded, and learns.
+ * <p>The <em>founders</em> bootstrap the ensemble. They are all configured peers, or those that the operator names with
+ * {@code --found} because the others are unavailable; the others still get some time to report an existing ensemble. An
+ * empty founder takes part only after every other founder has reported, since this boot, that it is not a voter of an
+ * ensemble. This is safe because, if the peer was a voter before its disk was wiped, the leader that it acknowledged is
+ * still a voter and says so. With {@code --found}, the operator vouches that the unnamed peers have no ensemble yet. A
+ * peer that is not a founder waits for the bootstrap and joins as a learner.
  *
- * <p>A restore is a bootstrap with an {@link InitialState}: each founder is empty or has the same backup, and the latest restore
- * among them counts. A restored peer never joins an existing ensemble, which would discard either its data or theirs.
+ * <p>A restore is a bootstrap with an {@link InitialState}: each founder is empty or has the same backup, and the
+ * latest restore among them wins. A restored peer never joins an existing ensemble, because that would discard either
+ * its data or theirs.
  */
 public final class Founding {
     private final Ensemble ensemble;
@@ -38,24 +39,24 @@ public final class Founding {
     private final TreeMap<PeerId, Introduction> heard = new TreeMap<>();
     private Membership membership;
     private long ensembleId;
-    /** The backup that this peer's directory was restored from, if that was before this start and any bootstrap. */
+    /** The backup that this data directory was restored from, if it had joined no ensemble at boot; otherwise null. */
     private @Nullable InitialState restored;
 
-    /** Whether those that are not named as founders had time to say that there is an ensemble already. */
+    /** Whether the peers that are not founders have had time to report an existing ensemble. */
     private boolean waited;
 
-    /** What a founding wants done. */
+    /** Callbacks to the owning peer. */
     public interface Port {
-        /** Put the mark into the journal and tell every peer, once it is durable. */
+        /** Writes the new membership status to the journal, and sends it to all peers once it is durable. */
         void mark(DurableRecord.MembershipMark mark);
 
-        /** That peer belongs to another ensemble: no word with it. */
+        /** Disconnects a peer that belongs to another ensemble. */
         void refuse(PeerId peer, String reason);
     }
 
     /**
-     * @param founders a quorum at least: fewer could not confirm a learner, and two such sets have a peer in common
-     * @param freshEnsembleId drawn at random; the id of the ensemble if this peer is the one to propose it
+     * @param founders at least a quorum, so that they can admit a learner and any two sets of founders overlap
+     * @param freshEnsembleId a random id for the ensemble, used if this peer is the one to propose it
      */
     public Founding(
             Ensemble ensemble,
@@ -65,10 +66,10 @@ public final class Founding {
             long freshEnsembleId) {
         Invariant.check(
                 ensemble.quorum().isReachedBy(founders) && ensemble.peers().containsAll(founders),
-                "founders %s are no quorum of %s",
+                "founders %s must be a quorum of %s",
                 founders,
                 ensemble.peers());
-        Invariant.check(freshEnsembleId > 0, "an ensemble id is positive, not %d", freshEnsembleId);
+        Invariant.check(freshEnsembleId > 0, "an ensemble id must be positive, not %d", freshEnsembleId);
         this.ensemble = ensemble;
         this.founders = Collections.unmodifiableSortedSet(new TreeSet<>(founders));
         this.otherFounders = new TreeSet<>(founders);
@@ -92,17 +93,17 @@ public final class Founding {
         return membership;
     }
 
-    /** 0 while there is none. */
+    /** The ensemble id; 0 if this peer has none yet. */
     public long ensembleId() {
         return ensembleId;
     }
 
     /**
-     * What an operator should know of a peer that does not serve; null for nothing.
+     * Explains to the operator why this peer is not serving; null if there is nothing to report.
      *
-     * @param reason why else it does not serve; empty for nothing
-     * @param quorum that a leader needs
-     * @param whoHasMost of the peers that are here, as the end of a sentence
+     * @param reason another reason to append; may be empty
+     * @param quorum the quorum that a leader needs
+     * @param whoHasMost a sentence ending that names the connected peer with the newest data
      */
     public @Nullable String note(String reason, Quorum quorum, Supplier<String> whoHasMost) {
         if (membership == Membership.NONE && !ensemble.foreign().allowsBootstrap()) {
@@ -117,30 +118,31 @@ public final class Founding {
         return note.isEmpty() ? null : note;
     }
 
-    /** For others to found the ensemble; empty when this peer does not. */
+    /** Describes which peers the bootstrap or the election is waiting for; empty if none. */
     private String waiting(Quorum quorum, Supplier<String> whoHasMost) {
         return switch (membership) {
             case NONE ->
                 "of no ensemble yet: one is founded when peers " + inWords(founders) + " are all up"
                         + without(heard::containsKey, "not heard yet: ");
-            case FOUNDING -> "founding an ensemble" + without(this::agrees, "not agreed yet: ");
+            case FOUNDING -> "bootstrapping an ensemble" + without(this::agrees, "waiting for agreement from: ");
             case LEARNER, FOUNDED -> missingVotes(quorum, whoHasMost);
         };
     }
 
     /**
-     * Peers that came without data vote once a leader has confirmed them, and there is none without the votes of a quorum.
-     * Empty while that many may vote: of a peer that was not heard yet nobody knows.
+     * Explains the deadlock in which too many peers are learners: only a leader can restore their votes, and electing
+     * one needs those votes. Empty if a quorum may still vote; peers that have not reported count as voters.
      */
     private String missingVotes(Quorum quorum, Supplier<String> whoHasMost) {
         List<PeerId> learners = quorum.voters().stream().filter(this::isLearner).toList();
         if (quorum.isReachedWhere(voter -> !learners.contains(voter))) {
             return "";
         }
-        return "no leader can be elected: that takes the votes of " + quorum.size()
-                + " peers, and these have none before a leader has confirmed them: " + inWords(learners)
-                + ". Wait for the others. Damaged peers try to repair each other first; see their logs. If the data is lost, start one of the peers that are here once with --accept-loss: whoever"
-                + " of them has most then goes on" + whoHasMost.get();
+        return "no leader can be elected: an election needs the votes of " + quorum.size()
+                + " peers, but these are learners and cannot vote until a leader promotes them: " + inWords(learners)
+                + ". Wait for the other peers. Damaged peers try to repair each other first; see their logs. If the"
+                + " data is lost, start one of the connected peers once with --accept-loss: the peer"
+                + " with the newest data then becomes the only voter" + whoHasMost.get();
     }
 
     private boolean isLearner(PeerId peer) {
@@ -165,23 +167,23 @@ public final class Founding {
         return new Introduction(membership, restored != null && holdsBackup() ? restored.ensembleId(0) : ensembleId);
     }
 
-    /** Only then does this peer vote, promise and acknowledge so that it counts. */
+    /** Whether this peer's votes, promises and acknowledgements count. */
     public boolean isVoter() {
         return membership == Membership.FOUNDED;
     }
 
-    /** Whether that peer's last word was that it votes. */
+    /** Whether that peer last reported that it is a voter. */
     public boolean isVoter(PeerId peer) {
         Introduction introduction = heard.get(peer);
         return introduction != null && introduction.membership() == Membership.FOUNDED;
     }
 
-    /** At the beginning, and at each tick until this peer belongs to an ensemble: a one-peer ensemble founds itself. */
+    /** Call at startup and on every tick until this peer has an ensemble. A single peer bootstraps by itself. */
     public void start(Port port) {
         advance(port);
     }
 
-    /** Those that are not named as founders had the time. */
+    /** Ends the wait for peers that are not founders. */
     void hasWaited(Port port) {
         if (!waited) {
             waited = true;
@@ -195,28 +197,28 @@ public final class Founding {
             port.refuse(
                     from,
                     "peer " + from + " belongs to ensemble " + Long.toHexString(introduction.ensembleId())
-                            + ", this one to " + Long.toHexString(ensembleId));
+                            + ", but this peer belongs to " + Long.toHexString(ensembleId));
             return;
         }
         heard.put(from, introduction);
         advance(port);
     }
 
-    /** The operator says that this peer's vote counts, whatever it has lost. */
+    /** Unsafe recovery: makes this peer a voter, whatever data it has lost. */
     void takeVote(Port port) {
         if (membership != Membership.FOUNDED) {
             become(Membership.FOUNDED, ensembleId, port);
         }
     }
 
-    /** This peer has forgotten what it acknowledged. */
+    /** Demotes this peer to a learner, because it may have lost writes that it acknowledged. */
     void loseVote(Port port) {
         if (membership == Membership.FOUNDED) {
             become(Membership.LEARNER, ensembleId, port);
         }
     }
 
-    /** A leader has confirmed a quorum without this learner since it came. */
+    /** Promotes this learner to a voter, after its leader has confirmed leadership with a quorum of other peers. */
     public void admitted(Port port) {
         if (membership == Membership.LEARNER) {
             become(Membership.FOUNDED, ensembleId, port);
@@ -266,7 +268,7 @@ public final class Founding {
         }
     }
 
-    /** The restored backups of this peer and of those it has heard, as far as they are still bootstrapping. */
+    /** The backups that this peer and the peers still bootstrapping were restored from. */
     private SortedMap<PeerId, InitialState> backups() {
         SortedMap<PeerId, InitialState> backups = new TreeMap<>();
         heard.forEach((peer, introduction) -> {
@@ -291,7 +293,7 @@ public final class Founding {
                 .orElse(null);
     }
 
-    /** Why restored data keeps this peer, which belongs to no ensemble, from bootstrapping one; null if it does not. */
+    /** Explains why a restored backup blocks the bootstrap; null if it does not. For a peer without an ensemble. */
     private @Nullable String backupConflict() {
         List<PeerId> elsewhere = heard.entrySet().stream()
                 .filter(peer -> excludesOwnBackup(peer.getValue()))

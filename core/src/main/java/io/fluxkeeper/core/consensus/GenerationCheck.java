@@ -5,17 +5,18 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether the ensemble has followed the ordinary rules since this peer last took part in it. If so, consensus guarantees that
- * every leader has all that is committed here. After {@code --accept-loss} or the rollback of a directory, it does not.
+ * Checks that no unsafe recovery or rollback has happened since this peer last took part in the ensemble. Only then
+ * does consensus guarantee that every leader has all entries committed here. After {@code --accept-loss} or the
+ * rollback of a data directory, a leader may lack some.
  */
 final class GenerationCheck {
 
     private GenerationCheck() {}
 
-    /** @param isSafe tests the epoch or ballot that began a configuration, as {@link RolePeer#precedesAnyLoss} does */
+    /** @param isSafe tests the epoch or ballot that proposed a configuration; see {@link RolePeer#precedesAnyLoss} */
     static boolean isUnbroken(LinkedPeer peer, LongPredicate isSafe) {
-        // A peer whose forced generation gave way has lost its vote, and may have the only copy of that generation's
-        // writes.
+        // A peer whose forced configuration was overruled has lost its vote, and may hold the only copy of the writes
+        // made under that configuration.
         if (!peer.founding.isVoter() || !isOrdinary(peer.electorate.members(), isSafe)) {
             return false;
         }

@@ -3,16 +3,21 @@ package io.fluxkeeper.core.consensus;
 import io.fluxkeeper.core.PeerId;
 
 /**
- * What counts when peers meet of which one knows that somebody went on alone. Until a majority has settled new members, such a
- * generation rests on the word of that one peer, and gives way to members that serve.
+ * Decides which configuration wins when two peers meet and one may have a forced configuration (from unsafe recovery).
+ * A forced configuration is provisional until a majority commits a new one: it yields to an ordinary configuration that
+ * is serving.
  *
- * @param self the peer that hears of other members
- * @param ours the members that it knows
- * @param serves whether it is part of an established leadership
- * @param promised the highest epoch, or ballot, that it has promised
+ * @param self this peer
+ * @param ours this peer's configuration
+ * @param serves whether this peer is part of an established quorum
+ * @param promised the highest epoch or ballot that this peer has promised
  */
 record Generations(PeerId self, Members ours, boolean serves, long promised) {
-    /** The members that this peer knows after that greeting. @param theirs those that it names */
+    /**
+     * Returns the configuration that this peer should use after receiving the message.
+     *
+     * @param theirs the configuration in the message
+     */
     Members after(PeerId from, Greeting greeting, Members theirs) {
         if (isOver(from, greeting, theirs)) {
             return theirs;
@@ -21,12 +26,15 @@ record Generations(PeerId self, Members ours, boolean serves, long promised) {
         if (other.equals(ours.settled()) || !other.isForced() && !ours.settled().isForced()) {
             return ours.with(theirs);
         }
-        // What one generation has begun is nothing to the other.
+        // Never merge across a forced configuration: one side's pending changes mean nothing to the other.
         boolean counts = !other.isForced() || isBelieved(from, greeting, theirs);
         return counts && other.isNewerThan(ours.settled()) ? theirs : ours;
     }
 
-    /** Whether ours rest on one peer, and a majority serves, or that peer has given them up. */
+    /**
+     * Whether our configuration is forced and obsolete: an ordinary configuration is serving, or the peer that forced
+     * ours has abandoned it.
+     */
     private boolean isOver(PeerId from, Greeting greeting, Members theirs) {
         MemberSet settled = ours.settled();
         if (!settled.isForced() || theirs.settled().equals(settled)) {
@@ -37,8 +45,9 @@ record Generations(PeerId self, Members ours, boolean serves, long promised) {
     }
 
     /**
-     * Whoever only heard of a peer that went on alone may have missed that it gave way since. So that is taken from this peer
-     * itself, or once a majority has followed it and it has begun to give them votes.
+     * Whether to trust a report of a forced configuration. A second-hand report may be stale, because the configuration
+     * may have been overruled since. So it is trusted only from the peer that forced it, or after a majority has
+     * followed that peer and it has started a membership change to make them voters.
      */
     private boolean isBelieved(PeerId from, Greeting greeting, Members theirs) {
         MemberSet alone = theirs.settled();
@@ -50,7 +59,7 @@ record Generations(PeerId self, Members ours, boolean serves, long promised) {
                 : !theirs.begun().isEmpty() && alone.leadership() > promised;
     }
 
-    /** Whether this peer went on alone, or followed one that did, and those members do not go on from there. */
+    /** Whether this peer created or followed a forced configuration that {@code next} does not descend from. */
     boolean givesWayTo(Members next) {
         MemberSet alone = ours.settled();
         if (!alone.isForced() || !alone.peers().contains(self) && promised < alone.leadership()) {

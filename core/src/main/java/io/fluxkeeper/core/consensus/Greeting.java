@@ -14,18 +14,19 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first message of the log lane, and again whenever something in it changes: so it comes before whatever the sender
- * promises or acknowledges with that knowledge. Everything in it is durable. The releases before do not know it.
+ * A peer's membership state. It is the first message in the log lane and is resent whenever it changes, so it arrives
+ * before any promise or acknowledgement that depends on it. All of its content is durable at the sender. Early releases
+ * do not support it.
  *
- * @param starts the sender's
- * @param votes whether the sender does
- * @param yours the newest start in which the sender met the receiver; null for none
- * @param members null when the sender knows none
- * @param wanted the members that the sender is configured with
- * @param promised the highest epoch, or ballot, that the sender has promised
- * @param serves whether the sender is part of an established leadership
- * @param position what the sender had when it said this
- * @param acceptsLoss whether the sender's operator gives up what nobody here has
+ * @param starts the sender's boot history
+ * @param votes whether the sender is a voter
+ * @param yours the receiver's latest boot that the sender has seen; null if none
+ * @param members the sender's voting configuration; null if it knows none
+ * @param wanted the sender's desired voters
+ * @param promised the highest epoch or ballot that the sender has promised
+ * @param serves whether the sender is part of an established quorum
+ * @param position the end of the sender's log when it sent this message
+ * @param acceptsLoss whether {@code --accept-loss} is in effect at the sender
  */
 public record Greeting(
         Starts starts,
@@ -38,7 +39,7 @@ public record Greeting(
         Position position,
         boolean acceptsLoss)
         implements PeerMessage {
-    /** Sets that may be begun and not settled; each takes a leader that lost its office on the way. */
+    /** A sanity limit on uncommitted configurations. Each extra one requires a leader that failed mid-change. */
     private static final int BEGUN_MAX = 1_000;
 
     public Greeting {
@@ -50,7 +51,7 @@ public record Greeting(
         return Lane.LOG;
     }
 
-    /** Writes it without a tag. */
+    /** Writes the message without a tag. */
     public void writeTo(BinaryWriter out) {
         out.writeLong(starts.newest())
                 .writeLong(starts.votesSince())
@@ -108,7 +109,7 @@ public record Greeting(
         MemberSet settled = readSet(in);
         int count = in.readCount(1);
         if (count > BEGUN_MAX) {
-            throw new MalformedBytesException(count + " sets of members are begun, more than " + BEGUN_MAX);
+            throw new MalformedBytesException(count + " pending configurations exceed the limit of " + BEGUN_MAX);
         }
         List<MemberSet> begun = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
@@ -126,12 +127,12 @@ public record Greeting(
         for (int count = in.readByte(); count > 0; count--) {
             int id = in.readByte();
             if (id < 1 || id > PeerId.MAX) {
-                throw new MalformedBytesException("there is no peer " + id);
+                throw new MalformedBytesException("invalid peer id " + id);
             }
             peers.add(new PeerId(id));
         }
         if (peers.isEmpty()) {
-            throw new MalformedBytesException("a set of members is empty");
+            throw new MalformedBytesException("a configuration must have at least one voter");
         }
         return peers;
     }

@@ -4,7 +4,7 @@ import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.BinaryWriter;
 
 /**
- * Tells the other peers that the sender is degraded, or has recovered. A peer that sends none on a link counts as healthy.
+ * Reports that the sender is degraded or has recovered. A peer counts as healthy until it sends one on the link.
  *
  * @param slow whether the sender would be a slow leader
  * @param diskFull whether the sender's disk has no room for any proposal

@@ -11,34 +11,36 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The recent end of a peer's history, in memory: the entries after {@link #base}, without a gap and each chained to
- * the one before. It says what was put into the journal, durable or not. What the peer itself is through with is packed.
+ * The in-memory tail of a peer's log: the consecutive, hash-chained entries after {@link #base}. It mirrors what was
+ * written to the journal, durable or not. Delivered entries are packed into byte arrays.
  */
 public final class History {
-    /** Entries of a block that is packed, at most. */
+    /** The maximum number of entries in a packed block. */
     private static final int BLOCK_ENTRIES_MAX = 256;
 
-    /** Bytes of such a block, but for its last entry. */
+    /** The maximum size of a packed block, not counting its last entry. */
     private static final long BLOCK_BYTES_MAX = 64 << 10;
 
-    /** A small history has this many blocks all the same, so that what is forgotten at a time is a small part of it. */
+    /** Even a small log is split into this many blocks, so that trimming one block drops only part of it. */
     private static final int BLOCKS_MIN = 4;
 
-    /** A payload that is in the journal alone counts as this part of its bytes, which bounds what the disk keeps for a history. */
+    /** A payload kept only in the journal counts as its size divided by this, which bounds the disk space retained. */
     private static final int NAMED_SHARE = 8;
 
-    /** The position before the first entry, and what all entries ever up to there took of the heap, about. */
+    /** The position before the first entry. */
     private Place base;
 
     private final PackedEntries packed = new PackedEntries();
 
-    /** Those behind the packed ones. */
+    /** The unpacked entries, which follow the packed ones. */
     private final ArrayList<Placed> entries = new ArrayList<>();
 
-    /** Where a search begins: any index will do. */
+    /** A hint for where the next search starts. Any value is correct. */
     private int lastFound;
 
-    /** A position, and what all entries ever up to it took of the heap, about: what is kept is bounded by that. */
+    /**
+     * A log position, with the approximate cumulative heap size of all entries up to it, which retention limits use.
+     */
     record Place(Zxid zxid, long chain, long endOffset) {
         Place after(Entry entry) {
             return after(entry.zxid(), entry.chain(), entry.size());
@@ -51,7 +53,7 @@ public final class History {
 
     private record Placed(Entry entry, long endOffset) {}
 
-    /** @throws Invariant.Broken if the entries do not follow one another */
+    /** @throws Invariant.Broken if the entries are not consecutive */
     public History(Zxid base, long baseChain, List<Entry> entries) {
         this.base = new Place(base, baseChain, 0);
         entries.forEach(this::append);
@@ -70,7 +72,7 @@ public final class History {
         return entries.isEmpty() ? packed.end(base).chain : lastPlaced().entry().chain();
     }
 
-    /** Puts an entry that came from elsewhere at the end, after checking that it belongs there. */
+    /** Appends an existing entry, after checking that it continues the log. */
     public void append(Entry entry) {
         Invariant.check(
                 entry.zxid().follows(last()) && entry.isChainedTo(last(), lastChain()),
@@ -81,7 +83,7 @@ public final class History {
         place(entry);
     }
 
-    /** Makes the entry with this zxid and payload at the end. */
+    /** Creates and appends an entry. */
     public Entry append(Zxid zxid, byte[] payload) {
         Invariant.check(zxid.follows(last()), "gap in history: %s does not follow %s", zxid, last());
         Entry entry = Entry.after(last(), lastChain(), zxid, payload);
@@ -89,25 +91,25 @@ public final class History {
         return entry;
     }
 
-    /** The chain at a position that is the base or an entry; empty for any other. */
+    /** The chain hash at the base or at an entry; empty for any other position. */
     public OptionalLong chainAt(Zxid position) {
         Place at = at(position);
         return at != null && at.zxid.equals(position) ? OptionalLong.of(at.chain) : OptionalLong.empty();
     }
 
-    /** Whether that position is the base or an entry, with that chain: then both histories are one up to there. */
+    /** Whether this log has the given chain hash at {@code position}, which proves that two logs match up to there. */
     public boolean holds(Zxid position, long chain) {
         OptionalLong mine = chainAt(position);
         return mine.isPresent() && mine.getAsLong() == chain;
     }
 
-    /** The highest position here that is not after {@code position}; null when that would be before the base. */
+    /** The last entry (or the base) at or before {@code position}; null if {@code position} is before the base. */
     public @Nullable Zxid floor(Zxid position) {
         Place at = at(position);
         return at == null ? null : at.zxid;
     }
 
-    /** Entries after a position that is held here, up to that many bytes but at least one if there is any. */
+    /** The entries after {@code position}, which must be in this log: up to {@code bytesMax}, but at least one. */
     public List<Entry> after(Zxid position, long bytesMax) {
         List<Entry> found = new ArrayList<>();
         long[] bytes = {0};
@@ -118,30 +120,30 @@ public final class History {
         return found;
     }
 
-    /** Entries after {@code position} up to and with {@code end}. */
+    /** The entries after {@code position}, up to and including {@code end}. */
     public List<Entry> between(Zxid position, Zxid end) {
         return between(position, end, Integer.MAX_VALUE);
     }
 
-    /** Entries after {@code position} up to and with {@code end}, the first {@code countMax} of them. */
+    /** At most {@code countMax} entries after {@code position}, up to and including {@code end}. */
     public List<Entry> between(Zxid position, Zxid end, int countMax) {
         List<Entry> found = new ArrayList<>();
         forEachAfter(position, entry -> found.size() < countMax && !entry.zxid().isAfter(end) && found.add(entry));
         return found;
     }
 
-    /** How many bytes of history lie before and at {@code position}: differences of it are sizes. */
+    /** The cumulative size of the log up to and including {@code position}. Subtract two offsets to get a size. */
     public long offsetOf(Zxid position) {
         Place at = at(position);
         return at == null ? base.endOffset : at.endOffset;
     }
 
-    /** What all that is kept counts. */
+    /** The size of all retained entries, as counted against retention limits. */
     long bytes() {
         return bytesKeptAfter(base.zxid);
     }
 
-    /** What it counts to keep the entries after a position. */
+    /** The size of the entries after {@code position}, as counted against retention limits. */
     long bytesKeptAfter(Zxid position) {
         long all = position.equals(base.zxid) ? endOffset() - base.endOffset : bytesAfter(position);
         long named = Math.min(all, packed.namedAfter(position));
@@ -149,8 +151,8 @@ public final class History {
     }
 
     /**
-     * Large entries that come from now on are packed by name. Their payloads may be filled later ({@link
-     * ValueSource}): they are for messages to other peers.
+     * From now on, packs large entries as blob references. Their payloads are needed only for messages to other peers,
+     * and may be loaded lazily ({@link ValueSource}).
      */
     void leaveLargeOnesIn(ValueSource journal) {
         packed.leaveLargeOnesIn(journal, last());
@@ -160,7 +162,7 @@ public final class History {
         return endOffset() - offsetOf(position);
     }
 
-    /** How many of the entries are packed. */
+    /** The number of packed entries. */
     int packedCount() {
         return packed.count();
     }
@@ -170,14 +172,14 @@ public final class History {
         return entries.size() - index + (index == 0 ? packed.countAfter(position) : 0);
     }
 
-    /** Everything after {@code position}, which must be held, goes. */
+    /** Removes all entries after {@code position}, which must be in this log. */
     public void truncateAfter(Zxid position) {
-        Invariant.check(chainAt(position).isPresent(), "cannot truncate to %s, which is not held", position);
+        Invariant.check(chainAt(position).isPresent(), "cannot truncate to %s, which is not in the log", position);
         entries.subList(indexAfter(position), entries.size()).clear();
         packed.cutAfter(position).forEach(this::place);
     }
 
-    /** The history is another one from now on: empty, beginning after {@code position}. */
+    /** Discards all entries and restarts the log after {@code position}. */
     public void restartAt(Zxid position, long chain) {
         base = new Place(position, chain, endOffset());
         entries.clear();
@@ -185,16 +187,16 @@ public final class History {
     }
 
     /**
-     * Packs the entries up to {@code position}, as far as they fill blocks; how large those are follows from what
-     * {@link #trim} is told to keep.
+     * Packs the entries up to {@code position} that fill whole blocks. The block size derives from the retention
+     * limits, which are the same as for {@link #trim}.
      */
     public void pack(Zxid position, int entriesKept, long bytesKept) {
         pack(indexAfter(position), entriesKept, bytesKept, false);
     }
 
     /**
-     * Forgets entries up to {@code position}, but keeps the last ones that are within both numbers, or a block fewer of
-     * them; packs those up to {@code position} that stay.
+     * Packs the entries up to {@code position}, then drops the oldest blocks until both retention limits are met.
+     * Entries after {@code position} are never dropped.
      */
     public void trim(Zxid position, int entriesKept, long bytesKept) {
         pack(indexAfter(position), entriesKept, bytesKept, true);
@@ -206,7 +208,7 @@ public final class History {
         }
     }
 
-    /** @param rest whether what does not fill a block is one all the same, if there are others */
+    /** @param rest whether to pack the remainder into a partial block too, provided that a full block is due */
     private void pack(int settled, int entriesKept, long bytesKept, boolean rest) {
         int blockEntries = Math.max(1, Math.min(BLOCK_ENTRIES_MAX, entriesKept / BLOCKS_MIN));
         long blockBytes = Math.min(BLOCK_BYTES_MAX, bytesKept / BLOCKS_MIN);
@@ -226,7 +228,7 @@ public final class History {
         }
     }
 
-    /** The last entry up to a position, or the base; null when the position is before it. */
+    /** The last entry (or the base) at or before {@code position}; null if {@code position} is before the base. */
     private @Nullable Place at(Zxid position) {
         int index = indexAfter(position) - 1;
         if (index >= 0) {
@@ -236,7 +238,7 @@ public final class History {
         return base.zxid.isAfter(position) ? null : packed.at(position, base);
     }
 
-    /** Bytes of the first ones that are not packed. */
+    /** The size of the first {@code count} unpacked entries. */
     private long bytesNotPacked(int count) {
         return entries.get(count - 1).endOffset() - packed.end(base).endOffset;
     }
@@ -258,8 +260,8 @@ public final class History {
     }
 
     /**
-     * The index of the first entry after {@code position}, among those that are not packed. Searched from the one found
-     * last, by steps that double: a leader asks at each proposal, nearly always of the same position.
+     * The index of the first unpacked entry after {@code position}. Uses exponential search from the previous result,
+     * because a leader calls this for every proposal, nearly always with the same position.
      */
     private int indexAfter(Zxid position) {
         int low = Math.min(lastFound, entries.size());

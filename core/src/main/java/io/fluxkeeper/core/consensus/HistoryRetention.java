@@ -8,20 +8,23 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a history must reach back: to what the state store has, to what state transfers under way begin from, and to
- * where the followers are that took such a state and have not caught up yet.
+ * Decides how far the in-memory log can be trimmed. The log must reach back to the last checkpoint, to the snapshot of
+ * every running snapshot transfer, and to every follower that is still catching up after a snapshot.
  */
 public final class HistoryRetention {
-    /** What is kept for returning followers while the disk is low. */
+    /** The bytes retained for reconnecting followers while disk space is low. */
     private static final long DISK_LOW_BYTES_KEPT = 256 << 10;
 
     private final History history;
     private final int entriesKept;
     private final long bytesKept;
-    /** For each state transfer given. */
+    /** By snapshot transfer id. */
     private final TreeMap<Long, Need> pins = new TreeMap<>();
 
-    /** For each follower that took a state, from what it was sent last. It may lack more than is kept by itself. */
+    /**
+     * The last position sent to each follower that is catching up after a snapshot. Such a follower may lag by more
+     * than normal retention covers.
+     */
     private final TreeMap<PeerId, Need> catchingUp = new TreeMap<>();
 
     private final TransferPace pace;
@@ -33,15 +36,15 @@ public final class HistoryRetention {
     private Zxid lostEntry = Zxid.ZERO;
 
     /**
-     * @param after history is kept from there on
-     * @param slowsWrites whether writes may have to wait for it: not for an observer
+     * @param after the log is retained after this position
+     * @param slowsWrites whether writes may be throttled for this peer; false for an observer
      */
     private record Need(Zxid after, boolean slowsWrites) {}
 
     /**
-     * @param stateCommitted what the state store has
-     * @param entriesKept entries kept all the same, within both numbers
-     * @param bytesPinnedMax bytes that the history may take while it is kept for other peers
+     * @param stateCommitted the zxid of the last checkpoint
+     * @param entriesKept the number of entries retained even if no longer needed, up to {@code bytesKept}
+     * @param bytesPinnedMax the maximum size of the log while it is retained for other peers
      */
     public HistoryRetention(
             History history, Zxid stateCommitted, int entriesKept, long bytesKept, long bytesPinnedMax) {
@@ -56,7 +59,7 @@ public final class HistoryRetention {
         return history;
     }
 
-    /** Lets go of followers that lack too much by now, and says anew how much may be written until the next tick. */
+    /** Stops retaining the log for followers that lag too far, and sets the write budget until the next tick. */
     public void tick(long now) {
         pace.tick(now, bytesAwaited());
         for (PeerId follower : List.copyOf(catchingUp.keySet())) {
@@ -67,12 +70,12 @@ public final class HistoryRetention {
         }
     }
 
-    /** Whether a leader may take more at once than it must, in view of the state transfers under way. */
+    /** Whether the running snapshot transfers allow more client writes in this tick. */
     public boolean hasTransferRoom() {
         return pace.hasRoom(bytesAwaited());
     }
 
-    /** Whether writes have outrun the state transfers: they are to be given up. */
+    /** Whether writes have outrun the snapshot transfers, which must then be aborted. */
     public boolean isOutrun() {
         return pace.isOutrun(bytesPinned());
     }
@@ -91,20 +94,20 @@ public final class HistoryRetention {
     }
 
     /**
-     * This peer is through with everything up to there: it is packed. Soon, while it is new, since to a garbage collector
-     * an object that lives for a second or two costs the most.
+     * Packs the delivered entries. This happens early, because objects that live for a second or two cost the garbage
+     * collector the most.
      */
     public void delivered(Zxid delivered) {
         history.pack(delivered, entriesKept, bytesKept);
     }
 
-    /** The state store holds everything up to there: history may be forgotten as far as nobody else needs it. */
+    /** Records a checkpoint at {@code zxid}, and trims the log up to it unless other peers still need the entries. */
     public void stateCommitted(Zxid zxid, Zxid delivered) {
         stateCommitted = Zxid.max(stateCommitted, Zxid.min(zxid, delivered));
         trim();
     }
 
-    /** History keeps deleted large values on the disk, so less of it is kept while space is short. */
+    /** The log keeps deleted blobs on disk, so less of it is retained while disk space is low. */
     void diskLow(boolean low) {
         diskLow = low;
     }
@@ -116,29 +119,32 @@ public final class HistoryRetention {
         history.trim(unneeded, keeps ? entriesKept : 0, keeps ? kept : 0);
     }
 
-    /** Drops the history up to that entry as soon as the state store covers it. */
+    /** Drops the log up to the unreadable entry as soon as a checkpoint covers it. */
     void entryLost(Zxid zxid) {
         lostEntry = Zxid.max(lostEntry, zxid);
         trim();
     }
 
-    /** The state is another one, and durable. */
+    /** Records that a snapshot at {@code zxid} was installed durably. */
     public void stateInstalled(Zxid zxid) {
         stateCommitted = zxid;
     }
 
-    // ---- for other peers
+    // ---- retention for other peers
 
     /**
-     * Keeps the history after {@code position} until {@link #taken} or {@link #unpin}.
+     * Retains the log after {@code position} until {@link #taken} or {@link #unpin}.
      *
-     * @param slowsWrites whether writes wait for this transfer if they have outrun earlier ones
+     * @param slowsWrites whether to throttle writes for this transfer if they have outrun earlier ones
      */
     public void pin(long transfer, Zxid position, boolean slowsWrites) {
         pins.put(transfer, new Need(position, slowsWrites));
     }
 
-    /** A follower has that state, and what it was sent after it. What it lacks is kept until it has caught up, or is outrun. */
+    /**
+     * Records that a follower has installed the snapshot and was sent the entries up to {@code sent}. The rest is
+     * retained until the follower catches up or is outrun.
+     */
     public void taken(long transfer, PeerId by, Zxid sent) {
         Need pinned = pins.remove(transfer);
         if (pinned != null) {
@@ -146,7 +152,9 @@ public final class HistoryRetention {
         }
     }
 
-    /** What a follower was sent last. It has caught up once it lacks no more than is kept for a while without this. */
+    /**
+     * Records the last position sent to a follower. It has caught up once its lag is within half of normal retention.
+     */
     public void sent(PeerId to, Zxid position) {
         Need need = catchingUp.get(to);
         if (need == null) {
@@ -158,17 +166,17 @@ public final class HistoryRetention {
         }
     }
 
-    /** That follower needs nothing any more, is gone, or begins anew. */
+    /** Stops retaining the log for a follower that has caught up, left or rejoined. */
     public void forget(PeerId follower) {
         ended(catchingUp.remove(follower));
     }
 
-    /** That transfer is over before its end. */
+    /** Stops retaining the log for an aborted transfer. */
     public void unpin(long transfer) {
         ended(pins.remove(transfer));
     }
 
-    /** Trims at once, or the next transfer would begin with what this one left. */
+    /** Trims immediately; otherwise the next transfer would start with this one's backlog. */
     private void ended(@Nullable Need need) {
         if (need == null) {
             return;

@@ -4,11 +4,11 @@ import io.fluxkeeper.core.Zxid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The restored backup with which an ensemble is bootstrapped. It is encoded in the ensemble id, so that founders which start
- * empty store it durably together with their membership. Such ids are even and have bit 62 set; all other ids are odd or small.
+ * The restored backup that an ensemble is bootstrapped from. It is encoded in the ensemble id, so that empty founders
+ * persist it together with their membership. Such ids are even and have bit 62 set; all other ids are odd or small.
  *
- * @param fingerprint tells backups apart
- * @param epoch of the last entry that the restore wrote; it depends on the time of the restore
+ * @param fingerprint identifies the backup
+ * @param epoch the epoch of the last entry that the restore wrote, which depends on the time of the restore
  */
 public record InitialState(int fingerprint, long epoch) {
     private static final long RESTORED = 1L << 62;
@@ -17,7 +17,7 @@ public record InitialState(int fingerprint, long epoch) {
     private static final int FINGERPRINT_MASK = (1 << (EPOCH_AT - FINGERPRINT_AT)) - 1;
     private static final long RANDOM_MASK = (1L << FINGERPRINT_AT) - 2;
 
-    /** What a directory has that was restored and belongs to no ensemble yet; null for any other. */
+    /** The initial state of a restored data directory that has joined no ensemble yet; null for any other directory. */
     static @Nullable InitialState of(RecoveredLog log) {
         if (log.membership() != Membership.NONE || log.base().equals(Zxid.ZERO)) {
             return null;
@@ -28,7 +28,7 @@ public record InitialState(int fingerprint, long epoch) {
         return new InitialState((int) log.baseChain() & FINGERPRINT_MASK, last.epoch());
     }
 
-    /** Null for an ensemble that began empty. */
+    /** Decodes an ensemble id; null if the ensemble was not bootstrapped from a backup. */
     public static @Nullable InitialState ofEnsemble(long ensembleId) {
         return (ensembleId & (RESTORED | 1)) != RESTORED
                 ? null
@@ -42,7 +42,7 @@ public record InitialState(int fingerprint, long epoch) {
         return RESTORED | epoch << EPOCH_AT | (long) fingerprint << FINGERPRINT_AT | (random & RANDOM_MASK);
     }
 
-    /** Whether a peer with the other state can follow a leader with this one: the same backup, restored no later. */
+    /** Whether a peer with {@code other} can follow a leader with this state: the same backup, restored no later. */
     boolean supersedes(InitialState other) {
         return fingerprint == other.fingerprint && epoch >= other.epoch;
     }

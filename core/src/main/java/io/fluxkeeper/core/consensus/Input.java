@@ -7,12 +7,12 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
-/** What the world tells a broadcast, one at a time, on one thread. */
+/** An event for the consensus state machine. Inputs are handled one at a time, on one thread. */
 public sealed interface Input {
-    /** Tells the handler which one this is. */
+    /** Calls the handler's method for this kind of input. */
     void handledBy(Handler handler);
 
-    /** What is done with each: a new kind does not compile until it is handled. */
+    /** A visitor, so that a new kind of input does not compile until it is handled. */
     interface Handler {
         void onTick();
 
@@ -47,7 +47,7 @@ public sealed interface Input {
         void onEndOfDrain();
     }
 
-    /** One unit of time has passed; the missed ticks of a paused host count as one. */
+    /** One unit of time has passed. All ticks that a paused host missed count as one. */
     record Tick() implements Input {
         @Override
         public void handledBy(Handler handler) {
@@ -56,19 +56,19 @@ public sealed interface Input {
     }
 
     /**
-     * A link to a peer is up, both ways.
+     * A link to a peer is up in both directions.
      *
-     * @param link its number, higher than that of any link before it at this peer
-     * @param knows the newest semantics version that the other peer has said it knows
-     * @param greets whether it knows {@link Greeting}; the first releases do not
+     * @param link the link's id, higher than that of any earlier link at this peer
+     * @param knows the newest semantics version that the other peer supports
+     * @param greets whether the other peer supports {@link Greeting}; early releases do not
      */
     record LinkUp(PeerId peer, long link, int knows, boolean greets) implements Input {
-        /** With a peer that says nothing of it. */
+        /** A link to a peer that reports no semantics version. */
         public LinkUp(PeerId peer, long link) {
             this(peer, link, SemanticsVersion.FOUNDING);
         }
 
-        /** With a peer of a first release. */
+        /** A link to a peer that does not support {@link Greeting}. */
         public LinkUp(PeerId peer, long link, int knows) {
             this(peer, link, knows, false);
         }
@@ -79,7 +79,7 @@ public sealed interface Input {
         }
     }
 
-    /** That link is gone; what was not delivered by it never will be. */
+    /** The link is down. Messages that it has not delivered are lost. */
     record LinkDown(PeerId peer, long link) implements Input {
         @Override
         public void handledBy(Handler handler) {
@@ -88,9 +88,9 @@ public sealed interface Input {
     }
 
     /**
-     * A peer gives no link, since it has one with another process of this peer's id.
+     * Another peer rejected the connection, because it is connected to a second process with this peer's id.
      *
-     * @param why in its words
+     * @param why that peer's explanation
      */
     record RunsTwice(PeerId by, String why) implements Input {
         @Override
@@ -99,7 +99,7 @@ public sealed interface Input {
         }
     }
 
-    /** A message came by a link, in the order of its lane. One of a link that is not up any more is dropped. */
+    /** A message arrived. Messages of one lane arrive in order; those from a closed link are dropped. */
     record Received(PeerId from, long link, PeerMessage message) implements Input {
         @Override
         public void handledBy(Handler handler) {
@@ -107,7 +107,7 @@ public sealed interface Input {
         }
     }
 
-    /** This batch of the journal, and all before it, are durable. */
+    /** This journal batch and all earlier ones are durable. */
     record Persisted(long batch) implements Input {
         @Override
         public void handledBy(Handler handler) {
@@ -115,7 +115,7 @@ public sealed interface Input {
         }
     }
 
-    /** The state store has committed everything up to {@code zxid}, durably: history before it may go. */
+    /** The state store has a durable checkpoint at {@code zxid}, so the log can be trimmed up to there. */
     record StateCommitted(Zxid zxid) implements Input {
         @Override
         public void handledBy(Handler handler) {
@@ -123,7 +123,7 @@ public sealed interface Input {
         }
     }
 
-    /** For {@link Effect.OfferState}: a version of the state is pinned and can be fetched under that number. */
+    /** The response to {@link Effect.OfferState}: a snapshot is pinned and can be fetched with this transfer id. */
     record StatePinned(long transfer, Zxid zxid, long chain, long digest) implements Input {
         @Override
         public void handledBy(Handler handler) {
@@ -131,7 +131,7 @@ public sealed interface Input {
         }
     }
 
-    /** A transfer that this peer gave ended, well or not; its pin is gone. */
+    /** An outgoing snapshot transfer has succeeded or failed, and its snapshot is no longer pinned. */
     record StateReleased(long transfer) implements Input {
         @Override
         public void handledBy(Handler handler) {
@@ -140,18 +140,18 @@ public sealed interface Input {
     }
 
     /**
-     * For {@link Effect.FetchState}: the state is in a verified, fsynced file, not yet in use.
+     * The response to {@link Effect.FetchState}: the snapshot is in a verified, fsynced file, but not yet installed.
      *
-     * @param lineage how it compares with the state in use
+     * @param lineage whether the snapshot contains all changes of the current state
      */
     record StateFetched(long transfer, String file, Zxid zxid, long chain, long digest, Lineage lineage)
             implements Input {
-        /** Of one that has everything that is here. */
+        /** A snapshot that contains all changes of the current state. */
         public StateFetched(long transfer, String file, Zxid zxid, long chain, long digest) {
             this(transfer, file, zxid, chain, digest, Lineage.GOES_ON);
         }
 
-        /** The same, once it has been compared. */
+        /** Returns a copy with the result of the lineage check. */
         public StateFetched of(Lineage found) {
             return new StateFetched(transfer, file, zxid, chain, digest, found);
         }
@@ -162,7 +162,7 @@ public sealed interface Input {
         }
     }
 
-    /** For {@link Effect.FetchState}: it failed and left nothing behind. */
+    /** The response to {@link Effect.FetchState}: the download failed and left no file behind. */
     record StateFetchFailed(long transfer, String reason) implements Input {
         @Override
         public void handledBy(Handler handler) {
@@ -170,7 +170,7 @@ public sealed interface Input {
         }
     }
 
-    /** Room on this peer's disk has become more or less; PLENTY until told. */
+    /** The level of free disk space changed. It is PLENTY until the first report. */
     record DiskSpace(DiskRoom room) implements Input {
         @Override
         public void handledBy(Handler handler) {
@@ -179,10 +179,10 @@ public sealed interface Input {
     }
 
     /**
-     * The host has measured for about a second how long this process was paused: stopped, throttled or collecting garbage.
+     * Reports how long this process was paused (stopped, throttled or collecting garbage) during the last second or so.
      * Measurements below {@link #NOTABLE_PERCENT} may be omitted, except for the first after a higher one.
      *
-     * @param percent of that time
+     * @param percent the paused share of the measured time
      */
     record ProcessPaused(int percent) implements Input {
 
@@ -196,9 +196,9 @@ public sealed interface Input {
     }
 
     /**
-     * An operator has written down who should belong to the ensemble, whatever peers are started with.
+     * The member list was created or changed. It overrides the members in {@code --ensemble}.
      *
-     * @param everybody where they are, as {@code HOST:PEERPORT:CLIENTPORT}, voters and others
+     * @param everybody the addresses of all voters and observers, as {@code HOST:PEERPORT:CLIENTPORT}
      */
     record MembersWritten(SortedSet<PeerId> voters, SortedMap<PeerId, String> everybody) implements Input {
         @Override
@@ -208,12 +208,12 @@ public sealed interface Input {
     }
 
     /**
-     * The operator wants this peer to give up leadership, in order; see {@link Effect.HandOverDone}.
+     * Requests a leader transfer, which ends with {@link Effect.HandOverDone}.
      *
-     * @param to who should lead; another does if that one takes too long. Null for any
+     * @param to the preferred successor, or null for any. Another peer is chosen if this one takes too long
      */
     record HandOver(@Nullable PeerId to) implements Input {
-        /** To any. */
+        /** A leader transfer to any peer. */
         public HandOver() {
             this(null);
         }
@@ -224,7 +224,7 @@ public sealed interface Input {
         }
     }
 
-    /** Every input that was waiting has been handled: now is the time to send what was gathered. */
+    /** Ends an input batch: all queued inputs have been handled, so accumulated messages should be sent now. */
     record EndOfDrain() implements Input {
         @Override
         public void handledBy(Handler handler) {

@@ -5,10 +5,10 @@ import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.binary.MalformedBytesException;
 
 /**
- * The first message of a link, and again whenever it changes: how far the sender's membership has come. Each
- * algorithm's codec gives it a tag of its own family.
+ * The sender's membership status and ensemble id, sent when a link comes up and whenever they change. Each algorithm's
+ * codec has its own tag for this message.
  *
- * @param ensembleId with membership NONE 0, or the {@link InitialState} of a restored directory
+ * @param ensembleId if the membership is NONE, either 0 or the encoded {@link InitialState} of a restored directory
  */
 public record Introduction(Membership membership, long ensembleId) implements PeerMessage {
     @Override
@@ -16,7 +16,7 @@ public record Introduction(Membership membership, long ensembleId) implements Pe
         return Lane.LIVE;
     }
 
-    /** Writes it without a tag. */
+    /** Writes the message without a tag. */
     public void writeTo(BinaryWriter out) {
         out.writeByte(membership.ordinal()).writeLong(ensembleId);
     }
@@ -25,7 +25,7 @@ public record Introduction(Membership membership, long ensembleId) implements Pe
     public static Introduction readFrom(BinaryReader in) {
         int ordinal = in.readByte();
         if (ordinal >= Membership.values().length) {
-            throw new MalformedBytesException("there is no membership " + ordinal);
+            throw new MalformedBytesException("unknown membership status " + ordinal);
         }
         return new Introduction(Membership.values()[ordinal], in.readLong());
     }

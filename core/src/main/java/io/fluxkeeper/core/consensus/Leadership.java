@@ -4,7 +4,7 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import org.jspecify.annotations.Nullable;
 
-/** The role of a leader, as its replica uses it; {@link AtomicBroadcast} says what each means. */
+/** The leader's role, as the replica uses it. {@link AtomicBroadcast} documents the methods. */
 public interface Leadership extends PeerRole {
     AtomicBroadcast.Availability availability();
 
@@ -12,7 +12,7 @@ public interface Leadership extends PeerRole {
 
     boolean hasDiskReserve();
 
-    /** Null when there is no number left; then this peer leads no more. */
+    /** Returns null if the epoch has run out of zxids, in which case this peer steps down. */
     @Nullable Zxid propose(byte[] payload);
 
     void requestReadIndex(long token);
@@ -21,7 +21,7 @@ public interface Leadership extends PeerRole {
 
     int servingFollowers();
 
-    /** Begins to hand over to that peer, or to any, unless that is under way. */
+    /** Starts a leader transfer to the given peer (null for any), unless one is already in progress. */
     void handOver(@Nullable PeerId to);
 
     @Nullable String whyNotHandOver(@Nullable PeerId to);

@@ -1,16 +1,16 @@
 package io.fluxkeeper.core.consensus;
 
-/** Whether a state that another peer gives has everything that this peer's own has. */
+/** Whether a snapshot from another peer contains all changes of this peer's own state. */
 public enum Lineage {
-    /** It has the last change of this peer's state, with the same past. */
+    /** The snapshot descends from this peer's state: it has this peer's last change, with the same history. */
     GOES_ON,
-    /** It lacks changes that were committed here. Then it must not take the place of this peer's state. */
+    /** The snapshot lacks changes that were committed here, so it must not be installed. */
     LACKS_CHANGES,
     /**
-     * Its change log does not reach back far enough, but its tree agrees with this peer's last changes. That is enough if the ensemble
-     * cannot have given up any committed changes.
+     * The snapshot's change log does not reach back far enough, but its tree matches this peer's latest changes. That
+     * is sufficient if the ensemble cannot have lost committed changes.
      */
     CONSISTENT,
-    /** Its change log does not reach back far enough, and its tree gives no reason to trust it. */
+    /** The snapshot's change log does not reach back far enough, and its tree proves nothing either. */
     UNKNOWN
 }

@@ -9,17 +9,17 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a peer of any algorithm keeps from one role to the next: its ensemble and its membership of it, whom it can speak
- * to, and the way its effects leave.
+ * The state that a peer keeps across role changes, common to both algorithms: its ensemble and membership, its links to
+ * other peers, and the sink for its effects.
  */
 public abstract class LinkedPeer implements Founding.Port, Electorate.Port {
-    /** Between steps there is nowhere for an effect to go. */
+    /** Rejects effects that are emitted outside a step. */
     protected static final Effects NO_EFFECTS = new NoEffects();
 
     public final Ensemble ensemble;
     public final Founding founding;
     public final Electorate electorate;
-    /** What there is on this peer's disk, as far as its host has told. */
+    /** The level of free disk space that the host last reported. */
     private DiskRoom room = DiskRoom.PLENTY;
 
     private final TreeMap<PeerId, Long> links = new TreeMap<>();
@@ -28,19 +28,19 @@ public abstract class LinkedPeer implements Founding.Port, Electorate.Port {
     private final SecondProcess second;
     private final int patienceTicks;
 
-    /** Whether it is part of an established leadership, as it told the others last. */
+    /** Whether this peer is part of an established quorum, as last reported to the other peers. */
     private boolean serves;
 
-    /** Those of them that know a greeting. */
+    /** The connected peers that support {@link Greeting}. */
     private final TreeSet<PeerId> greeted = new TreeSet<>();
 
-    /** Of which the host was told; it need not hear of those that it began with. */
+    /** The configuration last reported to the host. The one recovered at startup is not reported. */
     private @Nullable Members toldMembers;
 
-    /** Whether it was one by the last mark in its journal. */
+    /** Whether the last membership record in the journal says LEARNER. */
     private boolean wasLearner;
 
-    /** The batch with what this peer remembers of its ensemble. */
+    /** The journal batch that holds the latest {@link EnsembleMemory}. */
     private long memoryBatch = -1;
 
     /** Whether this peer, the only voter, has stopped serving because another ensemble claims it. */
@@ -49,7 +49,7 @@ public abstract class LinkedPeer implements Founding.Port, Electorate.Port {
     private Effects effects = NO_EFFECTS;
     private long now;
 
-    /** @param patienceTicks without a leader, after which an operator's word that loss is accepted counts */
+    /** @param patienceTicks the ticks without a leader after which {@code --accept-loss} takes effect */
     protected LinkedPeer(Ensemble ensemble, Founding founding, RecoveredLog recovered, int patienceTicks) {
         this.ensemble = ensemble;
         this.founding = founding;
@@ -62,21 +62,21 @@ public abstract class LinkedPeer implements Founding.Port, Electorate.Port {
         this.rescue = new Rescue(this, recovered.acceptsLoss(), patienceTicks);
     }
 
-    /** How much it has. */
+    /** The end of this peer's log, for comparison with other peers. */
     public abstract Position position();
 
-    /** Promises a number so far ahead that nobody has heard of it, and gives it. */
+    /** Promises and returns an epoch or ballot far above any that another peer could be using. */
     protected abstract long leapAhead();
 
-    /** Ends whatever role this is: the peer looks for a leader. */
+    /** Leaves the current role and starts a leader election. */
     public abstract void look(String note);
 
-    /** Writes the mark into the journal. */
+    /** Writes the membership record to the journal. */
     protected abstract void write(MembershipMark mark);
 
     public abstract BroadcastLog log();
 
-    /** A step begins: its effects go there. */
+    /** Starts a step, whose effects go to {@code stepEffects}. */
     final void begin(Effects stepEffects) {
         effects = stepEffects;
         log().begin(stepEffects, now);
@@ -97,21 +97,21 @@ public abstract class LinkedPeer implements Founding.Port, Electorate.Port {
         room = now;
     }
 
-    /** Whether this peer's disk is below its floor of free space. */
+    /** Whether this peer's free disk space is below the configured minimum. */
     public final boolean isDiskLow() {
         return room != DiskRoom.PLENTY;
     }
 
-    /** Why this peer can take nothing from a leader now; null when it can. */
+    /** An error message if the disk is too full to replicate a leader; otherwise null. */
     public final @Nullable String refusalForWantOfRoom() {
-        return room == DiskRoom.NONE ? "the disk of this peer has no room for what the leader sends" : null;
+        return room == DiskRoom.NONE ? "this peer's disk is too full to store data from the leader. Free up disk space" : null;
     }
 
     /**
-     * What an operator is told of a peer that keeps what its leader lacks. Neither history may take the place of the other
-     * before somebody has decided which one is wanted.
+     * The message for a peer whose log has diverged: it has committed entries that its leader lacks. Neither log may
+     * overwrite the other until an operator chooses one.
      *
-     * @param theirs a place in the leader's history
+     * @param theirs a position in the leader's log
      */
     public final String standsAside(PeerId leader, Zxid theirs) {
         return "this peer has changes up to " + log().committed() + " that leader " + leader
@@ -130,17 +130,17 @@ public abstract class LinkedPeer implements Founding.Port, Electorate.Port {
         effects.emit(effect);
     }
 
-    /** 0 when there is none. */
+    /** The id of the link to the peer; 0 if it is not connected. */
     public final long linkTo(PeerId peer) {
         return links.getOrDefault(peer, 0L);
     }
 
-    /** Whoever can be spoken to, in id order. */
+    /** The connected peers, in id order. */
     public final Set<PeerId> linked() {
         return links.keySet();
     }
 
-    /** The first word on a link is the introduction. */
+    /** Registers the link and sends the handshake messages. */
     public final void linkUp(Input.LinkUp up) {
         PeerId peer = up.peer();
         links.put(peer, up.link());
@@ -161,7 +161,7 @@ public abstract class LinkedPeer implements Founding.Port, Electorate.Port {
 
     final void runsTwice(Input.RunsTwice twice) {
         if (second.heard(twice.by(), serves, now)) {
-            look(twice.why() + "; stop one of them. This one does not vote meanwhile");
+            look(twice.why() + "; stop one of them. Until then, this process does not vote");
         }
     }
 
@@ -171,8 +171,9 @@ public abstract class LinkedPeer implements Founding.Port, Electorate.Port {
     }
 
     /**
-     * Whether this peer must not lead because it lacks the restored backup that its ensemble began with. Founders that start
-     * empty vote at once, so a majority may lack it. After a change of members, a majority has it or its loss was accepted.
+     * Whether this peer must not lead, because it lacks the backup that its ensemble was bootstrapped from. Empty
+     * founders vote immediately, so even a majority may lack the backup. After a membership change, either a majority
+     * has it or its loss was accepted.
      */
     protected final boolean lacksInitialState() {
         InitialState initial = InitialState.ofEnsemble(founding.ensembleId());
@@ -183,7 +184,7 @@ public abstract class LinkedPeer implements Founding.Port, Electorate.Port {
                 && !electorate.isSoleVoter();
     }
 
-    /** Whether that peer has a vote or is to get one; an observer has not. */
+    /** Whether the peer is a voter or is about to become one. False for an observer. */
     public final boolean votesOrWill(PeerId peer) {
         return electorate.counts(peer) || ensemble.voters().contains(peer);
     }
@@ -195,35 +196,35 @@ public abstract class LinkedPeer implements Founding.Port, Electorate.Port {
     }
 
     private void greet(PeerId peer) {
-        // A restored backup is no part of the receiver's history, so --accept-loss must not choose it there.
+        // A restored backup is not part of the receiver's history, so --accept-loss must not select it there.
         Position position = founding.holdsBackup() ? new Position(0, Zxid.ZERO) : position();
         Greeting greeting =
                 electorate.greetingTo(peer, founding.isVoter(), promised(), serves, position, rescue.isAccepted());
         send(peer, greeting, Effect.When.DURABLE);
     }
 
-    /** Tells those who care what this peer has promised by now, and what it knows of the members. */
+    /** Sends this peer's current promise and configuration to all peers that support {@link Greeting}. */
     final void greetAll() {
         greeted.forEach(this::greet);
     }
 
-    /** Whether that peer may lead others; null while it has not said whose majority it counts. */
+    /** Whether this peer may follow {@code other}; null until {@code other} has sent its configuration. */
     public final @Nullable Boolean mayLead(PeerId other) {
         return greeted.contains(other) ? electorate.mayLead(other) : Boolean.TRUE;
     }
 
-    /** Whether every peer that is linked knows a greeting: without it nobody could tell how members change. */
+    /** Whether every connected peer supports {@link Greeting}, which membership changes require. */
     public final boolean allGreet() {
         return greeted.containsAll(linked());
     }
 
     final void greeted(PeerId from, Greeting greeting) {
-        if (!founding.holdsBackup()) { // else it would adopt the members of the ensemble that it is to replace
+        if (!founding.holdsBackup()) { // a restored peer must not adopt the configuration that it replaces
             electorate.heard(from, greeting, founding.isVoter(), serves, this);
         }
     }
 
-    /** The role serves from now on, or does not any more. */
+    /** Records that this peer started or stopped serving. */
     final void servesNow(boolean now) {
         if (serves != now) {
             serves = now;
@@ -231,11 +232,11 @@ public abstract class LinkedPeer implements Founding.Port, Electorate.Port {
                 electorate.serves(rescue.isAccepted(), this);
                 rescue.hasServed();
             }
-            greetAll(); // also says whom it has promised
+            greetAll(); // also reports the current promise
         }
     }
 
-    /** Looks whether this peer has waited long enough for others; at the beginning, and at each tick. */
+    /** Checks the timeouts of bootstrap and unsafe recovery. Call at startup and on every tick. */
     final void rescue() {
         if (now >= patienceTicks) {
             founding.hasWaited(this);
@@ -244,7 +245,10 @@ public abstract class LinkedPeer implements Founding.Port, Electorate.Port {
         rescue.advance(serves);
     }
 
-    /** A majority protects other peers from a split; the only voter of an ensemble has just the claims to go by. */
+    /**
+     * Retries the bootstrap, and suspends a sole voter while another ensemble claims it. In larger ensembles,
+     * majorities prevent a split brain; a sole voter can rely only on claims.
+     */
     private void heedClaims() {
         if (founding.membership() == Membership.NONE) {
             founding.start(this);
@@ -259,11 +263,11 @@ public abstract class LinkedPeer implements Founding.Port, Electorate.Port {
         }
     }
 
-    /** What was lost is given up, as the operator said. */
+    /** Unsafe recovery ({@code --accept-loss}): makes this peer the only voter, giving up any data that it lacks. */
     final void goOnAlone() {
         electorate.goOnAlone(leapAhead(), this);
         founding.takeVote(this);
-        look("goes on alone with what it has, up to " + position().last() + ", as --accept-loss says");
+        look("--accept-loss: this peer is now the only voter, with data up to " + position().last());
     }
 
     final String whoHasMost() {
@@ -278,9 +282,9 @@ public abstract class LinkedPeer implements Founding.Port, Electorate.Port {
                 : note;
     }
 
-    // ---- what this peer remembers of its ensemble
+    // ---- persisted membership state
 
-    /** A leader begins to put other members in the place of those there are. */
+    /** Starts a membership change by entering the joint configuration with {@code next}. Called by the leader. */
     public final void beginMembers(MemberSet next) {
         electorate.begin(next, this);
     }
@@ -289,7 +293,7 @@ public abstract class LinkedPeer implements Founding.Port, Electorate.Port {
         electorate.settle(next, this);
     }
 
-    /** Whether all of that is on the disk. */
+    /** Whether the latest membership state is durable. */
     public final boolean isMemoryDurable() {
         return log().isDurable(memoryBatch);
     }
@@ -313,18 +317,18 @@ public abstract class LinkedPeer implements Founding.Port, Electorate.Port {
     @Override
     public final void gaveWay(PeerId to) {
         founding.loseVote(this);
-        look("gives way to peer " + to + ": this peer had gone on alone, or followed one that had, and others serve");
+        look("yielding to peer " + to + ": the forced configuration from an unsafe recovery was overruled. Rejoining without a vote");
     }
 
     @Override
     public final void wasSetBack(PeerId by) {
         String why =
-                "peer " + by + " has met a later start of this peer, whose data directory is a copy or was set back";
+                "this data directory is a copy or was rolled back (peer " + by + " has seen a newer run). Rejoining without a vote";
         founding.loseVote(this);
         look(why);
     }
 
-    /** Nothing when there is no link. */
+    /** Does nothing if the peer is not connected. */
     protected final void send(PeerId to, PeerMessage message, Effect.When when) {
         long link = linkTo(to);
         if (link != 0) {
@@ -336,7 +340,7 @@ public abstract class LinkedPeer implements Founding.Port, Electorate.Port {
         send(peer, founding.introduction(), Effect.When.DURABLE);
     }
 
-    /** The link is made anew, and whatever went wrong begins from the start. */
+    /** Closes the link, so that the two peers start over on a new one. */
     public final void disconnect(PeerId peer, String reason) {
         long link = linkTo(peer);
         if (link != 0) {
@@ -346,7 +350,7 @@ public abstract class LinkedPeer implements Founding.Port, Electorate.Port {
 
     @Override
     public final void mark(MembershipMark mark) {
-        // a learner may know no members: peers of the first releases do not tell them
+        // A learner may know no configuration, because early releases do not send one.
         boolean regained = mark.membership() == Membership.FOUNDED && (wasLearner || electorate.members() != null);
         wasLearner = mark.membership() == Membership.LEARNER;
         write(mark);
@@ -368,7 +372,7 @@ public abstract class LinkedPeer implements Founding.Port, Electorate.Port {
     private static final class NoEffects implements Effects {
         @Override
         public void emit(Effect effect) {
-            throw new IllegalStateException("an effect outside of a step: " + effect);
+            throw new IllegalStateException("effect emitted outside a step: " + effect);
         }
 
         @Override

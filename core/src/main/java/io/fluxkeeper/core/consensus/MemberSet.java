@@ -7,27 +7,27 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Peers whose majority decides.
+ * One configuration of voters, with a version that orders it among the others.
  *
- * @param leadership the epoch, or ballot, of the leader that began with them; 0 for those of the founding
- * @param number counts what that leader has begun; negative for a peer that went on alone, as its operator said
+ * @param leadership the epoch or ballot of the leader that proposed it; 0 for the bootstrap configuration
+ * @param number its sequence number under that leader; negative for a forced configuration
  */
 public record MemberSet(long leadership, int number, SortedSet<PeerId> peers) {
     public MemberSet {
         peers = Collections.unmodifiableSortedSet(new TreeSet<>(peers));
     }
 
-    /** Those with which an ensemble, or what is known of its members, begins. */
+    /** The initial configuration of a new ensemble, or of a peer that has none stored. */
     public static MemberSet first(Collection<PeerId> peers) {
         return new MemberSet(0, 0, new TreeSet<>(peers));
     }
 
-    /** A peer that goes on alone, since its operator gives up what the others had. */
+    /** The forced configuration of unsafe recovery, with {@code peer} as the only voter. */
     static MemberSet alone(PeerId peer, long leadership) {
         return new MemberSet(leadership, -peer.value(), new TreeSet<>(java.util.List.of(peer)));
     }
 
-    /** Whether no majority has agreed to it. */
+    /** Whether this configuration was forced by unsafe recovery rather than agreed by a majority. */
     boolean isForced() {
         return number < 0;
     }

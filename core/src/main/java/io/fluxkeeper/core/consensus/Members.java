@@ -7,10 +7,11 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Whose majorities decide, as far as somebody knows: that of the settled set, and that of each set which a leader has begun to
- * put in its place. {@code core/docs/members.md} has the rules.
+ * The voting configuration for joint consensus. A decision needs a majority of the committed configuration and, during
+ * a membership change, also a majority of every proposed one. {@code core/docs/members.md} has the rules.
  *
- * @param begun newer than the settled one, oldest first
+ * @param settled the committed configuration
+ * @param begun the proposed configurations, all newer than the committed one, oldest first
  */
 public record Members(MemberSet settled, List<MemberSet> begun) {
     public Members {
@@ -21,7 +22,7 @@ public record Members(MemberSet settled, List<MemberSet> begun) {
         return new Members(MemberSet.first(peers), List.of());
     }
 
-    /** What both know together. */
+    /** Merges two views: the newer committed configuration, and all proposed ones that are newer still. */
     public Members with(Members other) {
         MemberSet newest = other.settled.isNewerThan(settled) ? other.settled : settled;
         List<MemberSet> all = new ArrayList<>(begun);
@@ -35,7 +36,7 @@ public record Members(MemberSet settled, List<MemberSet> begun) {
         return with(new Members(settled, List.of(next)));
     }
 
-    /** That set alone counts from now on. */
+    /** Commits {@code next}, which supersedes all older configurations. */
     public Members settle(MemberSet next) {
         return with(new Members(next, List.of()));
     }
@@ -47,7 +48,7 @@ public record Members(MemberSet settled, List<MemberSet> begun) {
         return Quorum.ofEach(sets);
     }
 
-    /** In words: {@code 1, 2, 3}; or {@code 1, 2, 3, and of 1, 2, 3, 4, 5}. */
+    /** For messages: {@code 1, 2, 3}, or {@code 1, 2, 3, and of 1, 2, 3, 4, 5} for a joint configuration. */
     public String inWords() {
         StringBuilder words = new StringBuilder(inWords(settled.peers()));
         begun.forEach(set -> words.append(", and of ").append(inWords(set.peers())));

@@ -1,15 +1,15 @@
 package io.fluxkeeper.core.consensus;
 
 /**
- * What a peer knows of its ensemble's birth. Only a {@link #FOUNDED} peer votes, promises or acknowledges: a disk that
- * was wiped has forgotten what it promised, and must not be taken for a new one.
+ * A peer's membership status. Only the votes, promises and acknowledgements of a {@link #FOUNDED} peer count: a peer
+ * whose disk was wiped has forgotten its promises, and must not be mistaken for a new one.
  */
 public enum Membership {
-    /** Nothing on disk: a first start, or a wiped disk. */
+    /** No ensemble yet: this is the first start, or the disk was wiped. */
     NONE,
-    /** Has agreed to an ensemble id and waits to hear the same of all configured peers. */
+    /** Bootstrapping: the peer has agreed to an ensemble id and is waiting for the other founders to agree. */
     FOUNDING,
-    /** Has lost what it knew (wiped or damaged): takes the state from a leader, and does not vote. */
+    /** The peer is new or has lost data (wiped or damaged). It catches up from a leader and does not vote. */
     LEARNER,
     /** A voter. */
     FOUNDED

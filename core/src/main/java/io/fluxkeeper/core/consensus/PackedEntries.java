@@ -11,14 +11,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Entries that this peer is through with, and others seldom want: as bytes, many to an array. As objects they would
- * be the many that are neither new nor forever, of which a garbage collector knows no cheap way to be rid. Of large
- * ones only the names are here, once the journal keeps them.
+ * Delivered entries, which other peers rarely need, serialized many to a byte array. As separate objects they would be
+ * numerous and medium-lived, the most expensive case for a garbage collector. Large payloads that the journal retains
+ * are stored as blob references.
  */
 final class PackedEntries {
     /**
-     * @param bytes longer than {@code length}, mostly
-     * @param namedBefore as {@link #named} was before it
+     * @param bytes usually longer than {@code length}
+     * @param namedBefore the value of {@link #named} before this block was added
      */
     private record Block(Zxid before, History.Place end, int count, byte[] bytes, int length, long namedBefore) {
         List<PackedEntry> entries() {
@@ -33,10 +33,10 @@ final class PackedEntries {
 
     private ValueSource journal = ValueSource.NONE;
 
-    /** The journal keeps the large entries after this one; null while it keeps none. */
+    /** The journal retains the large payloads after this zxid; null while it retains none. */
     private @Nullable Zxid keptAfter;
 
-    /** Bytes of all payloads that were ever left in the journal. */
+    /** The cumulative size of all payloads that were packed as blob references. */
     private long named;
 
     void leaveLargeOnesIn(ValueSource source, Zxid after) {
@@ -44,7 +44,7 @@ final class PackedEntries {
         keptAfter = after;
     }
 
-    /** Bytes of the payloads after a position that are in the journal alone; up to a block's too many. */
+    /** The size of the payloads after {@code position} that are only in the journal, rounded up to whole blocks. */
     long namedAfter(Zxid position) {
         int index = blockAfter(position);
         return index == blocks.size() ? 0 : named - blocks.get(index).namedBefore;
@@ -58,12 +58,12 @@ final class PackedEntries {
         return count;
     }
 
-    /** The last entry, or {@code base} when there is none. */
+    /** The position of the last entry, or {@code base} if there is none. */
     History.Place end(History.Place base) {
         return blocks.isEmpty() ? base : blocks.get(blocks.size() - 1).end;
     }
 
-    /** The last entry up to a position, or {@code base}; the position is not before that. */
+    /** The last entry at or before {@code position}, or {@code base}. The position must not be before the base. */
     History.Place at(Zxid position, History.Place base) {
         int index = blockAfter(position);
         History.Place at = index == 0 ? base : blocks.get(index - 1).end;
@@ -79,11 +79,11 @@ final class PackedEntries {
     }
 
     /**
-     * Puts entries behind the others, in blocks of so many, or of so many bytes.
+     * Appends entries in blocks, each limited to {@code blockEntries} and about {@code blockBytes}.
      *
-     * @param before where they begin
-     * @param rest whether those that are left make a block too
-     * @return how many were put here
+     * @param before the position before the first entry
+     * @param rest whether to pack the remainder into a partial block
+     * @return the number of entries packed
      */
     int add(List<Entry> entries, History.Place before, int blockEntries, long blockBytes, boolean rest) {
         History.Place start = before;
@@ -123,7 +123,11 @@ final class PackedEntries {
                 && entry.zxid().isAfter(keptAfter);
     }
 
-    /** Shows the entries after a position, in order, until one is not taken. @return whether all were */
+    /**
+     * Visits the entries after {@code position} in order, until the predicate returns false.
+     *
+     * @return whether the predicate returned true for all of them
+     */
     boolean forEachAfter(Zxid position, Predicate<Entry> taken) {
         for (int i = blockAfter(position); i < blocks.size(); i++) {
             for (PackedEntry entry : blocks.get(i).entries()) {
@@ -149,14 +153,14 @@ final class PackedEntries {
         return found;
     }
 
-    /** Those of the block that the position is in that are not after it; nothing after them stays. */
+    /** Removes all blocks with entries after {@code position}, and returns the entries up to it that they held. */
     List<Entry> cutAfter(Zxid position) {
         int from = blockAfter(position);
         List<Entry> kept = new ArrayList<>();
         if (from < blocks.size()) {
             blocks.get(from).entries().stream()
                     .filter(entry -> !entry.zxid().isAfter(position))
-                    .forEach(entry -> kept.add(entry.unpacked(ValueSource.NONE))); // what was delivered is never cut
+                    .forEach(entry -> kept.add(entry.unpacked(ValueSource.NONE))); // delivered entries are never cut
         }
         while (blocks.size() > from) {
             count -= blocks.remove(blocks.size() - 1).count;
@@ -164,7 +168,7 @@ final class PackedEntries {
         return kept;
     }
 
-    /** The end of the first block: where the history would begin without it. */
+    /** The end of the first block, which becomes the log's base when that block is removed. */
     History.Place firstEnd() {
         return blocks.get(0).end;
     }
@@ -180,7 +184,7 @@ final class PackedEntries {
         count = 0;
     }
 
-    /** The first block with an entry after that position; their number if there is none. */
+    /** The index of the first block with an entry after {@code position}; the number of blocks if there is none. */
     private int blockAfter(Zxid position) {
         int low = 0;
         int high = blocks.size();

@@ -11,10 +11,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An entry in a block of {@link PackedEntries}: zxid, chain, and its payload or the name of that in the journal.
+ * An entry in a block of {@link PackedEntries}: zxid, chain hash, and either the payload or a blob reference.
  *
- * @param at where the payload begins in the block, if it is there
- * @param name null if it is
+ * @param at the offset of an inline payload in the block
+ * @param name the blob reference; null if the payload is inline
  */
 record PackedEntry(
         Zxid zxid,
@@ -24,7 +24,7 @@ record PackedEntry(
         byte[] block,
         int at,
         @Nullable ValueName name) {
-    /** Zxid, chain and the length of the payload. */
+    /** The zxid, the chain hash and the payload length. */
     private static final int HEAD_BYTES = 20;
 
     static int bytesOf(Entry entry, boolean named) {
@@ -40,7 +40,7 @@ record PackedEntry(
         }
     }
 
-    /** @param before the zxid before the first one */
+    /** @param before the zxid that precedes the block's first entry */
     static List<PackedEntry> readAll(Zxid before, byte[] block, int length) {
         List<PackedEntry> entries = new ArrayList<>();
         BinaryReader in = new BinaryReader(block, 0, length);
@@ -57,7 +57,7 @@ record PackedEntry(
         return entries;
     }
 
-    /** With bytes of its own. */
+    /** Returns the entry with its own copy of the payload. */
     Entry unpacked(ValueSource journal) {
         byte[] payload = name == null ? Arrays.copyOfRange(block, at, at + length) : journal.bytesOf(name);
         return new Entry(zxid, previous, payload, chain);

@@ -7,18 +7,20 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks gray failures, in which a peer still answers but is stalled or slow: those of this peer, and those that the other peers
- * report. It outlives roles. Safety never depends on it.
+ * Tracks gray failures, in which a peer still responds but is stalled or slow, for this peer and from the other peers'
+ * reports. The state survives role changes. Safety never depends on it.
  */
 public final class PeerHealth {
 
     /** A process that is paused for this share of the time is starved of CPU. */
     private static final int STARVED_PERCENT = 75;
 
-    /** A leader hands over after this many such measurements in a row. Ticks cannot measure that: a paused peer loses them. */
+    /**
+     * This many consecutive starved reports trigger a leader transfer. Ticks would not do: a paused peer loses them.
+     */
     private static final int STARVED_REPORTS = 5;
 
-    /** A leader that was too slow counts as slow for this many disk timeouts, so that leadership cannot go round in circles. */
+    /** A leader that stepped down for slowness counts as slow for this many disk timeouts, to prevent flapping. */
     private static final int COOLDOWN_TIMEOUTS = 100;
 
     private final LinkedPeer peer;
@@ -79,7 +81,7 @@ public final class PeerHealth {
         reports.put(from, report);
     }
 
-    /** Null while this peer's disk works. */
+    /** Why this peer's disk counts as stalled; null if it does not. */
     @Nullable String stallReason() {
         return stall.reason();
     }
@@ -89,12 +91,12 @@ public final class PeerHealth {
         return reports.getOrDefault(other, HealthReport.HEALTHY);
     }
 
-    /** Whether this process has been paused for most of the last seconds. */
+    /** Whether this process has been paused for most of the last few seconds. */
     public boolean isStarved() {
         return starvedReports >= STARVED_REPORTS;
     }
 
-    /** Whether another peer should lead rather than this one. */
+    /** Whether this peer should let another one lead. */
     public boolean isSlow() {
         return stall.reason() != null || peer.now() < Math.max(pausesUntil, cooldownUntil);
     }
@@ -104,7 +106,7 @@ public final class PeerHealth {
         return peer.refusalForWantOfRoom() != null;
     }
 
-    /** This peer gives up leadership because it is too slow. */
+    /** Starts the cooldown after this peer gives up leadership because it is too slow. */
     public void demoted() {
         starvedReports = 0;
         cooldownUntil = peer.now() + (long) COOLDOWN_TIMEOUTS * diskStallTicks;

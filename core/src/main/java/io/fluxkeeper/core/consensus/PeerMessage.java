@@ -1,17 +1,15 @@
 package io.fluxkeeper.core.consensus;
 
-/** Something one peer tells another. Immutable. */
+/** An immutable message from one peer to another. */
 public interface PeerMessage {
-    /** Which of a link's two ordered lanes it takes. */
+    /** The lane that carries this message. */
     Lane lane();
 
-    /**
-     * The lanes of a directed link; each is in order, and neither says anything about the other.
-     */
+    /** The two channels of a link. Messages are ordered within a lane, but not across lanes. */
     enum Lane {
-        /** Synchronisation, proposals, acks, commits. */
+        /** Synchronization, proposals, acknowledgements and commits. */
         LOG,
-        /** Pings, touches, forwarded requests, votes. */
+        /** Pings, session heartbeats, forwarded requests and votes. */
         LIVE
     }
 }

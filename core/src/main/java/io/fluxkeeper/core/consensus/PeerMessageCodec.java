@@ -3,18 +3,18 @@ package io.fluxkeeper.core.consensus;
 import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.BinaryWriter;
 
-/** The byte form of a family of {@link PeerMessage}s; each begins with a tag byte of its own family. */
+/** Serializes one family of {@link PeerMessage}s. Each message starts with a tag byte from the family's range. */
 public interface PeerMessageCodec {
     /** Whether the tag byte belongs to this family. */
     boolean owns(int tag);
 
-    /** @return false when the message is not of this family, and then nothing was written */
+    /** @return false, without writing anything, if the message is not of this family */
     boolean write(PeerMessage message, BinaryWriter out);
 
     /**
-     * Reads one message, whose tag has been read.
+     * Reads one message, whose tag has already been read.
      *
-     * @throws io.fluxkeeper.core.binary.MalformedBytesException if the bytes are not such a message
+     * @throws io.fluxkeeper.core.binary.MalformedBytesException if the bytes are not a valid message
      */
     PeerMessage read(int tag, BinaryReader in);
 }

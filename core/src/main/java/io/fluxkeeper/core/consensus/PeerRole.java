@@ -3,36 +3,36 @@ package io.fluxkeeper.core.consensus;
 import io.fluxkeeper.core.PeerId;
 import org.jspecify.annotations.Nullable;
 
-/** What a peer of any algorithm does just now: looks for a leader, follows one, leads. */
+/** A peer's current role in either algorithm: electing a leader, following or leading. */
 public interface PeerRole {
     Role role();
 
-    /** Null when none is known. */
+    /** The current leader; null if none is known. */
     @Nullable PeerId leader();
 
-    /** Part of a leadership that a quorum has confirmed. */
+    /** Whether this peer is part of an established quorum. */
     boolean isServing();
 
-    /** Why it does not serve, if it knows better than what led to this role; empty if not. */
+    /** Why this peer is not serving, if the role has a better reason than the last role change; otherwise empty. */
     default String whyNotServing() {
         return "";
     }
 
-    /** The first thing it does. */
+    /** Called when the peer enters this role. */
     void enter();
 
-    /** The last thing it does: gives up what it holds. */
+    /** Called when the peer leaves this role, to release its resources. */
     default void leave() {}
 
     void tick();
 
-    /** The log became durable further than before. */
+    /** Called when more of the log has become durable. */
     default void persisted() {}
 
-    /** Every waiting input has been handled. */
+    /** Called at the end of an input batch. */
     default void endOfDrain() {}
 
-    /** A peer said how far its membership has come, or this one's changed. */
+    /** Called when a peer has reported its membership status, which may also have changed this peer's. */
     default void introduced(PeerId peer) {}
 
     default void linkDown(PeerId peer) {}

@@ -3,10 +3,11 @@ package io.fluxkeeper.core.consensus;
 import io.fluxkeeper.core.Zxid;
 
 /**
- * How much a peer has. The greater history is the one that a later leader made, and then the longer one.
+ * How up to date a peer's log is. Positions compare by epoch first, then by last zxid.
  *
- * @param current the epoch whose leader's history this is; 0 with Multi-Paxos, whose histories are all the same
- * @param last its end
+ * @param current the epoch of the last leader that the peer synchronized with; 0 under Multi-Paxos, where decided logs
+ *     never diverge
+ * @param last the log's last zxid
  */
 public record Position(long current, Zxid last) implements Comparable<Position> {
     @Override

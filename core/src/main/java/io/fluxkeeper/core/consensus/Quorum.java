@@ -15,42 +15,42 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who votes, and what a majority of them agrees on. Any two majorities share a voter; everything decided rests on that. While
- * members change there are several sets of voters, and a quorum is a majority of each.
+ * Majority arithmetic over the voters. Consensus is safe because any two majorities share a voter. During a membership
+ * change (joint consensus) there are several voter sets, and a quorum needs a majority of each.
  */
 public final class Quorum {
-    /** What {@link #highest} takes for a voter that has no value, and answers when too few have one. */
+    /** In {@link #highest}, the value of a voter that has none, and the result if too few voters have one. */
     public static final long NONE = -1;
 
     private final List<SortedSet<PeerId>> sets = new ArrayList<>();
     private final SortedSet<PeerId> voters;
 
-    /** Of one set. */
+    /** A simple majority of one voter set. */
     public Quorum(Collection<PeerId> voters) {
         this(List.of(voters), voters);
     }
 
     private Quorum(List<? extends Collection<PeerId>> sets, Collection<PeerId> all) {
         for (Collection<PeerId> set : sets) {
-            Invariant.check(!set.isEmpty(), "an ensemble without voters decides nothing");
+            Invariant.check(!set.isEmpty(), "a quorum needs at least one voter");
             this.sets.add(Collections.unmodifiableSortedSet(new TreeSet<>(set)));
         }
         this.voters = Collections.unmodifiableSortedSet(new TreeSet<>(all));
     }
 
-    /** A majority of each set is needed. */
+    /** A joint quorum, which needs a majority of each set. */
     static Quorum ofEach(List<? extends Collection<PeerId>> sets) {
         TreeSet<PeerId> all = new TreeSet<>();
         sets.forEach(all::addAll);
         return new Quorum(sets, all);
     }
 
-    /** In id order. */
+    /** The voters of all sets, in id order. */
     public SortedSet<PeerId> voters() {
         return voters;
     }
 
-    /** Voters that a majority of the first set needs at least. */
+    /** The size of a majority of the first set. */
     public int size() {
         return majorityOf(sets.get(0));
     }
@@ -59,7 +59,7 @@ public final class Quorum {
         return set.size() / 2 + 1;
     }
 
-    /** Whether these suffice to decide; who does not vote does not count. */
+    /** Whether these peers form a quorum. Non-voters are ignored. */
     public boolean isReachedBy(Collection<PeerId> agreeing) {
         return isReachedWhere(agreeing::contains);
     }
@@ -69,9 +69,9 @@ public final class Quorum {
     }
 
     /**
-     * The highest value that a majority has reached, of each set.
+     * The highest value that a majority of every set has reached.
      *
-     * @param value how far a voter is, from 0; {@link #NONE} where that is not known
+     * @param value a voter's progress, at least 0; {@link #NONE} if unknown
      */
     public long highest(ToLongFunction<PeerId> value) {
         long lowest = Long.MAX_VALUE;
@@ -91,7 +91,7 @@ public final class Quorum {
         return values[values.length - majorityOf(set)];
     }
 
-    /** What a majority says; null when none says the same, or not yet. */
+    /** The value that a quorum agrees on; null if there is none yet. */
     public <T> @Nullable T agreed(Map<PeerId, T> said) {
         for (T candidate : said.values()) {
             if (isReachedWhere(voter -> candidate.equals(said.get(voter)))) {

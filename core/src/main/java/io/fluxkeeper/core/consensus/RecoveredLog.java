@@ -4,21 +4,21 @@ import io.fluxkeeper.core.Zxid;
 import java.util.List;
 
 /**
- * What a peer's disk says when it starts.
+ * The consensus state recovered from disk at startup.
  *
- * @param membership FOUNDED peers vote; a damaged one arrives as LEARNER
- * @param ensembleId 0 with membership NONE
- * @param acceptedEpoch the paper's f.p; with Multi-Paxos the ballot promised
- * @param currentEpoch the paper's f.a
- * @param base where the entries begin: the last transaction before them
- * @param baseChain the chain at {@code base}
- * @param entries the rest of the history, in order and without a gap
- * @param applied the transaction the loaded state has applied; between base and the last entry
- * @param committed known committed when it was written; entries up to it may be executed at once
- * @param accepted Multi-Paxos: what this peer accepted after the end of the history, in slot order, perhaps with gaps
- * @param memory what this peer remembers of its ensemble, its present start included
- * @param acceptsLoss whether the operator gives up what is lost, and that counts for this start
- * @param note in words, what recovery found that an operator should know; empty for nothing
+ * @param membership only FOUNDED peers vote; a peer with damaged data starts as LEARNER
+ * @param ensembleId 0 if the membership is NONE
+ * @param acceptedEpoch f.p in the Zab paper; under Multi-Paxos, the promised ballot
+ * @param currentEpoch f.a in the Zab paper
+ * @param base the last transaction before {@code entries}
+ * @param baseChain the chain hash at {@code base}
+ * @param entries the rest of the log, in order and without gaps
+ * @param applied the last transaction in the loaded checkpoint; between the base and the last entry
+ * @param committed the recorded commit position; entries up to it may be applied immediately
+ * @param accepted Multi-Paxos: the undecided values after the last entry, in slot order, possibly with gaps
+ * @param memory the persisted membership state, including the current boot
+ * @param acceptsLoss whether {@code --accept-loss} is in effect for this boot
+ * @param note what recovery found, for the operator; may be empty
  */
 public record RecoveredLog(
         Membership membership,
@@ -34,11 +34,11 @@ public record RecoveredLog(
         EnsembleMemory memory,
         boolean acceptsLoss,
         String note) {
-    /** A disk with nothing on it. */
+    /** The result for an empty data directory. */
     public static final RecoveredLog EMPTY =
             new RecoveredLog(Membership.NONE, 0, 0, 0, Zxid.ZERO, ChainHash.EMPTY, List.of(), Zxid.ZERO, Zxid.ZERO, "");
 
-    /** Of an algorithm whose history is all that there is. */
+    /** A log without undecided values or membership state. */
     public RecoveredLog(
             Membership membership,
             long ensembleId,

@@ -5,9 +5,9 @@ import io.fluxkeeper.core.Zxid;
 import java.util.Map;
 
 /**
- * What an operator's {@code --accept-loss} comes to. A peer that has found no leader for long enough, though such a word was
- * given here or at a peer that it is linked with, goes on as the only member: if of all those it has most. It never does so
- * without data, and others that serve are right.
+ * Unsafe recovery ({@code --accept-loss}). If this peer or a connected one was started with the flag, and no leader
+ * appears within a timeout, the connected peer with the newest data forces a configuration with itself as the only
+ * voter. An empty peer does so only if it is isolated, and no peer does while another is serving.
  */
 final class Rescue {
     private final LinkedPeer peer;
@@ -15,7 +15,7 @@ final class Rescue {
     private boolean accepted;
     private long leaderSeenAt;
 
-    /** @param accepted whether the word was given to this peer, and counts */
+    /** @param accepted whether {@code --accept-loss} is in effect at this peer */
     Rescue(LinkedPeer peer, boolean accepted, int patienceTicks) {
         this.peer = peer;
         this.accepted = accepted;
@@ -26,19 +26,23 @@ final class Rescue {
         return accepted;
     }
 
-    /** The peer has served: what the word was given for is over, also for this process. */
+    /** Disarms {@code --accept-loss} once the peer has served, so that it does not also apply to a later outage. */
     void hasServed() {
         accepted = false;
     }
 
-    /** At the beginning and at each tick. @param serving whether this peer has a leader; else one that others have will do */
+    /**
+     * Call at startup and on every tick. The timeout restarts whenever this peer or a connected one is serving.
+     *
+     * @param serving whether this peer is serving
+     */
     void advance(boolean serving) {
         if (serving || peer.electorate.heardAll().values().stream().anyMatch(Greeting::serves)) {
             leaderSeenAt = peer.now();
             return;
         }
         if (peer.electorate.awaitsMemberList() && peer.now() == 0) {
-            return; // the stored list may name peers that --ensemble does not, and arrives with the first drain
+            return; // wait for the stored member list, which may name peers that --ensemble does not
         }
         boolean alone = peer.ensemble.isIsolated();
         boolean waited = alone || peer.now() - leaderSeenAt >= patienceTicks;
@@ -63,11 +67,11 @@ final class Rescue {
         return (!isEmpty || peer.ensemble.isIsolated()) && most().peer().equals(peer.self());
     }
 
-    /** Whose history the word would keep, of those that are linked; empty if nobody has one. */
+    /** A sentence ending that names the connected peer whose data would survive; empty if all are empty. */
     String whoHasMost() {
         Holder most = most();
         Zxid last = most.position().last();
-        return last.value() == 0 ? "" : "; now that is peer " + most.peer() + ", which has changes up to " + last;
+        return last.value() == 0 ? "" : "; currently that is peer " + most.peer() + ", which has changes up to " + last;
     }
 
     private Holder most() {
@@ -80,18 +84,19 @@ final class Rescue {
     }
 
     private record Holder(PeerId peer, Position position) {
-        /** The greater history, and of equal ones that of the lower id. */
+        /** Prefers the newer log, then the lower id. */
         boolean isPreferredTo(Holder other) {
             int compared = position.compareTo(other.position);
             return compared > 0 || compared == 0 && peer.compareTo(other.peer) < 0;
         }
     }
 
-    /** What an operator should know meanwhile; empty for nothing. */
+    /** A message for the operator while the timeout runs; otherwise empty. */
     String note() {
         boolean waits = accepted && !peer.ensemble.isIsolated() && peer.now() < leaderSeenAt + patienceTicks;
         return waits
-                ? "whoever of the peers here has most goes on alone if no leader is found for a while, as --accept-loss says"
+                ? "--accept-loss: if no leader is elected in time (30 s by default), the connected peer with the newest"
+                        + " data becomes the only voter"
                 : "";
     }
 }

@@ -1,6 +1,6 @@
 package io.fluxkeeper.core.consensus;
 
-/** What a peer is in its ensemble just now; ZooKeeper's names. */
+/** A peer's current role in its ensemble. The names are ZooKeeper's. */
 public enum Role {
     LOOKING,
     FOLLOWING,

@@ -6,10 +6,10 @@ import io.fluxkeeper.core.value.ValueSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The shell of a peer, the same for each algorithm: takes an input, lets the role answer it, changes roles, and tells
- * the status whenever it is another one.
+ * The base class of both consensus algorithms. It dispatches inputs to the current role, switches roles, and emits
+ * status changes.
  *
- * @param <R> the algorithm's roles
+ * @param <R> the algorithm's role type
  */
 public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     private final LinkedPeer peer;
@@ -18,12 +18,12 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     private final Input.Handler inputs = new Inputs();
     private @Nullable R role;
     private boolean started;
-    /** Why this peer does not serve; empty for nothing. */
+    /** The reason for the last role change, shown while this peer is not serving; may be empty. */
     private String note;
-    /** What was told last; null before the first step. */
+    /** The last status emitted; null before the first step. */
     private Effect.@Nullable Status told;
 
-    /** @param note why this peer does not serve at first */
+    /** @param note the initial reason why this peer is not serving */
     protected RolePeer(LinkedPeer peer, int diskStallTicks, String note) {
         this.health = new PeerHealth(peer, diskStallTicks);
         this.peer = peer;
@@ -31,48 +31,49 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
         this.note = note;
     }
 
-    // ---- what the algorithm adds
+    // ---- hooks for the algorithm
 
-    /** A message over a link that is up. */
+    /** Handles a message from a link that is still up. */
     protected abstract void received(PeerId from, PeerMessage message);
 
-    /** The peer can be spoken to, and has been introduced to. */
+    /** Called when a link is up and the handshake messages have been sent. */
     protected abstract void linkedUp(PeerId other);
 
-    /** As {@link Input.StatePinned}, and so the next three. */
+    /** Handles {@link Input.StatePinned}. The next three methods also handle the inputs that they are named after. */
     protected abstract void statePinned(Input.StatePinned pinned);
 
     protected abstract void stateReleased(Input.StateReleased released);
 
-    /** Whether this peer's role takes it. */
+    /** Returns whether the current role accepts the snapshot. */
     protected abstract boolean stateFetched(Input.StateFetched fetched);
 
     protected abstract void stateFetchFailed(Input.StateFetchFailed failed);
 
-    /** The leadership that this peer is part of, or the highest that it has promised to be. */
+    /** The epoch or ballot to report: that of the current leader, or the latest known if there is no leader. */
     protected abstract long epoch();
 
     /**
-     * Whether a configuration that began in this epoch or ballot rules out a forced generation that this peer's history has not been
-     * through: the number is too low for one, or this peer has since taken entries from a leader at least as new.
+     * Whether a configuration proposed in this epoch or ballot rules out an unsafe recovery that this peer has missed.
+     * That is so if the number is too low to follow an unsafe recovery, or if this peer has since accepted entries from
+     * a leader at least as new.
      */
     protected abstract boolean precedesAnyLoss(long leadership);
 
-    /** That peer has said whose majority it counts. */
+    /** Called when a peer has sent its configuration. */
     protected void greeted(PeerId from) {}
 
-    /** More to do at a tick, before the role's own. */
+    /** Called on every tick, before the role's {@code tick}. */
     protected void ticked() {}
 
-    /** More to do when a link breaks, before the role hears of it. */
+    /** Called when a link goes down, before the role is notified. */
     protected void unlinked(PeerId other) {}
 
-    /** More to do at the end of a drain, behind the role's own. */
+    /** Called at the end of an input batch, after the role is notified. */
     protected void drained() {}
 
     // ---- roles
 
-    /** Where it begins; it is entered with the first step. */
+    /** Sets the initial role, which is entered in the first step. */
     protected final void beginAs(R first) {
         role = first;
     }
@@ -80,12 +81,12 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     protected final R current() {
         R present = role;
         if (present == null) {
-            throw new IllegalStateException("a step before there was a role");
+            throw new IllegalStateException("the initial role must be set before the first step");
         }
         return present;
     }
 
-    /** Ends one role and begins the next; a role returns to its caller at once when it has asked for this. */
+    /** Switches to the next role. A role that triggers this must return immediately afterwards. */
     protected final void become(R next) {
         current().leave();
         role = next;
@@ -119,7 +120,7 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
         if (!started) {
             started = true;
             tellStatus();
-            // What is known committed is executed at once; the rest only when a leader says so.
+            // Apply entries known to be committed now; the rest must wait for a leader.
             log.deliver();
             peer.founding.start(peer);
             current().enter();
@@ -127,7 +128,7 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
         }
     }
 
-    /** Normal after a reconnect: what the old link still carried. */
+    /** Whether the event is from an old link, which is normal after a reconnect. */
     private boolean ignoreStaleLink(PeerId from, long link) {
         return peer.linkTo(from) != link;
     }
@@ -141,13 +142,13 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
         }
     }
 
-    /** A peer said how far its membership has come. */
+    /** Handles a peer's report of its membership status. */
     protected final void introduced(PeerId from, Introduction introduction) {
         peer.founding.heard(from, introduction, peer);
         current().introduced(from);
     }
 
-    // ---- what the replica asks and wants
+    // ---- calls from the replica
 
     @Override
     public final boolean hasMoreToDo() {
@@ -209,7 +210,7 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     public final Effect.Status status() {
         R present = current();
         PeerId leader = present.leader();
-        // A leader steps down instead, and the clients of a single peer have nowhere else to go.
+        // A stalled leader steps down instead, and a single peer keeps serving because its clients have no alternative.
         String stall = present.role() == Role.LEADING ? null : health.stallReason();
         boolean stalled = stall != null && !peer.ensemble.others().isEmpty();
         boolean serving = present.isServing() && !stalled;
@@ -237,11 +238,11 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
         return reason.isEmpty() ? peer.electorate.leftOutNote() : reason;
     }
 
-    /** At once where effects follow from it, else at the end of a step. */
+    /** Emits the status if it changed. Runs after every step; call it earlier if other effects depend on the change. */
     protected final void tellStatus() {
         Effect.Status status = status();
         if (status.serving()) {
-            note = ""; // whatever it was is over, and no reason for a later pause
+            note = ""; // clear the old reason, so that it is not reported for a later outage
         }
         if (!status.equals(told)) {
             told = status;

@@ -4,9 +4,9 @@ import io.fluxkeeper.core.PeerId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What others say of another process with this peer's id. One that starts and hears of it takes no part in elections for a while:
- * copies of two directories could otherwise elect one of themselves while the ensemble serves. One that has served for long goes
- * on, since the other may be the copy.
+ * Tracks reports of a second process that uses this peer's id. A newly started peer that gets such a report stays out
+ * of elections for a while; otherwise, clones of two data directories could elect a leader while the real ensemble is
+ * serving. A serving peer that has been up for a while carries on, since the other process may be the clone.
  */
 final class SecondProcess {
     private final int patienceTicks;
@@ -17,7 +17,7 @@ final class SecondProcess {
         this.patienceTicks = patienceTicks;
     }
 
-    /** @return whether this peer is to give up its role */
+    /** @return whether this peer must leave its role */
     boolean heard(PeerId by, boolean serves, long now) {
         if (serves && now >= patienceTicks) {
             return false;
@@ -28,7 +28,7 @@ final class SecondProcess {
         return isNews;
     }
 
-    /** That peer has taken this one's link, so the other process has gone from there. */
+    /** Clears the report once the reporting peer accepts this peer's link, since the other process has then left it. */
     void linkedWith(PeerId peer) {
         if (peer.equals(toldBy)) {
             toldBy = null;

@@ -4,20 +4,20 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The starts of a peer on its data directory. Others remember the newest one that they met. A directory that does not know
- * it is a copy, or was set back: it has forgotten what this peer acknowledged since.
+ * A peer's recent boots, for rollback detection. Other peers remember the latest boot that they have seen. A data
+ * directory that lacks this boot was cloned or rolled back, and may have lost writes that the peer acknowledged.
  *
- * @param newest its number; 0 before the first
- * @param votesSince the one with which this peer got its vote: what it did before does not count
- * @param bits of the newest, and of some before it
+ * @param newest the number of the latest boot; 0 before the first
+ * @param votesSince the boot in which this peer got its current vote; earlier boots are ignored
+ * @param bits the random bits of the most recent boots, newest first
  */
 public record Starts(long newest, long votesSince, List<Integer> bits) {
     public static final Starts NONE = new Starts(0, 0, List.of());
 
-    /** What others remember of a peer that has not been seen for so many starts cannot be compared any more. */
+    /** The number of boots recorded. An older boot that another peer remembers cannot be verified. */
     private static final int KEPT = 16;
 
-    /** What a peer that regains its vote leaves between its number and those it was told of, which it may have had itself. */
+    /** How far a peer that regains its vote skips ahead, past any boot numbers that its lost data may have used. */
     private static final long NEW_VOTE_STEP = 1_000;
 
     public Starts {
@@ -30,7 +30,11 @@ public record Starts(long newest, long votesSince, List<Integer> bits) {
         return new Starts(newest + 1, votesSince, all);
     }
 
-    /** This peer has everything again and gets a new vote. @param told the highest number that anybody told it of itself */
+    /**
+     * Restarts the boot history when this peer has caught up and regains its vote.
+     *
+     * @param told the highest boot number of this peer that any other peer has reported
+     */
     public Starts withNewVote(long told) {
         long number = Math.max(newest, told) + NEW_VOTE_STEP;
         return new Starts(number, number, bits.isEmpty() ? List.of() : bits.subList(0, 1));
@@ -40,7 +44,7 @@ public record Starts(long newest, long votesSince, List<Integer> bits) {
         return new Start(newest, bits.isEmpty() ? 0 : bits.get(0));
     }
 
-    /** Whether somebody met this peer in a start that it had with its present vote, and that is not among these. */
+    /** Whether a boot that another peer saw is missing from this history. Ignores boots before the current vote. */
     public boolean lack(Start met) {
         if (met.number() < votesSince) {
             return false;

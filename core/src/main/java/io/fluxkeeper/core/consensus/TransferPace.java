@@ -1,45 +1,45 @@
 package io.fluxkeeper.core.consensus;
 
 /**
- * How fast a leader's history may grow while it is kept for state transfers. At its bound they are given up. What writes
- * outran once they would outrun again and again: so the next transfers get more time, for which writes are slowed. But only
- * so many: who is still too slow then must not slow the others for ever.
+ * Throttles writes while a leader retains its log for snapshot transfers. Transfers are aborted when the retained log
+ * reaches its size limit. Writes that outran one transfer would outrun every retry too, so retries get more time by
+ * throttling writes. Only a few retries do, so that a slow peer cannot slow the ensemble forever.
  */
 final class TransferPace {
-    /** That the second half of the bound lasts, at least, for the first slowed transfer; for each further one twice as long. */
+    /** The minimum ticks to fill the second half of the limit in the first throttled transfer. Doubles per retry. */
     static final int SLOW_TICKS = 200;
 
-    /** Transfers that writes are slowed for, one after the other. */
+    /** The maximum number of consecutive transfers that throttle writes. */
     static final int SLOWED_MAX = 3;
 
-    /** After so long without one that was outrun or slowed, all are forgotten: ten minutes. */
+    /** The count resets after this long (ten minutes) without an outrun or throttled transfer. */
     static final int FORGET_TICKS = 12_000;
 
     private final long bytesMax;
 
-    /** Transfers that were outrun, or that writes were slowed for, and are not forgotten. */
+    /** The number of recent transfers that were outrun or throttled writes. */
     private int counted;
 
-    /** The tick that was counted in last: of several transfers, writes outrun all at once. */
+    /** The tick of the last increment. Concurrent transfers are outrun in the same tick and count as one. */
     private long countedAt;
 
     private long now;
 
-    /** The tick in which more than half was kept first, for transfers that writes are slowed for; -1 while there are none. */
+    /** The tick at which throttling started, when the retained log passed half of the limit; -1 if not throttling. */
     private long slowSince = -1;
 
     private long slowTicks;
     private long slowFrom;
 
-    /** What may be kept in this tick before writes wait for the next. */
+    /** The retained size above which writes must wait for the next tick. */
     private long bytesNow = Long.MAX_VALUE;
 
-    /** @param bytesMax the bound */
+    /** @param bytesMax the size limit of the retained log */
     TransferPace(long bytesMax) {
         this.bytesMax = bytesMax;
     }
 
-    /** @param bytesKept for transfers; 0 while there is none */
+    /** @param bytesKept the size of the log retained for transfers; 0 if there are none */
     void tick(long tick, long bytesKept) {
         now = tick;
         if (now - countedAt > FORGET_TICKS) {
@@ -59,12 +59,12 @@ final class TransferPace {
         return bytesKept <= bytesNow;
     }
 
-    /** Whether transfers are to be given up. */
+    /** Whether the transfers must be aborted. */
     boolean isOutrun(long bytesKept) {
         return bytesKept > bytesMax;
     }
 
-    /** One is over, with or without success. */
+    /** Records that a transfer has succeeded or failed. */
     void ended(long bytesKept) {
         if (isOutrun(bytesKept) || slowSince >= 0) {
             counted += countedAt == now ? 0 : 1;

@@ -1,7 +1,22 @@
 /**
- * What the ensemble agrees on and how that is asked for: the contract {@link io.fluxkeeper.core.consensus.AtomicBroadcast}, its
- * {@link io.fluxkeeper.core.consensus.Input inputs} and {@link io.fluxkeeper.core.consensus.Effect effects}. Payloads
- * are opaque bytes here: nothing of znodes, sessions or clients is imported.
+ * The consensus contract, {@link io.fluxkeeper.core.consensus.AtomicBroadcast} with its
+ * {@link io.fluxkeeper.core.consensus.Input inputs} and {@link io.fluxkeeper.core.consensus.Effect effects}, and the
+ * code that Zab and Multi-Paxos share. Payloads are opaque bytes: this package knows nothing of znodes, sessions or
+ * clients.
+ *
+ * <p>Where to find each topic:
+ *
+ * <ul>
+ * <li>Leader election: {@code zab.Looking}; {@code paxos.Looking} and {@code paxos.Proposer}.
+ * <li>Log replication: {@code zab.Broadcast} and {@code zab.Synchronization}; {@code paxos.Replication}.
+ * <li>Membership change by joint consensus: {@link io.fluxkeeper.core.consensus.Members} and
+ * {@link io.fluxkeeper.core.consensus.lead.MembersChange}.
+ * <li>Leader transfer: {@link io.fluxkeeper.core.consensus.lead.HandingOver}.
+ * <li>Snapshot transfer: {@link io.fluxkeeper.core.consensus.Effect.Transfer}, driven by {@code zab.Synchronization}
+ * and {@link io.fluxkeeper.core.consensus.paxos.StateGiving}.
+ * <li>Bootstrap: {@link io.fluxkeeper.core.consensus.Founding}.
+ * <li>Unsafe recovery: {@link io.fluxkeeper.core.consensus.Rescue}.
+ * </ul>
  */
 @NullMarked
 package io.fluxkeeper.core.consensus;

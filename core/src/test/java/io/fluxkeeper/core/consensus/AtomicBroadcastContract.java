@@ -482,7 +482,7 @@ public abstract class AtomicBroadcastContract {
         assertThat(full.traced(Effect.Disconnect.class))
                 .hasSizeBetween(2, 200 / (5 * PING_TICKS))
                 .allSatisfy(gone -> assertThat(gone.reason())
-                        .isEqualTo("the disk of this peer has no room for what the leader sends"));
+                        .isEqualTo("this peer's disk is too full to store data from the leader. Free up disk space"));
 
         full.handle(new Input.DiskSpace(DiskRoom.PLENTY));
         cluster.runUntil("all serve", () -> cluster.allServe() && cluster.allDelivered());
@@ -504,7 +504,7 @@ public abstract class AtomicBroadcastContract {
         assertThat(away.traced(Effect.FetchState.class)).isEmpty();
         assertThat(away.traced(Effect.Disconnect.class))
                 .extracting(Effect.Disconnect::reason)
-                .contains("the disk of this peer has no room for what the leader sends");
+                .contains("this peer's disk is too full to store data from the leader. Free up disk space");
 
         away.handle(new Input.DiskSpace(DiskRoom.PLENTY));
         cluster.runUntil("all serve", () -> cluster.allServe() && cluster.allDelivered());
@@ -606,7 +606,7 @@ public abstract class AtomicBroadcastContract {
 
     private static boolean wasOutrun(BroadcastHost leader) {
         return leader.traced(Effect.Disconnect.class).stream()
-                .anyMatch(closed -> closed.reason().equals("the state transfer keeps too much history"));
+                .anyMatch(closed -> closed.reason().equals("snapshot transfer aborted: the log retained for it grew too large"));
     }
 
     /** A follower that is cut off while ten writes are committed, and needs the state when it is back. */
@@ -718,14 +718,14 @@ public abstract class AtomicBroadcastContract {
         BroadcastHost gone = cluster.follower();
         PeerId id = gone.id();
 
-        assertThat(gone.broadcast().whyNotHandOver(null)).isEqualTo("this peer does not lead");
+        assertThat(gone.broadcast().whyNotHandOver(null)).isEqualTo("this peer is not the leader");
         assertThat(leader.broadcast().whyNotHandOver(leader.id())).isEqualTo("peer " + leader.id() + " leads already");
         assertThat(leader.broadcast().whyNotHandOver(new PeerId(9))).startsWith("there is no peer 9; the others are ");
         assertThat(serving(1).leader().broadcast().whyNotHandOver(null)).isEqualTo("there is no other peer");
         cluster.crash(gone);
         cluster.settle();
         assertThat(leader.broadcast().whyNotHandOver(id))
-                .isEqualTo("peer " + id + " is not linked with the leader, or does not follow it");
+                .isEqualTo("peer " + id + " is not connected to the leader, or is not following it");
     }
 
     @Test
@@ -942,7 +942,7 @@ public abstract class AtomicBroadcastContract {
         // Peer 2 has said FOUNDING to its disk, which has not answered: nobody may hear it.
         assertThat(cluster.host(1).status().membership()).isEqualTo(Membership.FOUNDING);
         assertThat(cluster.host(3).status().membership()).isEqualTo(Membership.FOUNDING);
-        assertThat(cluster.host(3).status().note()).isEqualTo("founding an ensemble; not agreed yet: 2");
+        assertThat(cluster.host(3).status().note()).isEqualTo("bootstrapping an ensemble; waiting for agreement from: 2");
 
         cluster.host(2).diskHeld = false;
         cluster.runUntil("founded", cluster::allServe);
@@ -1014,7 +1014,7 @@ public abstract class AtomicBroadcastContract {
         cluster.founders = Set.of(new PeerId(2));
 
         assertThatThrownBy(() -> cluster.host(2).start())
-                .hasMessageContaining("founders [2] are no quorum of [1, 2, 3]");
+                .hasMessageContaining("founders [2] must be a quorum of [1, 2, 3]");
     }
 
     private static List<Membership> marks(BroadcastHost host) {
@@ -1156,7 +1156,7 @@ public abstract class AtomicBroadcastContract {
 
         assertThat(cluster.host(1).traced(Effect.Disconnect.class))
                 .anySatisfy(effect ->
-                        assertThat(effect.reason()).isEqualTo("peer 2 belongs to ensemble 16, this one to b"));
+                        assertThat(effect.reason()).isEqualTo("peer 2 belongs to ensemble 16, but this peer belongs to b"));
         assertThat(cluster.hosts()).noneMatch(BroadcastHost::isServing);
     }
 }

@@ -23,8 +23,8 @@ class FoundingTest {
         hear(founding, 3, Membership.LEARNER);
         assertThat(founding.note("", QUORUM, () -> ""))
                 .startsWith(
-                        "no leader can be elected: that takes the votes of 2 peers, and these have none before a leader has"
-                                + " confirmed them: 2, 3. Wait for the others.");
+                        "no leader can be elected: an election needs the votes of 2 peers, but these are learners and cannot vote"
+                                + " until a leader promotes them: 2, 3. Wait for the other peers.");
     }
 
     @Test

@@ -3,7 +3,7 @@ package io.fluxkeeper.core.consensus.lead;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 
-/** One follower as its leader knows it, for one stay. */
+/** The leader's view of one follower, for the duration of one follower session. */
 public abstract class Follower {
     private final PeerId id;
     private boolean voter;
@@ -17,8 +17,8 @@ public abstract class Follower {
     private boolean admitSent;
 
     /**
-     * @param voter whether its word counts; a learner's does not
-     * @param held what it holds like its leader, as far as that is known
+     * @param voter whether the follower's responses count toward a quorum; false for a learner
+     * @param held the last position known to match the leader's log
      */
     protected Follower(PeerId id, boolean voter, Zxid held, long now) {
         this.id = id;
@@ -28,7 +28,7 @@ public abstract class Follower {
         heardAt = now;
     }
 
-    /** Whether it has everything that there was when it came, and takes part. */
+    /** Whether the follower has caught up with the log as of when it joined, and is serving. */
     protected abstract boolean isServing();
 
     public final PeerId id() {
@@ -39,26 +39,26 @@ public abstract class Follower {
         return voter;
     }
 
-    // ---- what it is sent
+    // ---- log replication
 
-    /** The position of the last entry sent to it. */
+    /** The last entry sent to the follower. */
     public final Zxid sent() {
         return sent;
     }
 
-    /** Entries go out from there on. */
+    /** Restarts replication after {@code position}. */
     protected final void startAt(Zxid position) {
         sent = position;
         window.clear();
     }
 
-    /** @param size rough bytes on the wire */
+    /** @param size the approximate size on the wire, in bytes */
     public final void sent(Zxid zxid, int size) {
         sent = zxid;
         window.sent(zxid, size);
     }
 
-    /** Everything up to there has arrived. */
+    /** Records that the follower has received all entries up to {@code position}. */
     public final void received(Zxid position) {
         window.arrived(position);
     }
@@ -67,29 +67,34 @@ public abstract class Follower {
         return window.bytes();
     }
 
-    /** Everything up to there is durable at this follower. */
+    /** The last entry that the follower has acknowledged as durable. */
     public final Zxid acked() {
         return acked;
     }
 
-    /** Everything up to there has become durable at this follower. */
+    /** Records that all entries up to {@code last} are durable at the follower. */
     public final void acked(Zxid last) {
         acked = Zxid.max(acked, last);
         window.arrived(last);
     }
 
-    // ---- what it answers
+    // ---- liveness
 
     final void heard(long now) {
         heardAt = now;
     }
 
-    /** The tick of its last word. */
+    /** The tick at which the follower's last message arrived. */
     public final long heardAt() {
         return heardAt;
     }
 
-    /** @param round the latest round of pings that it has answered @param low whether its disk is below its floor */
+    /**
+     * Records a ping response.
+     *
+     * @param round the ping round that the follower responded to
+     * @param low whether its free disk space is below the minimum
+     */
     final void answered(long round, boolean low) {
         answeredRound = Math.max(answeredRound, round);
         diskLow = low;
@@ -103,14 +108,14 @@ public abstract class Follower {
         return diskLow;
     }
 
-    // ---- a learner's way to its vote
+    // ---- promotion of a learner to voter
 
-    /** @param round the first one that begins after this learner has everything */
+    /** @param round the first ping round that starts after this learner has caught up */
     public final void mayBeAdmittedBy(long round) {
         admissionRound = round;
     }
 
-    /** Whether it is to be told that it votes, now that a quorum has answered that round. */
+    /** Whether this learner should be promoted, now that a quorum has responded to {@code confirmedRound}. */
     final boolean isDueForAdmission(long confirmedRound) {
         return !voter && !admitSent && isServing() && admissionRound > 0 && confirmedRound >= admissionRound;
     }
@@ -119,7 +124,7 @@ public abstract class Follower {
         admitSent = true;
     }
 
-    /** It has said that it votes. That counts if this leader has admitted it. */
+    /** Handles the follower's report that it is a voter, which counts only if this leader has promoted it. */
     final void becomesVoter() {
         voter |= admitSent;
     }

@@ -7,24 +7,27 @@ import io.fluxkeeper.core.consensus.LinkedPeer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An end of leadership in order, when the peer stops, is slow or has a full disk: no proposals; one follower with everything, which
- * is asked to take over; step down.
+ * Leader transfer: a graceful end of leadership, for example when the peer is shutting down, is slow or has a full
+ * disk. The leader stops accepting proposals, waits for a follower to catch up completely, asks it to take over, and
+ * steps down.
  *
- * @param <F> the algorithm's followers
+ * @param <F> the algorithm's follower type
  */
 final class HandingOver<F extends Follower> {
-    /** Of the time for a successor: how much is for the one that was named. Then any will do, since writes wait. */
+    /**
+     * The preferred successor gets the timeout divided by this. Then any follower will do, since writes are blocked.
+     */
     private static final int NAMED_SHARE = 2;
 
     private final LinkedPeer peer;
     private final LeaderRole<F> leading;
     private final int ticksMax;
-    /** -1 when none is under way. */
+    /** The tick at which the transfer started; -1 if none is in progress. */
     private long since = -1;
 
     private @Nullable PeerId to;
 
-    /** For the operator; empty if the operator asked for the hand-over. */
+    /** The reason to show to the operator; may be empty, as when the operator requested the transfer. */
     private String cause = "";
 
     HandingOver(LinkedPeer peer, LeaderRole<F> leading, int ticksMax) {
@@ -41,7 +44,7 @@ final class HandingOver<F extends Follower> {
         return isUnderWay() && peer.now() - since > ticksMax;
     }
 
-    /** @param named who is to lead; null for any */
+    /** @param named the preferred successor; null for any */
     void begin(@Nullable PeerId named) {
         begin(named, "");
     }
@@ -54,7 +57,7 @@ final class HandingOver<F extends Follower> {
         cause = why;
         since = peer.now();
         if (peer.ensemble.others().isEmpty()) {
-            end(); // there is nobody to wait for
+            end(); // no other peer can take over
         }
     }
 
@@ -66,7 +69,10 @@ final class HandingOver<F extends Follower> {
         }
     }
 
-    /** Of those that hold and know all: with room and not slow, if there is one; the highest id, which wins of equals. */
+    /**
+     * Picks a voter that has the whole log and knows that it is committed. Prefers one with free disk space, then one
+     * that is not slow, then the highest id, which wins ties in an election.
+     */
     private @Nullable F successor() {
         Zxid last = peer.log().last();
         F found = null;
@@ -92,7 +98,7 @@ final class HandingOver<F extends Follower> {
         return to == null || to.equals(follower.id()) || peer.now() - since > ticksMax / NAMED_SHARE;
     }
 
-    /** Leadership ends, this way or another. */
+    /** Ends the transfer, whether or not it succeeded. */
     void end() {
         if (isUnderWay()) {
             since = -1;

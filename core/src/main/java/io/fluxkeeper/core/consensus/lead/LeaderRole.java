@@ -18,9 +18,9 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A leader and its followers. How a follower gets what it lacks, and what makes an entry committed, is the algorithm's.
+ * The leader logic common to both algorithms. Subclasses implement log replication and the commit rule.
  *
- * @param <F> the algorithm's followers
+ * @param <F> the algorithm's follower type
  */
 public abstract class LeaderRole<F extends Follower> implements Leadership {
     private final LinkedPeer peer;
@@ -43,45 +43,49 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
         slowDisk = new SlowDiskDetector(timing.diskStallTicks());
     }
 
-    // ---- what the algorithm adds
+    // ---- hooks for the algorithm
 
-    /** What binds a message to this leadership and to the follower's stay in it. */
+    /** The token that ties a message to this leadership and to the follower's current session. */
     protected abstract Object bondOf(F follower);
 
-    /** The epoch, or ballot, of this leadership. */
+    /** The epoch or ballot of this leadership. */
     protected abstract long leadership();
 
-    /** Whether there is something yet that a ping could name. */
+    /** Whether pings can be sent yet. They must carry an epoch or ballot. */
     protected boolean mayPing() {
         return true;
     }
 
     protected abstract void sendPings(long round);
 
-    /** Tells a learner that it votes from now on. */
+    /** Promotes a learner to voter. */
     protected abstract void sendAdmit(F learner);
 
-    /** Whether that follower was told that everything up to {@code last} is committed. */
+    /** Whether the follower was told that all entries up to {@code last} are committed. */
     protected abstract boolean isToldOf(F follower, Zxid last);
 
-    /** Asks it to take over, and steps down. @param note for the operator */
+    /**
+     * Asks the successor to take over, and steps down.
+     *
+     * @param note the reason to show to the operator
+     */
     protected abstract void handOverTo(F successor, String note);
 
-    /** Sends it whatever there is to send. It may be dropped for that. */
+    /** Sends pending entries and commits to the follower. May drop a follower that lags too far. */
     protected abstract void sendTo(F follower);
 
-    /** Gives up what is held for a follower that is gone. */
+    /** Releases the resources held for a follower that has left. */
     protected abstract void release(F follower);
 
-    /** Ticks of silence after which a follower is dropped. */
+    /** The number of ticks without a message after which the follower is dropped. */
     protected int patienceWith(F follower) {
         return timing.syncTicks();
     }
 
-    /** More to do at a tick, after silent followers were dropped. */
+    /** Called on every tick, after timed-out followers have been dropped. */
     protected void ticked() {}
 
-    /** Why this peer is to lead no more, after a tick; null for nothing. */
+    /** Called on every tick. Returns the reason why this leader must step down, or null. */
     protected abstract @Nullable String whyStepDown();
 
     protected abstract void stepDown(String reason);
@@ -107,7 +111,7 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
         handingOver.end();
     }
 
-    /** Whether this peer has stepped down since: then the caller returns at once. */
+    /** Whether this peer has stepped down, in which case the caller must return immediately. */
     protected final boolean hasLeft() {
         return left;
     }
@@ -130,12 +134,12 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
         return followers.get(id);
     }
 
-    /** It begins a stay. */
+    /** Starts a follower session. */
     protected final void add(F follower) {
         followers.put(follower.id(), follower);
     }
 
-    /** The follower goes; a broken stay begins again on a new link. */
+    /** Removes the follower and closes its link, so that it starts a new session on a new link. */
     public final void drop(F follower, String reason) {
         peer.disconnect(follower.id(), reason);
         forget(follower);
@@ -146,12 +150,12 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
         endStay(follower);
     }
 
-    /** The follower comes anew; what is held for it is kept. */
+    /** Ends the session of a follower that is rejoining, but keeps the resources held for it. */
     protected final void endStay(F follower) {
         followers.remove(follower.id(), follower);
     }
 
-    /** Who sent that; null for a message of another stay, which is a leftover. */
+    /** Returns the follower that sent a message and marks it as alive; null if the message is from an old session. */
     protected final @Nullable F sender(PeerId from, Object bond) {
         F follower = followers.get(from);
         if (follower == null || !bond.equals(bondOf(follower))) {
@@ -161,12 +165,12 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
         return follower;
     }
 
-    /** A follower that acknowledges what it was not sent has lost its way. */
+    /** Drops a follower that acknowledges entries which it was never sent, and returns whether it did so. */
     protected final boolean dropImpossible(F follower, Zxid acked) {
         if (!acked.isAfter(follower.sent())) {
             return false;
         }
-        drop(follower, "follower " + follower.id() + " acknowledged " + acked + ", sent was " + follower.sent());
+        drop(follower, "follower " + follower.id() + " acknowledged " + acked + ", but was only sent up to " + follower.sent());
         return true;
     }
 
@@ -177,7 +181,9 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
         }
     }
 
-    /** The quorum that confirmed the round is one without the learner, for a learner is not counted. */
+    /**
+     * Promotes the learners that are due. Learners never count, so the quorum that confirmed the round excludes them.
+     */
     final void admit(long confirmedRound) {
         for (F follower : followers.values()) {
             if (follower.isDueForAdmission(confirmedRound)) {
@@ -187,7 +193,7 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
         }
     }
 
-    /** An admitted learner says so once its mark is durable; from then on it counts. */
+    /** A promoted learner reports its new status once that is durable. Only then does it count as a voter. */
     @Override
     public final void introduced(PeerId from) {
         F follower = followers.get(from);
@@ -204,9 +210,9 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
         }
     }
 
-    // ---- what a quorum says
+    // ---- quorums
 
-    /** The highest value that a quorum has reached, this peer with {@code own}; -1 when there are too few followers. */
+    /** The highest value that a quorum has reached, using {@code own} for this peer; -1 if there is no quorum. */
     public final long quorumHighest(ToLongFunction<? super F> value, long own) {
         return peer.electorate.quorum().highest(voter -> {
             if (voter.equals(peer.self())) {
@@ -217,7 +223,7 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
         });
     }
 
-    /** Null for one that is not here, or whose word does not count. */
+    /** Returns null if the peer is not a follower, or its vote does not count. */
     private @Nullable F voter(PeerId id) {
         F follower = followers.get(id);
         return follower != null && follower.isVoter() && peer.electorate.trusts(id) ? follower : null;
@@ -233,12 +239,12 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
         return follower != null && !position.isAfter(follower.acked());
     }
 
-    /** Whether this peer and the voters for which it holds are a quorum. */
+    /** Whether this peer and the voters that match the predicate form a quorum. */
     public final boolean isQuorum(Predicate<? super F> holds) {
         return quorumHighest(follower -> holds.test(follower) ? 1 : 0, 1) == 1;
     }
 
-    /** The latest tick such that a quorum, this peer included, has been heard at or after it. */
+    /** The latest tick at or after which this leader has heard from a quorum, counting itself. */
     @Override
     public final long quorumHeardAt() {
         return quorumHighest(Follower::heardAt, peer.now());
@@ -267,12 +273,12 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
         return !health.isDiskFull() && isQuorum(each -> !health.of(each.id()).diskFull());
     }
 
-    /** Whether they are a quorum with room, without this peer. */
+    /** Whether the followers with enough free disk space form a quorum without this peer. */
     private boolean othersHaveRoom() {
         return quorumHighest(each -> each.isServing() && !each.isDiskLow() ? 1 : 0, 0) == 1;
     }
 
-    // ---- what the replica asks
+    // ---- calls from the replica
 
     @Override
     public final Availability availability() {
@@ -298,15 +304,15 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
     @Override
     public final @Nullable String whyNotHandOver(@Nullable PeerId to) {
         if (!isServing()) {
-            return "this peer does not lead yet";
+            return "this peer is not an established leader yet";
         }
         if (handingOver.isUnderWay()) {
-            return "leadership is being handed over already";
+            return "a leader transfer is already in progress";
         }
         return Successors.whyNot(to, peer, followers);
     }
 
-    // ---- time
+    // ---- timeouts
 
     @Override
     public final void tick() {
@@ -321,7 +327,7 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
             }
         }
         ticked();
-        String reason = handingOver.isOverdue() ? "handed over, though no follower holds everything" : whyStepDown();
+        String reason = handingOver.isOverdue() ? "leader transfer timed out before any follower caught up" : whyStepDown();
         if (reason != null) {
             stepDown(reason);
             return;

@@ -1,11 +1,11 @@
 package io.fluxkeeper.core.consensus.lead;
 
 /**
- * A leader's waits, in ticks.
+ * A leader's intervals and timeouts, in ticks.
  *
- * @param pingTicks between two rounds of pings
- * @param syncTicks of silence after which a follower is dropped
- * @param diskStallTicks after which a leader whose oldest batch is still not durable gives up
- * @param handOverTicksMax that it waits for a successor that has everything
+ * @param pingTicks the interval between ping rounds
+ * @param syncTicks a follower that sends nothing for this long is dropped
+ * @param diskStallTicks the leader steps down if a journal batch is still not durable after this long
+ * @param handOverTicksMax how long a leader transfer waits for a successor to catch up
  */
 public record LeaderTiming(int pingTicks, int syncTicks, int diskStallTicks, int handOverTicksMax) {}

@@ -11,14 +11,18 @@ import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes those the members that the peers are configured with, once majorities of both sets are here and want it. From then on a
- * leader needs both majorities, until both know of it and have everything from before.
+ * Membership change by joint consensus, on the leader. When majorities of both the current and the desired voters are
+ * following and agree on the desired voters, the leader enters the joint configuration, in which every decision needs
+ * both majorities. It commits the new configuration once both majorities have persisted the joint configuration and all
+ * earlier log entries.
  */
 final class MembersChange {
     private final LinkedPeer peer;
     private final LeaderRole<?> leading;
     private int begunCount;
-    /** The set that is to be settled, and how far the log was when this leader first saw it; null for none. */
+    /**
+     * The configuration waiting to be committed, or null. {@code from} is the log's end when this leader first saw it.
+     */
     private @Nullable MemberSet awaited;
 
     private Zxid from = Zxid.ZERO;
@@ -39,7 +43,7 @@ final class MembersChange {
         } else if (peer.electorate.counts(peer.self())) {
             beginWhenWanted(members.settled().peers());
         } else {
-            leading.handOver(null); // the others go on without this peer
+            leading.handOver(null); // this leader is no longer a voter
         }
     }
 
@@ -56,8 +60,8 @@ final class MembersChange {
     }
 
     /**
-     * Whether each peer that is to get a vote has everything: one that has not would count, and could do nothing for a
-     * majority. Where peers are started with other members, one by one, some may come later.
+     * Whether every new voter has caught up. One that has not would raise the quorum size without helping to reach it.
+     * Not required without a member list, because peers are then restarted with the new flag one by one.
      */
     private boolean areReady(SortedSet<PeerId> wanted, SortedSet<PeerId> present) {
         return !peer.ensemble.isWritten()
@@ -82,7 +86,7 @@ final class MembersChange {
         }
     }
 
-    /** Whether that peer has written down the new set, in this leadership, and everything from before. */
+    /** Whether the voter has persisted the proposed configuration under this leader, and all earlier log entries. */
     private boolean holds(PeerId voter, MemberSet begun) {
         if (voter.equals(peer.self())) {
             return peer.isMemoryDurable() && !from.isAfter(peer.log().heldDurably());

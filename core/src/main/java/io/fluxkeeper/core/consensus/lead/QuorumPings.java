@@ -4,9 +4,9 @@ import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.LinkedPeer;
 
 /**
- * Rounds of pings. A round that a quorum has answered proves that nobody had led later when it began: a later leader needs
- * the promise of one who answered, and who has promised does not answer. On that rest read indexes and the admission of
- * learners.
+ * Confirms leadership with rounds of pings (heartbeats). If a quorum responds to a round, no newer leader existed when
+ * the round started: a newer leader would need a promise from one of the responders, and a peer that has made such a
+ * promise no longer responds. Read indexes and the promotion of learners rely on this.
  */
 public final class QuorumPings {
     private final LinkedPeer peer;
@@ -22,17 +22,17 @@ public final class QuorumPings {
         this.pingTicks = pingTicks;
     }
 
-    /** The one that began last. */
+    /** The most recently started round. */
     public long round() {
         return round;
     }
 
-    /** The first one that begins after now. */
+    /** The next round to start. */
     public long nextRound() {
         return round + 1;
     }
 
-    /** The index is what is committed now; a round that begins after now confirms it. */
+    /** Takes the current commit position as the read index. A round that starts later confirms it. */
     void request(long token) {
         if (leading.isServing()) {
             reads.ask(token, peer.log().committed());
@@ -41,7 +41,7 @@ public final class QuorumPings {
         }
     }
 
-    /** One round serves all that asked before it began. */
+    /** Starts one round for all read index requests of this input batch. */
     void endOfDrain() {
         if (reads.isWaiting()) {
             begin();
@@ -75,7 +75,7 @@ public final class QuorumPings {
         }
     }
 
-    /** Leadership ends: nobody can say what was committed. */
+    /** Fails all pending read index requests, because leadership has ended. */
     void loseAll() {
         reads.loseAll(peer::emit);
     }

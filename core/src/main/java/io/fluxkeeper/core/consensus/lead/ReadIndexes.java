@@ -8,36 +8,36 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Reads that wait at a leader until it is proven that it still led when they came. A round of
- * questions to its followers that begins after a read proves it, once a quorum has answered that round or a later one.
+ * Read index requests that wait until the leader has confirmed that it was still the leader when they arrived. A
+ * request is confirmed when a quorum responds to any ping round that started after the request.
  */
 public final class ReadIndexes {
-    /** Asked since the last round began. */
+    /** Requests that arrived after the last round started. */
     private final List<Read> waiting = new ArrayList<>();
-    /** Each proven by its round or a later one; in order. */
+    /** Requests waiting for a quorum to respond to their round or a later one, oldest first. */
     private final ArrayDeque<Asked> asked = new ArrayDeque<>();
 
     private record Read(long token, Zxid index) {}
 
     private record Asked(Read read, long round) {}
 
-    /** @param index what is committed now */
+    /** @param index the current commit position */
     public void ask(long token, Zxid index) {
         waiting.add(new Read(token, index));
     }
 
-    /** Whether a round is wanted. */
+    /** Whether any request needs a new round. */
     public boolean isWaiting() {
         return !waiting.isEmpty();
     }
 
-    /** It proves all that asked before it. */
+    /** Assigns all waiting requests to this round. */
     public void roundBegins(long round) {
         waiting.forEach(read -> asked.add(new Asked(read, round)));
         waiting.clear();
     }
 
-    /** A quorum has answered that round. */
+    /** Completes the requests up to this round, to which a quorum has responded. */
     public void proven(long round, Consumer<Effect> effects) {
         while (!asked.isEmpty() && asked.getFirst().round() <= round) {
             Read read = asked.removeFirst().read();
@@ -45,7 +45,7 @@ public final class ReadIndexes {
         }
     }
 
-    /** Leadership ends: nobody can say what was committed. */
+    /** Fails all pending requests, because leadership has ended. */
     public void loseAll(Consumer<Effect> effects) {
         asked.forEach(
                 each -> effects.accept(new Effect.ReadIndexLost(each.read().token())));

@@ -4,8 +4,8 @@ import io.fluxkeeper.core.Zxid;
 import java.util.ArrayDeque;
 
 /**
- * What was sent to one follower and is not known to have arrived. Counted here, because the history may have forgotten
- * it by now.
+ * The entries in flight to one follower, for flow control. Their sizes are recorded here, because the log may be
+ * trimmed before they are acknowledged.
  */
 public final class SendWindow {
     private final ArrayDeque<Sent> inFlight = new ArrayDeque<>();
@@ -18,7 +18,7 @@ public final class SendWindow {
         bytes += size;
     }
 
-    /** Everything up to there has arrived. */
+    /** Records that the follower has received all entries up to {@code zxid}. */
     public void arrived(Zxid zxid) {
         while (!inFlight.isEmpty() && !inFlight.getFirst().zxid().isAfter(zxid)) {
             bytes -= inFlight.removeFirst().bytes();

@@ -4,16 +4,16 @@ import io.fluxkeeper.core.Zxid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects that a leader persists much more slowly than its followers. It times one entry after another, on the leader's disk and at
- * a quorum of followers. Both times are in the leader's ticks, and the followers' includes the network, so neither load on the leader
- * nor slow disks everywhere look like a slow leader.
+ * Detects that a leader persists much more slowly than its followers. It samples one entry at a time, measuring how
+ * long the leader's disk and a quorum of followers take to persist it. Both times are in the leader's ticks, and the
+ * followers' time includes the network, so neither a busy leader nor slow disks everywhere trigger it.
  */
 final class SlowDiskDetector {
 
     /** A sample is slow if the leader took this many times as long as the followers. */
     private static final int SLOWDOWN_MIN = 4;
 
-    /** It must also have taken this fraction of the disk timeout: 250 ms by default. */
+    /** A slow sample must also take at least the disk timeout divided by this: 250 ms by default. */
     private static final int TIMEOUT_DIVISOR = 12;
 
     /** Consecutive slow samples must add up to this many disk timeouts: 6 s by default. */
@@ -36,7 +36,7 @@ final class SlowDiskDetector {
      * @param acked the zxid that a quorum has acknowledged without the leader; negative if there is no such quorum
      */
     void tick(Zxid last, Zxid durable, long acked) {
-        // An older entry would hide the time that the followers have already spent on it.
+        // Sample only new entries: an older one would hide the time that the followers have already spent on it.
         if (sample == null && lastAtPreviousTick != null && last.isAfter(lastAtPreviousTick)) {
             sample = last;
             leaderTicks = 1;

@@ -6,14 +6,18 @@ import io.fluxkeeper.core.consensus.LinkedPeer;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Says who could take over from a leader without keeping writes waiting for long. */
+/** Checks whether a follower could be the target of a leader transfer without blocking writes for long. */
 final class Successors {
-    /** Transactions that a follower may still lack: a moment's worth at full load. */
+    /** The maximum lag of a successor, in transactions. At full load, this is only a moment's worth. */
     static final int BEHIND_MAX = 10_000;
 
     private Successors() {}
 
-    /** @param to null for any @return null if that one could, or any */
+    /**
+     * Explains why the transfer is not possible; null if it is.
+     *
+     * @param to the successor; null for any
+     */
     static @Nullable String whyNot(@Nullable PeerId to, LinkedPeer leader, Map<PeerId, ? extends Follower> followers) {
         if (to != null) {
             return whyNotNamed(to, leader, followers.get(to));
@@ -40,10 +44,10 @@ final class Successors {
             return "peer " + to + " has no vote, so it cannot lead";
         }
         if (follower == null) {
-            return "peer " + to + " is not linked with the leader, or does not follow it";
+            return "peer " + to + " is not connected to the leader, or is not following it";
         }
         if (!follower.isVoter() || !follower.isServing()) {
-            return "peer " + to + " is still copying what it lacks";
+            return "peer " + to + " is still catching up";
         }
         if (follower.isDiskLow()) {
             return "the disk of peer " + to + " is almost full";

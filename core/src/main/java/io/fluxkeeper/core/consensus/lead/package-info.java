@@ -1,6 +1,6 @@
 /**
- * What a leader does whatever the algorithm: it keeps its followers, counts what a quorum of them says, proves that it still
- * leads, and hands over. {@link io.fluxkeeper.core.consensus.lead.LeaderRole} is where to start.
+ * Leader logic shared by Zab and Multi-Paxos: follower tracking, quorum counting, read indexes, membership change
+ * (joint consensus) and leader transfer. Start at {@link io.fluxkeeper.core.consensus.lead.LeaderRole}.
  */
 @NullMarked
 package io.fluxkeeper.core.consensus.lead;

@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The acceptor of every slot: one promise for all of them, and for each slot the rules of {@link SlotAcceptor}. There in
- * every role. What it answers is in the journal before it is said: its messages leave by the rule.
+ * The Paxos acceptor, active in every role. One promise covers all slots, and each slot follows the rules of
+ * {@link SlotAcceptor}. Its responses are sent only after the journal records behind them are durable.
  */
 final class Acceptor {
     private final PaxosPeer peer;
@@ -19,10 +19,10 @@ final class Acceptor {
     }
 
     /**
-     * Phase 1b. A learner has forgotten what it promised and says nothing. Who hears a leader says nothing either: else
-     * a peer that is cut off from the leader alone would depose it again and again.
+     * Phase 1b. A learner does not respond, because it has forgotten its promises. Nor does a peer that has a live
+     * leader; otherwise a peer that is cut off only from the leader would depose it again and again.
      *
-     * @return whether the ballot is promised, to a peer that may lead now
+     * @return whether this peer has promised the ballot
      */
     boolean promise(PeerId from, PaxosMessage.Prepare prepare, boolean hearsLeader) {
         Ballot ballot = prepare.ballot();
@@ -42,7 +42,7 @@ final class Acceptor {
         return true;
     }
 
-    /** Tells what was accepted, one page. */
+    /** Sends a promise with one page of the accepted values. */
     void report(PeerId to, PaxosMessage.Prepare prepare) {
         List<DurableRecord.Accepted> page = new ArrayList<>();
         long bytes = 0;
@@ -61,7 +61,7 @@ final class Acceptor {
     /**
      * Phase 2b.
      *
-     * @return false when a higher ballot was promised; then nothing is accepted
+     * @return false, without accepting the value, if a higher ballot was promised
      */
     boolean accept(Ballot ballot, Zxid slot, byte[] value) {
         SlotAcceptor<byte[]> accepted = peer.log.slot(slot).accept(ballot, value);
@@ -72,12 +72,14 @@ final class Acceptor {
         return true;
     }
 
-    /** The slot after the last one of the run. */
+    /** The next slot to accept under the current ballot. */
     Zxid nextOfRun() {
         return AcceptedTail.next(peer.log.runEnd());
     }
 
-    /** Says so, when a ballot is below what is promised; its proposer gives up or goes beyond. */
+    /**
+     * Sends a Nack and returns true if the ballot is below the promised one. Its proposer must give up or go higher.
+     */
     boolean refuseLower(PeerId from, Ballot ballot) {
         if (!peer.log.promised().isAbove(ballot)) {
             return false;

@@ -3,11 +3,11 @@ package io.fluxkeeper.core.consensus.paxos;
 import io.fluxkeeper.core.PeerId;
 
 /**
- * The number of a proposal: a round and, to tell apart those who choose the same round, the proposer. A proposer uses a
- * ballot only once, also over restarts: its own promise of it is durable before anybody hears of it, and the next one
- * goes beyond every promise.
+ * A Paxos proposal number: a round, with the proposer's id as a tie-breaker. A proposer never reuses a ballot, even
+ * across restarts: it makes its own promise durable before it sends the ballot, and always picks a ballot above its
+ * promise.
  *
- * @param number {@code round << 8 | proposer}; 0 is below all ballots. The epoch that status and requests name
+ * @param number {@code round << 8 | proposer}; 0 is below all ballots. Status and requests report it as the epoch
  */
 public record Ballot(long number) implements Comparable<Ballot> {
     static final Ballot NONE = new Ballot(0);
@@ -16,7 +16,7 @@ public record Ballot(long number) implements Comparable<Ballot> {
 
     public Ballot {
         if (number < 0) {
-            throw new IllegalArgumentException("a ballot is not negative: " + number);
+            throw new IllegalArgumentException("a ballot must not be negative: " + number);
         }
     }
 

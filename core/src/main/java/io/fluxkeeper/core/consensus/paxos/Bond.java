@@ -1,10 +1,10 @@
 package io.fluxkeeper.core.consensus.paxos;
 
 /**
- * What a message between a leader and its follower belongs to; one of another bond is a leftover and dropped.
+ * Identifies one follower's session with one leader. A message that carries any other session is stale.
  *
- * @param ballot of the leadership
- * @param stay the follower's count of the times it joined a leader
+ * @param ballot the leader's ballot
+ * @param stay counts how often the follower has joined a leader
  */
 public record Bond(Ballot ballot, long stay) {
     @Override

@@ -7,9 +7,12 @@ import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.Lineage;
 import io.fluxkeeper.core.consensus.Role;
 
-/** Follows a leader whose ballot it has promised; also a learner, whose word does not count yet. */
+/**
+ * The role of a Multi-Paxos follower, which has promised its leader's ballot. Learners and observers use it too, but do
+ * not count in quorums.
+ */
 final class Following implements PaxosRole {
-    /** States no newer than this peer's own that it is offered in a row before it takes them for all there is. */
+    /** After this many consecutive offers of a snapshot no newer than its own log, the follower assumes divergence. */
     private static final int OLDER_STATES_MAX = 5;
 
     private final PaxosPeer peer;
@@ -20,16 +23,16 @@ final class Following implements PaxosRole {
 
     private Bond bond;
     private Phase phase = Phase.JOINED;
-    /** Why it rests; empty while it does not. */
+    /** The reason for the RESTING phase; otherwise empty. */
     private String restReason = "";
 
     private long restUntil;
 
     private long heardAt;
     private long progressAt;
-    /** What the leader was last told. */
+    /** The last slot acknowledged to the leader. */
     private Zxid acknowledged = Zxid.ZERO;
-    /** Where this stay began. */
+    /** The last decided slot when this session started. */
     private Zxid joinedAt = Zxid.ZERO;
 
     private int accepted;
@@ -37,13 +40,13 @@ final class Following implements PaxosRole {
     private enum Phase {
         /** JOIN sent. */
         JOINED,
-        /** The leader offered its state. */
+        /** Downloading the leader's snapshot. */
         FETCHING,
-        /** It is in the journal; JOIN again once it is the state in use. */
+        /** The snapshot is recorded in the journal. JOIN is sent again once it is installed. */
         INSTALLING,
-        /** Told that everything it lacked is here. */
+        /** The leader has confirmed that this follower has caught up. */
         SERVING,
-        /** It cannot go on now, nor could it in a moment; it will begin anew, or stands aside until the leader is another. */
+        /** Backing off after a failure until a retry or, if the logs have diverged, until the leader changes. */
         RESTING
     }
 
@@ -76,7 +79,7 @@ final class Following implements PaxosRole {
         return phase == Phase.SERVING;
     }
 
-    /** It stops following when it hears no more. */
+    /** Always true, because the follower leaves this role when the leader times out. */
     @Override
     public boolean hearsLeader() {
         return true;
@@ -111,7 +114,7 @@ final class Following implements PaxosRole {
         learner.drop();
     }
 
-    /** Whether a message belongs to this stay with this leader, and the stay goes on; anything else is a leftover. */
+    /** Whether the message belongs to the current session with this leader, and the follower is not backing off. */
     private boolean isOurs(PeerId from, Bond theirs) {
         if (!from.equals(leader) || !theirs.equals(bond)) {
             return false;
@@ -128,7 +131,7 @@ final class Following implements PaxosRole {
         return refusal != null;
     }
 
-    /** For what would fail again at once. Until it gives up it answers heartbeats, so that nobody takes it for dead. */
+    /** Backs off when an immediate retry would fail too. The follower still responds to heartbeats meanwhile. */
     private void rest(String reason) {
         restUntil(peer.now() + peer.timing.restTicks(), reason);
     }
@@ -140,7 +143,9 @@ final class Following implements PaxosRole {
         phase = Phase.RESTING;
     }
 
-    /** For as long as this leader leads: it lacks what was committed here, and nobody but an operator may give that up. */
+    /**
+     * Stops following until the leader changes. It lacks entries committed here, which only an operator may discard.
+     */
     private void standAside(Zxid leaderAt) {
         restUntil(Long.MAX_VALUE, peer.standsAside(leader, leaderAt));
     }
@@ -177,7 +182,7 @@ final class Following implements PaxosRole {
         }
         for (byte[] payload : accept.payloads()) {
             if (!acceptor.accept(ballot, acceptor.nextOfRun(), payload)) {
-                peer.look("a higher ballot than " + ballot + " of leader " + leader + " is promised");
+                peer.look("this peer has promised a ballot higher than " + ballot + " of leader " + leader);
                 return;
             }
             accepted++;
@@ -199,7 +204,7 @@ final class Following implements PaxosRole {
         }
     }
 
-    // ---- a follower that lacks too much
+    // ---- snapshot transfer
 
     @Override
     public void onSnap(PeerId from, PaxosMessage.Snap snap) {
@@ -217,11 +222,11 @@ final class Following implements PaxosRole {
         } else if (++peer.olderStates > OLDER_STATES_MAX) {
             standAside(snap.zxid());
         } else {
-            rest("the state that leader " + leader + " offers, at " + snap.zxid() + ", is no newer than the one here");
+            rest("the snapshot that leader " + leader + " offers, at " + snap.zxid() + ", is no newer than this peer's state");
         }
     }
 
-    /** Whether the state was for this stay; if not, its file is to be thrown away. */
+    /** Returns whether this session accepts the snapshot. If not, the caller discards its file. */
     boolean onStateFetched(Input.StateFetched fetched) {
         if (!learner.awaits(fetched.transfer())) {
             return false;
@@ -242,7 +247,7 @@ final class Following implements PaxosRole {
 
     void onStateFetchFailed(Input.StateFetchFailed failed) {
         if (learner.awaits(failed.transfer())) {
-            rest("the state could not be fetched: " + failed.reason());
+            rest("snapshot download failed: " + failed.reason());
         }
     }
 
@@ -253,12 +258,12 @@ final class Following implements PaxosRole {
         }
     }
 
-    // ---- what else happens
+    // ---- other events
 
     @Override
     public void onProbe(PeerId from, PaxosMessage.Probe probe) {
         if (from.equals(leader)) {
-            peer.look("leader " + leader + " leads no more");
+            peer.look("leader " + leader + " has stepped down");
             return;
         }
         peer.send(from, new PaxosMessage.ProbeAnswer(probe.probe(), false, peer.log.promised()));
@@ -281,7 +286,7 @@ final class Following implements PaxosRole {
     @Override
     public void tick() {
         if (peer.now() - heardAt > peer.timing.syncTicks()) {
-            peer.look("no word from leader " + leader);
+            peer.look("heartbeat timeout: no message from leader " + leader);
         } else if (phase == Phase.RESTING) {
             if (peer.now() >= restUntil) {
                 giveUp(restReason);

@@ -9,8 +9,8 @@ import io.fluxkeeper.core.consensus.lead.LeaderRole;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Phase 2: proposes for slot after slot, without phase 1, until a higher ballot shows up or a quorum is silent. It serves
- * once everything it found has been decided anew.
+ * The role of a Multi-Paxos leader. It runs phase 2 for slot after slot, without repeating phase 1, until it sees a
+ * higher ballot or loses its quorum. It serves once all values found in phase 1 have been decided again.
  */
 final class Leading extends LeaderRole<PaxosFollower> implements PaxosRole {
     private final PaxosPeer peer;
@@ -18,7 +18,7 @@ final class Leading extends LeaderRole<PaxosFollower> implements PaxosRole {
     private final Ballot ballot;
     private final Replication replication;
     private final long since;
-    /** The last slot that phase 1 found a value for. */
+    /** The last slot for which phase 1 found a value. */
     private final Zxid foundLast;
 
     private boolean serving;
@@ -43,7 +43,7 @@ final class Leading extends LeaderRole<PaxosFollower> implements PaxosRole {
         return serving;
     }
 
-    /** It leads only while it hears a quorum. */
+    /** Always true, because a leader steps down when it loses its quorum. */
     @Override
     public boolean hearsLeader() {
         return true;
@@ -60,13 +60,13 @@ final class Leading extends LeaderRole<PaxosFollower> implements PaxosRole {
     @Override
     public Zxid propose(byte[] payload) {
         Zxid slot = AcceptedTail.next(peer.log.runEnd());
-        Invariant.check(acceptor.accept(ballot, slot, payload), "%s does not accept its own ballot", peer.self());
+        Invariant.check(acceptor.accept(ballot, slot, payload), "%s rejected its own ballot", peer.self());
         return slot;
     }
 
     /**
-     * A slot is chosen when a quorum has accepted its value of this one ballot. This peer counts by its own disk alone,
-     * and only then.
+     * Decides the slots that a quorum has accepted under this ballot. The leader counts only for values that are
+     * durable on its own disk.
      */
     private void advance() {
         long held = quorumHighest(
@@ -85,7 +85,7 @@ final class Leading extends LeaderRole<PaxosFollower> implements PaxosRole {
         advance();
     }
 
-    // ---- messages of followers
+    // ---- messages from followers
 
     @Override
     public void onJoin(PeerId from, PaxosMessage.Join join) {
@@ -102,7 +102,7 @@ final class Leading extends LeaderRole<PaxosFollower> implements PaxosRole {
             endStay(before);
         }
         if (isOfAnotherHistory(join)) {
-            // It compares the state that it is given with its own, and knows what to do.
+            // The logs have diverged. Send a snapshot; the follower checks it against its own state.
             PaxosFollower stranger = new PaxosFollower(from, join, Zxid.ZERO, peer.log.runEnd(), peer.now());
             add(stranger);
             replication.giveState(stranger);
@@ -155,7 +155,7 @@ final class Leading extends LeaderRole<PaxosFollower> implements PaxosRole {
         peer.send(other, heartbeat(pings().round()));
     }
 
-    // ---- what followers are told
+    // ---- messages to followers
 
     @Override
     protected Bond bondOf(PaxosFollower follower) {
@@ -171,7 +171,7 @@ final class Leading extends LeaderRole<PaxosFollower> implements PaxosRole {
         return new PaxosMessage.Heartbeat(ballot, round);
     }
 
-    /** To everybody: it is how a peer without a leader hears of this one. */
+    /** Heartbeats go to all connected peers, because that is how a peer without a leader discovers this one. */
     @Override
     protected void sendPings(long round) {
         peer.sendToAll(heartbeat(round));
@@ -207,7 +207,7 @@ final class Leading extends LeaderRole<PaxosFollower> implements PaxosRole {
         peer.giving.release(follower.id());
     }
 
-    // ---- the end
+    // ---- stepping down
 
     @Override
     protected @Nullable String whyStepDown() {
@@ -216,7 +216,7 @@ final class Leading extends LeaderRole<PaxosFollower> implements PaxosRole {
                 : null;
     }
 
-    /** After a hand-over others are given the time to lead. */
+    /** After a leader transfer, waits long enough for another peer to win the election. */
     @Override
     protected void stepDown(String reason) {
         peer.lookAfter(isHandingOver() ? peer.later() : peer.soon(), reason);

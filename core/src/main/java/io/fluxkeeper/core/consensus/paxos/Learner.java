@@ -11,12 +11,12 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Learns what is decided: by a leader's word about what this peer accepted of it, by decided entries of another peer, by a
- * whole state. There in every role. What cannot be taken is answered with the reason in words; null means it was.
+ * The Paxos learner, active in every role. It learns decided values from the leader's Decided messages, from another
+ * peer's entries, or from a snapshot. Methods that return a string return an error message, or null on success.
  */
 final class Learner {
     private final PaxosPeer peer;
-    /** The state being fetched; null when none is. */
+    /** The snapshot being downloaded; null if there is none. */
     private PaxosMessage.@Nullable Snap fetching;
 
     private @Nullable PeerId giver;
@@ -25,7 +25,7 @@ final class Learner {
         this.peer = peer;
     }
 
-    /** The leader, whose values were accepted here without a gap, says that they are chosen up to there. */
+    /** Handles the leader's notice that the values accepted from it are chosen up to {@code last}. */
     @Nullable String decided(Ballot ballot, Zxid last, long chain) {
         if (last.isAfter(peer.log.runEnd())) {
             return "gap: decided up to " + last + ", but accepted up to " + peer.log.runEnd();
@@ -33,24 +33,24 @@ final class Learner {
         peer.log.decide(last, ballot);
         OptionalLong ours = peer.log.history().chainAt(last);
         if (ours.isPresent() && ours.getAsLong() != chain && !peer.founding.isVoter()) {
-            // A loss was accepted, and this peer joined before the leader had decided enough to see it. Next time it
-            // does.
-            return "this peer has another history than the leader up to " + last;
+            // After an unsafe recovery, this peer joined before the leader had decided enough to detect the divergence.
+            // The leader will detect it on the next join.
+            return "this peer's log differs from the leader's at or before " + last;
         }
         Invariant.check(
                 ours.isEmpty() || ours.getAsLong() == chain,
-                "another value than the leader's is decided up to %s",
+                "the decided log differs from the leader's at or before %s",
                 last);
         return null;
     }
 
-    /** Gives a candidate that was promised a ballot what it lacks: entries, or a state when they are forgotten. */
+    /** Sends a candidate the decided entries that it lacks, or a snapshot if those entries have been trimmed. */
     void give(PeerId to, PaxosMessage.Fetch fetch) {
         if (peer.log.history().chainAt(fetch.after()).isPresent()) {
             List<Entry> entries = peer.log.history().after(fetch.after(), peer.limits.messageBytesMax());
             if (entries.isEmpty() || entries.get(entries.size() - 1).zxid().equals(peer.log.decided())) {
                 peer.giving.release(to);
-            } // else the rest may be kept for nobody else
+            } // otherwise keep retaining the remaining entries for the candidate
             peer.send(to, new PaxosMessage.Learn(fetch.ballot(), entries));
         } else {
             peer.giving.release(to);
@@ -72,7 +72,7 @@ final class Learner {
         return null;
     }
 
-    // ---- a whole state
+    // ---- snapshot transfer
 
     void fetch(PeerId from, PaxosMessage.Snap snap) {
         drop();
@@ -89,7 +89,7 @@ final class Learner {
         return fetching != null && fetching.transfer() == transfer;
     }
 
-    /** The state is here: it becomes this peer's own. */
+    /** Installs the downloaded snapshot, if it is the one announced. */
     @Nullable String fetched(Input.StateFetched fetched) {
         PaxosMessage.Snap snap = fetching;
         PeerId from = giver;
@@ -98,7 +98,7 @@ final class Learner {
                 || !fetched.zxid().equals(snap.zxid())
                 || fetched.chain() != snap.chain()
                 || fetched.digest() != snap.digest()) {
-            return "the state fetched, at " + fetched.zxid() + ", is not the one announced";
+            return "the downloaded snapshot, at " + fetched.zxid() + ", is not the one announced";
         }
         fetching = null;
         peer.log.install(fetched);
@@ -106,7 +106,7 @@ final class Learner {
         return null;
     }
 
-    /** Interrupted: what is still being fetched will be thrown away when it comes. */
+    /** Abandons the download. The snapshot is discarded when it arrives. */
     void drop() {
         fetching = null;
     }

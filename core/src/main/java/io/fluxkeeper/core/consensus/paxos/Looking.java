@@ -6,17 +6,18 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows no leader. Waits for one, by chance a little longer or shorter, and then asks whether it could be one itself:
- * only if a quorum hears no leader either, it proposes (pre-vote). Nothing here is durable, and safety needs nothing of it.
+ * The first step of Multi-Paxos leader election. A peer without a leader waits for a randomized timeout, then runs a
+ * pre-vote, and becomes a {@link Proposer} only if a quorum has no leader either. None of this state is durable, and
+ * safety does not depend on it.
  */
 final class Looking implements PaxosRole {
     private final PaxosPeer peer;
     private final TreeSet<PeerId> granted = new TreeSet<>();
-    /** The tick at which this peer asks. */
+    /** The tick at which this peer starts its next pre-vote. */
     private long askAt;
-    /** The candidate that was promised a ballot; null for none. */
+    /** The candidate whose ballot this peer has promised; null if there is none. */
     private @Nullable PeerId awaited;
-    /** 0 while nothing was asked. */
+    /** The id of the current pre-vote; 0 before the first. */
     private long probe;
 
     Looking(PaxosPeer peer, long patience) {
@@ -56,7 +57,7 @@ final class Looking implements PaxosRole {
         }
     }
 
-    /** That candidate is given time to lead; a learner gives it for ever. */
+    /** Postpones this peer's pre-vote, to give the candidate time to become the leader. */
     void await(PeerId candidate) {
         awaited = candidate;
         askAt = peer.now() + peer.timing.initTicks() + peer.soon();
@@ -90,7 +91,7 @@ final class Looking implements PaxosRole {
         }
     }
 
-    /** Not to one that lacks what is decided here: it could win, but would have to fetch that first. */
+    /** Denies a peer that lacks entries decided here. It could win, but would have to fetch them first. */
     private boolean grants(PaxosMessage.Probe theirs) {
         return peer.mayElect() && !peer.log.decided().isAfter(theirs.last());
     }

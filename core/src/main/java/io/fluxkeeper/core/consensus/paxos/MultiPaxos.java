@@ -15,23 +15,23 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
-/** One peer of a Multi-Paxos ensemble. Its acceptor and its learner are the same in every role. */
+/** One peer of a Multi-Paxos ensemble. Its acceptor and learner are shared by all roles. */
 public final class MultiPaxos extends RolePeer<PaxosRole> {
-    /** A slow peer waits this many {@code electionTicks} longer before it stands, so that another peer wins. */
+    /** A slow peer delays its candidacy by this many {@code electionTicks}, so that another peer wins. */
     private static final int SLOW_PEER_DELAY = 4;
 
     private final PaxosPeer peer;
     private final Acceptor acceptor;
     private final Learner learner;
 
-    /** Of leaders that have not said yet whose majority they count. */
+    /** Heartbeats held back until their sender's configuration arrives. */
     private final Map<PeerId, PaxosMessage.Heartbeat> early = new TreeMap<>();
 
     /**
-     * @param recovered what this peer's disk says
-     * @param founders the peers that must agree to found the ensemble, a quorum at least
-     * @param freshEnsembleId a random positive number: the ensemble's id if this peer is the one to found it
-     * @param random decides how long this peer waits before it asks to lead; peers with equal ones would duel for ever
+     * @param recovered the state recovered from this peer's disk
+     * @param founders the peers that must agree to bootstrap the ensemble; at least a quorum
+     * @param freshEnsembleId a random positive id for the ensemble, used if this peer is the one to propose it
+     * @param random randomizes election timeouts; peers with identical sequences would duel forever
      */
     public MultiPaxos(
             Ensemble ensemble,
@@ -77,18 +77,18 @@ public final class MultiPaxos extends RolePeer<PaxosRole> {
         } else if (message instanceof Introduction introduction) {
             introduced(from, introduction);
         } else {
-            Invariant.check(false, "not a message of Multi-Paxos: %s", message);
+            Invariant.check(false, "not a Multi-Paxos message: %s", message);
         }
     }
 
-    /** 1b. Whoever was promised something new is given time to lead, and whatever this peer was it is no more. */
+    /** Phase 1b. After a new promise, this peer leaves its role and gives the candidate time to become the leader. */
     private void prepare(PeerId from, PaxosMessage.Prepare prepare) {
         boolean isNew = prepare.ballot().isAbove(peer.log.promised());
         if (!acceptor.promise(from, prepare, current().hearsLeader())) {
             return;
         }
         if (isNew) {
-            peer.giving.release(from); // for a ballot that it has given up
+            peer.giving.release(from); // any transfer was for the candidate's previous ballot
             peer.look("peer " + from + " proposes with ballot " + prepare.ballot());
             if (current() instanceof Looking looking) {
                 looking.await(from);
@@ -97,7 +97,7 @@ public final class MultiPaxos extends RolePeer<PaxosRole> {
         acceptor.report(from, prepare);
     }
 
-    /** A leader, that a quorum has promised: this peer follows it unless it has promised a higher ballot. */
+    /** Follows the sender, which a quorum has elected, unless this peer has promised a higher ballot. */
     private void heartbeat(PeerId from, PaxosMessage.Heartbeat heartbeat) {
         Boolean mayLead = peer.mayLead(from);
         if (mayLead == null) {
@@ -120,7 +120,7 @@ public final class MultiPaxos extends RolePeer<PaxosRole> {
             if (ballot.isAbove(peer.log.promised())) {
                 peer.log.promise(ballot);
             }
-            peer.giving.releaseAll(); // there is no candidate any more, and the leader had what it lacked
+            peer.giving.releaseAll(); // the election is over, so no candidate needs a snapshot
             peer.follow(from, ballot);
         }
         current().onHeartbeat(from, heartbeat);

@@ -15,7 +15,7 @@ import io.fluxkeeper.core.consensus.PeerMessageCodec;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The byte form of {@link PaxosMessage}: tag, then the record's fields in their order. Tags 128 to 191. */
+/** Serializes {@link PaxosMessage}s as a tag followed by the record's fields in order. Owns tags 128 to 191. */
 public final class PaxosCodec implements PeerMessageCodec {
     private static final int INTRODUCTION = 128;
     private static final int PROBE = 129;
@@ -91,7 +91,7 @@ public final class PaxosCodec implements PeerMessageCodec {
             case DECIDED -> new PaxosMessage.Decided(readBond(in), readZxid(in), in.readLong(), in.readBoolean());
             case ADMIT -> new PaxosMessage.Admit(readBond(in));
             case TAKE_OVER -> new PaxosMessage.TakeOver(readBond(in));
-            default -> throw new MalformedBytesException("no message of Multi-Paxos has tag " + tag);
+            default -> throw new MalformedBytesException("unknown Multi-Paxos message tag " + tag);
         };
     }
 

@@ -6,7 +6,10 @@ import java.util.ArrayDeque;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Which batches, and so which slots and which fetched states, are on disk; and for how long the oldest has not been. */
+/**
+ * Tracks which journal batches are durable, and thus which slots and snapshots, and the age of the oldest pending
+ * batch.
+ */
 final class PaxosDurability {
     private record Written(long batch, Zxid slot) {}
 
@@ -14,13 +17,13 @@ final class PaxosDurability {
 
     private record Mark(long batch, long tick) {}
 
-    /** Batches not known durable, oldest first. */
+    /** The batches that are not durable yet, oldest first. */
     private final ArrayDeque<Mark> marks = new ArrayDeque<>();
-    /** Records of slots in them, oldest first. */
+    /** The slot records in those batches, oldest first. */
     private final ArrayDeque<Written> written = new ArrayDeque<>();
-    /** For each slot that has such a record, the batch of its last one. */
+    /** For each slot with a pending record, the batch of its latest record. */
     private final TreeMap<Zxid, Long> waiting = new TreeMap<>();
-    /** Fetched states whose record is not durable yet, oldest first. */
+    /** Snapshots whose StateInstalled record is not durable yet, oldest first. */
     private final ArrayDeque<Install> installs = new ArrayDeque<>();
 
     private long tick;
@@ -31,7 +34,7 @@ final class PaxosDurability {
         tick = stepTick;
     }
 
-    /** Something goes into that batch. */
+    /** Records a write to this batch. */
     void written(long batch) {
         lastWritten = batch;
         if (marks.isEmpty() || marks.getLast().batch() != batch) {
@@ -39,24 +42,24 @@ final class PaxosDurability {
         }
     }
 
-    /** What that slot holds goes into that batch. */
+    /** Records that the slot's value was written to this batch. */
     void written(Zxid slot, long batch) {
         written.addLast(new Written(batch, slot));
         waiting.put(slot, batch);
     }
 
-    /** That state takes the place of everything with that batch. */
+    /** Records that this batch installs the snapshot. */
     void installs(long batch, Input.StateFetched state) {
         installs.addLast(new Install(batch, state));
     }
 
-    /** Slots written so far are not waited for any more. */
+    /** Stops tracking the slots written so far. */
     void forgetSlots() {
         written.clear();
         waiting.clear();
     }
 
-    /** That batch and all before it are durable. */
+    /** Records that this batch and all earlier ones are durable. */
     void persisted(long batch) {
         durableBatch = Math.max(durableBatch, batch);
         while (!marks.isEmpty() && marks.getFirst().batch() <= batch) {
@@ -72,12 +75,12 @@ final class PaxosDurability {
         return batch <= durableBatch;
     }
 
-    /** The batch that was written to last; -1 before the first. */
+    /** The most recently written batch; -1 before the first. */
     long lastWritten() {
         return lastWritten;
     }
 
-    /** Null when all are. */
+    /** Returns null if all slots are durable. */
     @Nullable Zxid firstSlotNotDurable() {
         return waiting.isEmpty() ? null : waiting.firstKey();
     }
@@ -90,7 +93,7 @@ final class PaxosDurability {
         return !installs.isEmpty();
     }
 
-    /** The oldest state that has become durable, once; null when there is none. */
+    /** Removes and returns the oldest snapshot whose record has become durable; null if there is none. */
     Input.@Nullable StateFetched nextInstall() {
         return !installs.isEmpty() && isDurable(installs.getFirst().batch())
                 ? installs.removeFirst().state()

@@ -5,21 +5,21 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.lead.Follower;
 
 /**
- * A follower, and how far it has come. What it has acknowledged is decided there or accepted of this ballot, slot for slot,
- * durably.
+ * The leader's view of a Multi-Paxos follower. Every slot that the follower has acknowledged is durable there, either
+ * as decided or as accepted under this leader's ballot.
  */
 final class PaxosFollower extends Follower {
     final Bond bond;
-    /** What there was when it came: it serves once it has that. */
+    /** The end of the leader's log when the follower joined. The follower serves once it has reached this slot. */
     final Zxid target;
-    /** The last decision told to it. */
+    /** The last decided slot sent to the follower. */
     Zxid decidedSent = Zxid.ZERO;
 
     boolean serves;
-    /** Whether it waits for a state; its next word is another Join. */
+    /** Whether the follower is waiting for a snapshot. It sends a new Join after installing it. */
     boolean lacksState;
 
-    /** @param held what it has decided, unless that is of another history */
+    /** @param held the follower's last decided slot; zero if its log has diverged */
     PaxosFollower(PeerId id, PaxosMessage.Join join, Zxid held, Zxid target, long now) {
         super(id, join.voter(), held, now);
         this.target = target;

@@ -3,18 +3,16 @@ package io.fluxkeeper.core.consensus.paxos;
 import io.fluxkeeper.core.Require;
 
 /**
- * Multi-Paxos's bounds, each with what happens there.
+ * Multi-Paxos's size limits.
  *
- * @param windowBytes sent to one follower and not accepted there; beyond, its values wait at the leader
- * @param messageBytesMax of values in one message, so that it fits a frame; a larger value goes alone
- * @param diffBytesMax that a follower may lack and still be sent value by value; beyond, it fetches the state,
- *     unless it has just done so
- * @param historyEntriesKept decided entries that stay in memory for peers that lack them after they are in the state
- *     store
- * @param historyBytesKept bytes of them at most
- * @param historyBytesPinnedMax bytes that history may grow to behind a state transfer; beyond, the transfer is given up
- * @param inFlightEntriesMax slots proposed and not yet delivered here; beyond, proposals are refused (FULL)
- * @param inFlightBytesMax bytes of them
+ * @param windowBytes the unacknowledged bytes in flight to one follower; further values wait at the leader
+ * @param messageBytesMax the bytes of values per message, so that it fits in a frame; a larger value is sent alone
+ * @param diffBytesMax a follower that lags by more gets a snapshot, unless it has just installed one
+ * @param historyEntriesKept the number of checkpointed entries that stay in memory for lagging peers
+ * @param historyBytesKept the maximum size of those entries
+ * @param historyBytesPinnedMax the log size at which a snapshot transfer is aborted
+ * @param inFlightEntriesMax the number of undelivered slots at which proposals are rejected (FULL)
+ * @param inFlightBytesMax the same limit in bytes
  */
 public record PaxosLimits(
         int windowBytes,
@@ -32,11 +30,11 @@ public record PaxosLimits(
         Require.that(windowBytes >= 1, "windowBytes (%d) must be at least 1", windowBytes);
         Require.that(messageBytesMax >= 1, "messageBytesMax (%d) must be at least 1", messageBytesMax);
         Require.that(diffBytesMax >= 1, "diffBytesMax (%d) must be at least 1", diffBytesMax);
-        Require.that(historyEntriesKept >= 0, "historyEntriesKept (%d) is negative", historyEntriesKept);
-        Require.that(historyBytesKept >= 0, "historyBytesKept (%d) is negative", historyBytesKept);
+        Require.that(historyEntriesKept >= 0, "historyEntriesKept (%d) must not be negative", historyEntriesKept);
+        Require.that(historyBytesKept >= 0, "historyBytesKept (%d) must not be negative", historyBytesKept);
         Require.that(
                 historyBytesPinnedMax >= historyBytesKept,
-                "historyBytesPinnedMax (%d) is below historyBytesKept (%d)",
+                "historyBytesPinnedMax (%d) must be at least historyBytesKept (%d)",
                 historyBytesPinnedMax,
                 historyBytesKept);
         Require.that(inFlightEntriesMax >= 1, "inFlightEntriesMax (%d) must be at least 1", inFlightEntriesMax);

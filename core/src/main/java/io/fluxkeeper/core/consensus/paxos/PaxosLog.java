@@ -20,28 +20,28 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The durable side of a peer: what it promised, what it accepted for the slots that it does not know decided, and the
- * history of those it does. The only class that emits Persist and Deliver.
+ * A Multi-Paxos peer's durable state: its promise, the values accepted for undecided slots, and the log of decided
+ * slots. The only Multi-Paxos class that emits Persist and Deliver.
  *
- * <p>A slot is a zxid; the next slot is the next zxid. Decided slots are chained into a {@link History}, which is the same
- * at all peers.
+ * <p>Slots are numbered with consecutive zxids. Decided slots are chained into a {@link History}, which is the same on
+ * all peers. A <em>run</em> is the gap-free sequence of slots accepted under the current leader's ballot.
  */
 final class PaxosLog implements BroadcastLog {
     private final PaxosLimits limits;
     private final History history;
     private final AcceptedTail tail = new AcceptedTail();
-    /** Decided and not delivered, oldest first. */
+    /** Entries that are decided but not yet delivered, oldest first. */
     private final ArrayDeque<Entry> undelivered = new ArrayDeque<>();
 
     private final PaxosDurability durability = new PaxosDurability();
     private final HistoryRetention retention;
 
-    /** [PERSISTENT] Nothing of a lower ballot is accepted. */
+    /** Persistent. Values with a lower ballot are rejected. */
     private Ballot promised;
-    /** How far the journal has been told what is decided. Behind the history by what a later batch will say. */
+    /** The last decided slot recorded in the journal. It may lag, because decisions are written with a later batch. */
     private Zxid decidedWritten;
 
-    /** The leadership whose values are being accepted, slot by slot, without a gap. */
+    /** The ballot of the current run. */
     private Ballot run = Ballot.NONE;
 
     private Zxid runEnd;
@@ -50,7 +50,7 @@ final class PaxosLog implements BroadcastLog {
 
     private Zxid delivered;
     private long deliveredChain;
-    /** Until the drain ends. */
+    /** The delivery budget of the current input batch. */
     private final DeliveryShare share = new DeliveryShare();
 
     private Effects effects;
@@ -72,7 +72,7 @@ final class PaxosLog implements BroadcastLog {
         for (DurableRecord.Accepted vote : recovered.accepted()) {
             Invariant.check(
                     vote.slot().isAfter(history.last()) && vote.ballot() <= promised.number(),
-                    "recovered vote %s, with history up to %s and %s promised",
+                    "recovered vote %s is inconsistent with log end %s and promised ballot %s",
                     vote,
                     history.last(),
                     promised);
@@ -90,7 +90,6 @@ final class PaxosLog implements BroadcastLog {
         undelivered.addAll(history.between(delivered, history.last()));
     }
 
-    /** Where effects of the current step go. */
     @Override
     public void begin(Effects stepEffects, long stepTick) {
         effects = stepEffects;
@@ -101,12 +100,12 @@ final class PaxosLog implements BroadcastLog {
         return history;
     }
 
-    /** Every slot up to there is decided, and its value is here. */
+    /** The last slot of the gap-free decided log. */
     Zxid decided() {
         return history.last();
     }
 
-    /** What is decided is committed. */
+    /** In Multi-Paxos, committed means decided. */
     @Override
     public Zxid committed() {
         return decided();
@@ -136,7 +135,6 @@ final class PaxosLog implements BroadcastLog {
         return delivered;
     }
 
-    /** What is kept of the history, and for whom. */
     @Override
     public HistoryRetention retention() {
         return retention;
@@ -148,17 +146,17 @@ final class PaxosLog implements BroadcastLog {
         return tail.lastOr(decided());
     }
 
-    /** There is a value, decided or not, for every slot up to there. */
+    /** The last slot up to which every slot has a value, decided or not. */
     Zxid contiguousLast() {
         return tail.contiguousAfter(decided());
     }
 
-    /** What was accepted from {@code slot} on and is not known decided, in slot order. */
+    /** The accepted but undecided values from {@code slot} on, in slot order. */
     List<DurableRecord.Accepted> votesFrom(Zxid slot) {
         return tail.from(slot);
     }
 
-    /** What this acceptor remembers for a slot that it does not know decided. */
+    /** The acceptor's state for an undecided slot. */
     SlotAcceptor<byte[]> slot(Zxid slot) {
         DurableRecord.Accepted vote = tail.at(slot);
         return new SlotAcceptor<>(
@@ -171,7 +169,7 @@ final class PaxosLog implements BroadcastLog {
                 && history.bytesAfter(delivered) + tail.bytes() < limits.inFlightBytesMax();
     }
 
-    /** The batch that the records emitted now go into. */
+    /** The journal batch that new records go into. */
     long openBatch() {
         return effects.openBatch();
     }
@@ -188,44 +186,44 @@ final class PaxosLog implements BroadcastLog {
 
     // ---- the acceptor
 
-    /** Promises to accept nothing of a lower ballot. */
+    /** Promises not to accept values with a lower ballot. */
     void promise(Ballot ballot) {
-        Invariant.check(ballot.isAbove(promised), "ballot %s is not above %s, which is promised", ballot, promised);
+        Invariant.check(ballot.isAbove(promised), "ballot %s must be higher than the promised ballot %s", ballot, promised);
         promised = ballot;
         persist(new DurableRecord.Promised(ballot.number()));
     }
 
-    /** Values of that ballot are accepted from here on in slot order, beginning after the history. */
+    /** Starts a run: values of this ballot are accepted in slot order, beginning after the last decided slot. */
     void beginRun(Ballot ballot) {
-        Invariant.check(ballot.equals(promised), "a run of %s, but %s is promised", ballot, promised);
+        Invariant.check(ballot.equals(promised), "cannot accept values of ballot %s: the promised ballot is %s", ballot, promised);
         run = ballot;
         runEnd = decided();
     }
 
-    /** The ballot of the last value accepted here; 0 if the journal held no vote at the start and none has come since. */
+    /** The ballot of the last accepted value; 0 if there was none in the journal at startup, and none since. */
     long lastAcceptedBallot() {
         return lastAcceptedBallot;
     }
 
-    /** Every slot up to there is decided, or its value is of the run's ballot. */
+    /** The last slot up to which every slot is decided or accepted under the run's ballot. */
     Zxid runEnd() {
         return runEnd;
     }
 
-    /** As {@link #runEnd}, and durable here. */
+    /** Like {@link #runEnd}, but only counting slots that are locally durable. */
     Zxid durableRunEnd() {
         Zxid first = durability.firstSlotNotDurable();
         return first == null || first.isAfter(runEnd) ? runEnd : AcceptedTail.previous(first);
     }
 
-    /** The next slot's value, of the run's ballot. */
+    /** Records the accepted value for the run's next slot. */
     void accept(Zxid slot, SlotAcceptor<byte[]> accepted) {
         SlotAcceptor.Vote<byte[]> vote = accepted.vote();
         if (vote == null || !vote.ballot().equals(run) || !run.equals(promised)) {
             throw new Invariant.Broken(
-                    vote + " is accepted for " + slot + " in the run of " + run + ", promised is " + promised);
+                    vote + " is accepted for " + slot + " under ballot " + run + ", but the promised ballot is " + promised);
         }
-        Invariant.check(slot.equals(AcceptedTail.next(runEnd)), "slot %s in a run that ends at %s", slot, runEnd);
+        Invariant.check(slot.equals(AcceptedTail.next(runEnd)), "slot %s does not follow the last accepted slot %s", slot, runEnd);
         put(new DurableRecord.Accepted(vote.ballot().number(), slot, vote.value()));
         runEnd = slot;
         lastAcceptedBallot = run.number();
@@ -240,8 +238,8 @@ final class PaxosLog implements BroadcastLog {
     // ---- the learner
 
     /**
-     * Values up to {@code last} are chosen. Only a value accepted of the ballot by which it was chosen may be taken for the
-     * chosen one: an older vote may be for another.
+     * Marks the slots up to {@code last} as decided. Their local values must have been accepted under the deciding
+     * ballot, because a value from an older ballot may differ from the chosen one.
      */
     void decide(Zxid last, Ballot ballot) {
         if (!last.isAfter(decided())) {
@@ -250,7 +248,7 @@ final class PaxosLog implements BroadcastLog {
         for (DurableRecord.Accepted vote : tail.upTo(last)) {
             Invariant.check(
                     vote.ballot() == ballot.number(),
-                    "slot %s is decided by ballot %s, but accepted here is %s",
+                    "slot %s is decided by ballot %s, but this peer accepted %s",
                     vote.slot(),
                     ballot,
                     vote);
@@ -265,7 +263,7 @@ final class PaxosLog implements BroadcastLog {
         deliver();
     }
 
-    /** Decided values of another peer: they belong at the end of the history, whatever was accepted here. */
+    /** Appends decided entries from another peer, overriding any values accepted here for those slots. */
     void learn(List<Entry> entries) {
         writeDecided();
         for (Entry entry : entries) {
@@ -280,30 +278,30 @@ final class PaxosLog implements BroadcastLog {
         deliver();
     }
 
-    /** Whether a fetched state is not durable, and so not in use, yet. */
+    /** Whether a downloaded snapshot is waiting for its journal record to become durable. */
     boolean isInstalling() {
         return durability.isInstalling();
     }
 
-    /** A fetched state takes the place of the history; what was accepted after it stays. One batch. */
+    /** Replaces the decided log with a snapshot, in one journal batch. Values accepted for later slots are kept. */
     void install(Input.StateFetched state) {
-        Invariant.check(state.zxid().isAfter(decided()), "a state at %s, decided is %s", state.zxid(), decided());
+        Invariant.check(state.zxid().isAfter(decided()), "a snapshot at %s must be newer than the last decided slot %s", state.zxid(), decided());
         long batch = openBatch();
         history.restartAt(state.zxid(), state.chain());
         tail.dropUpTo(state.zxid());
         undelivered.clear();
         durability.forgetSlots();
         persist(new DurableRecord.StateInstalled(state.file(), state.zxid(), state.chain(), state.digest()));
-        // The record voids what the journal held before, and an acceptor must not forget a vote.
+        // StateInstalled invalidates all earlier records, so rewrite the votes: an acceptor must never forget one.
         tail.all().forEach(this::put);
         durability.installs(batch, state);
         decidedWritten = decided();
         run = Ballot.NONE;
         runEnd = decided();
-        Invariant.check(openBatch() == batch, "a state was split over batches %d and %d", batch, openBatch());
+        Invariant.check(openBatch() == batch, "a snapshot installation was split over batches %d and %d", batch, openBatch());
     }
 
-    /** Values after {@code position}: decided ones, then those of the run. Null when history has forgotten that place. */
+    /** The values after {@code position}, first decided ones and then the run's; null if they have been trimmed. */
     @Nullable List<Value> valuesAfter(Zxid position, long bytesMax) {
         if (decided().isAfter(position)) {
             if (history.chainAt(position).isEmpty()) {
@@ -327,10 +325,10 @@ final class PaxosLog implements BroadcastLog {
         return values;
     }
 
-    /** @param size rough bytes on the wire */
+    /** @param size the approximate size on the wire, in bytes */
     record Value(Zxid slot, byte[] payload, int size) {}
 
-    /** At the end of a drain that writes anyway, the journal learns what is decided: a start executes so much more. */
+    /** Piggybacks the decided position on a journal batch that is written anyway, so a restart can apply more. */
     void writeDecidedWithRest() {
         if (durability.lastWritten() == openBatch()) {
             writeDecided();
@@ -350,12 +348,11 @@ final class PaxosLog implements BroadcastLog {
 
     private void persist(DurableRecord record) {
         long batch = openBatch();
-        Invariant.check(!isDurable(batch), "batch %d is open and was reported durable", batch);
+        Invariant.check(!isDurable(batch), "batch %d was reported durable while still open", batch);
         effects.emit(new Effect.Persist(record));
         durability.written(batch);
     }
 
-    /** That batch and all before it are durable. */
     @Override
     public void persisted(long batch) {
         durability.persisted(batch);
@@ -375,7 +372,7 @@ final class PaxosLog implements BroadcastLog {
                 && durability.isSlotDurable(undelivered.getFirst().zxid());
     }
 
-    /** What an earlier drain left is delivered as far as this one's share goes; the next one has its own. */
+    /** Delivers leftover entries within the remaining budget, then resets the budget for the next input batch. */
     @Override
     public void endOfDrain() {
         deliver();
@@ -383,7 +380,6 @@ final class PaxosLog implements BroadcastLog {
         retention.delivered(delivered);
     }
 
-    /** Hands over, in slot order, what is decided and durable here, and nothing else; no more than a drain's share. */
     @Override
     public void deliver() {
         while (!share.isUsedUp() && hasMoreToDeliver()) {
@@ -396,7 +392,6 @@ final class PaxosLog implements BroadcastLog {
         }
     }
 
-    /** The state store holds everything up to there: history may be forgotten as far as nobody else needs it. */
     @Override
     public void stateCommitted(Zxid zxid) {
         retention.stateCommitted(zxid, delivered);

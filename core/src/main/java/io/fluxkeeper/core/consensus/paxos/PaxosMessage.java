@@ -9,25 +9,25 @@ import io.fluxkeeper.core.consensus.PeerMessage;
 import java.util.List;
 
 /**
- * Everything that Multi-Paxos peers say to one another. C: a candidate, P: a peer it asks, L: the leader, F: its follower.
+ * The messages of Multi-Paxos. C is a candidate, P any other peer, L the leader and F a follower.
  *
  * <pre>
- *  pre-vote    C → P   Probe                 P → C   ProbeAnswer
- *  phase 1     C → P   Prepare [1a]          P → C   Promise [1b] | Nack
- *              C → P   Fetch                 P → C   Learn | Snap
- *  phase 2     L → F   Accept [2a], Snap     F → L   Join, Accepted [2b] | Nack
- *              L → F   Decided
- *  all along   L → F   Heartbeat, Admit, TakeOver
- *              F → L   Pong
+ *   pre-vote    C → P   Probe                 P → C   ProbeAnswer
+ *   phase 1     C → P   Prepare [1a]          P → C   Promise [1b] | Nack
+ *               C → P   Fetch                 P → C   Learn | Snap
+ *   phase 2     L → F   Accept [2a], Snap     F → L   Join, Accepted [2b] | Nack
+ *               L → F   Decided
+ *   any time    L → F   Heartbeat, Admit, TakeOver
+ *               F → L   Pong
  * </pre>
  */
 public sealed interface PaxosMessage extends PeerMessage {
-    /** Calls the one method of {@code role} for this kind of message. */
+    /** Calls the role's method for this kind of message. */
     void handledBy(PeerId from, Handler role);
 
     /**
-     * When it may leave. NOW is for what says nothing of the sender's disk: questions, values, and what a quorum has
-     * decided. The rule, DURABLE, is for what others count on after the sender has crashed.
+     * When this message may be sent. The default, DURABLE, is for messages that must still hold after the sender
+     * crashes. NOW is for those that make no claim about the sender's disk: requests, proposed values and decisions.
      */
     default When when() {
         return When.DURABLE;
@@ -38,7 +38,7 @@ public sealed interface PaxosMessage extends PeerMessage {
         return Lane.LOG;
     }
 
-    /** A role. What it does not answer is a leftover of another leadership, or came too early: dropped. */
+    /** A visitor that each role implements. A role ignores the messages that are stale or premature for it. */
     interface Handler {
         default void onProbe(PeerId from, Probe probe) {}
 
@@ -74,10 +74,10 @@ public sealed interface PaxosMessage extends PeerMessage {
     }
 
     /**
-     * Would you promise me a ballot? Asked before one is used, so that a peer that cannot win does not raise ballots.
+     * A pre-vote request. It precedes phase 1, so that a peer that cannot win does not drive ballots up.
      *
-     * @param probe the sender's number for this question
-     * @param last the sender holds a value for every slot up to there
+     * @param probe the sender's id for this pre-vote
+     * @param last the sender has a value for every slot up to this one
      */
     record Probe(long probe, Zxid last) implements PaxosMessage {
         @Override
@@ -97,9 +97,9 @@ public sealed interface PaxosMessage extends PeerMessage {
     }
 
     /**
-     * Promises nothing.
+     * A pre-vote response, which is not binding.
      *
-     * @param promised what the sender has promised: a ballot that is to win goes beyond it
+     * @param promised the sender's promised ballot, which a candidate must exceed
      */
     record ProbeAnswer(long probe, boolean granted, Ballot promised) implements PaxosMessage {
         @Override
@@ -119,9 +119,10 @@ public sealed interface PaxosMessage extends PeerMessage {
     }
 
     /**
-     * Promise this ballot, for all slots, and tell what you accepted from a slot on. Asked again for the next page.
+     * Phase 1a: asks for a promise for all slots, and for the values accepted from slot {@code from} on. Sent again for
+     * each further page.
      *
-     * @param takeOver the leader itself wants it: promise also while hearing it
+     * @param takeOver whether this is a leader transfer, so that the receiver promises even if it has a live leader
      */
     record Prepare(Ballot ballot, Zxid from, boolean takeOver) implements PaxosMessage {
         @Override
@@ -131,12 +132,12 @@ public sealed interface PaxosMessage extends PeerMessage {
     }
 
     /**
-     * I will accept nothing of a lower ballot.
+     * Phase 1b: promises not to accept values with a lower ballot.
      *
-     * @param from as it was asked
-     * @param votes what the sender accepted from there on and does not know decided, in slot order
-     * @param more whether there are votes after these; a promise without them is not complete
-     * @param decided the sender knows every slot up to there decided: ask it for them
+     * @param from the first slot requested
+     * @param votes the sender's accepted but undecided values from that slot on, in slot order
+     * @param more whether more pages follow; the promise counts only once all have arrived
+     * @param decided the sender's last decided slot; the candidate can fetch the entries up to it
      */
     record Promise(Ballot ballot, Zxid from, List<DurableRecord.Accepted> votes, boolean more, Zxid decided)
             implements PaxosMessage {
@@ -150,7 +151,7 @@ public sealed interface PaxosMessage extends PeerMessage {
         }
     }
 
-    /** Your ballot is too low: I promised another. */
+    /** Rejects a ballot, because the sender has promised a higher one. */
     record Nack(Ballot refused, Ballot promised) implements PaxosMessage {
         @Override
         public void handledBy(PeerId from, Handler role) {
@@ -158,7 +159,7 @@ public sealed interface PaxosMessage extends PeerMessage {
         }
     }
 
-    /** Tell me what is decided after there; you promised me that ballot. */
+    /** A candidate requests the decided entries after {@code after} from a peer that has promised its ballot. */
     record Fetch(Ballot ballot, Zxid after) implements PaxosMessage {
         @Override
         public When when() {
@@ -171,7 +172,7 @@ public sealed interface PaxosMessage extends PeerMessage {
         }
     }
 
-    /** Decided: the next entries of the history. */
+    /** The response to {@link Fetch}: the next decided entries. */
     record Learn(Ballot ballot, List<Entry> entries) implements PaxosMessage {
         public Learn {
             entries = List.copyOf(entries);
@@ -188,7 +189,7 @@ public sealed interface PaxosMessage extends PeerMessage {
         }
     }
 
-    /** Fetch my state, pinned at this position: you lack more than I keep. To a candidate with stay 0. */
+    /** Starts a snapshot transfer to a peer that the log cannot catch up. For a candidate, the session number is 0. */
     record Snap(Bond bond, long transfer, Zxid zxid, long chain, long digest) implements PaxosMessage {
         @Override
         public When when() {
@@ -201,7 +202,7 @@ public sealed interface PaxosMessage extends PeerMessage {
         }
     }
 
-    /** I lead with that ballot; answer with the round. */
+    /** The leader's heartbeat. A follower responds with a {@link Pong} for the same round. */
     record Heartbeat(Ballot ballot, long round) implements PaxosMessage {
         @Override
         public Lane lane() {
@@ -219,7 +220,7 @@ public sealed interface PaxosMessage extends PeerMessage {
         }
     }
 
-    /** I follow you still, and have promised nobody a higher ballot. */
+    /** Confirms that the sender still follows this leader and has not promised a higher ballot. */
     record Pong(Bond bond, long round, boolean diskLow) implements PaxosMessage {
         @Override
         public Lane lane() {
@@ -238,11 +239,11 @@ public sealed interface PaxosMessage extends PeerMessage {
     }
 
     /**
-     * I have promised your ballot; send me what comes after this.
+     * Starts a follower session. The sender has promised the leader's ballot, and requests the values that it lacks.
      *
-     * @param decided the end of the sender's history, durable there
-     * @param chain at {@code decided}
-     * @param voter whether what the sender accepts counts
+     * @param decided the sender's last decided slot, which is durable there
+     * @param chain the chain hash at {@code decided}
+     * @param voter whether the sender's acceptances count toward a quorum
      */
     record Join(Bond bond, long ensembleId, Zxid decided, long chain, boolean voter) implements PaxosMessage {
         @Override
@@ -251,7 +252,7 @@ public sealed interface PaxosMessage extends PeerMessage {
         }
     }
 
-    /** Accept these values for the slots after {@code after}, one each. */
+    /** Phase 2a: proposes these values for the consecutive slots after {@code after}. */
     record Accept(Bond bond, Zxid after, List<byte[]> payloads) implements PaxosMessage {
         public Accept {
             payloads = List.copyOf(payloads);
@@ -268,7 +269,9 @@ public sealed interface PaxosMessage extends PeerMessage {
         }
     }
 
-    /** Every slot up to there is decided here, or I have accepted your value for it. */
+    /**
+     * Phase 2b: for every slot up to {@code last}, the sender knows the decision or has accepted the leader's value.
+     */
     record Accepted(Bond bond, Zxid last) implements PaxosMessage {
         @Override
         public void handledBy(PeerId from, Handler role) {
@@ -277,10 +280,10 @@ public sealed interface PaxosMessage extends PeerMessage {
     }
 
     /**
-     * The values that you accepted of me up to there are chosen.
+     * The values accepted from this leader are chosen, up to {@code last}.
      *
-     * @param chain at {@code last}
-     * @param serve you hold everything there was when you joined: serve
+     * @param chain the chain hash at {@code last}
+     * @param serve whether the follower has caught up and may start serving
      */
     record Decided(Bond bond, Zxid last, long chain, boolean serve) implements PaxosMessage {
         @Override
@@ -294,7 +297,9 @@ public sealed interface PaxosMessage extends PeerMessage {
         }
     }
 
-    /** A quorum without you has been confirmed since you learnt everything: be an acceptor. */
+    /**
+     * Promotes a learner to voter, after a quorum of other peers has confirmed the leader since the learner caught up.
+     */
     record Admit(Bond bond) implements PaxosMessage {
         @Override
         public When when() {
@@ -307,7 +312,9 @@ public sealed interface PaxosMessage extends PeerMessage {
         }
     }
 
-    /** You hold everything and I lead no more: propose. */
+    /**
+     * Leader transfer: the leader is stepping down, and the receiver, which has the whole log, should start phase 1.
+     */
     record TakeOver(Bond bond) implements PaxosMessage {
         @Override
         public When when() {

@@ -11,12 +11,12 @@ import java.util.Objects;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** What a peer keeps from one role to the next, and how every role speaks and changes places. */
+/** The state that a Multi-Paxos peer keeps across role changes, with helpers for sending and switching roles. */
 final class PaxosPeer extends LinkedPeer {
-    /** Attempts to find a leader that may fail before a peer goes on alone, if it may. */
+    /** Unsafe recovery waits for this many election timeouts ({@code initTicks}). */
     private static final int RESCUE_TIMES_INIT = 10;
 
-    /** Rounds between the ballots of a peer that goes on alone and any that others may still use. */
+    /** The number of rounds that unsafe recovery skips, to get ahead of any ballot that other peers may be using. */
     static final int LEAP = 1_000;
 
     final PaxosTiming timing;
@@ -26,18 +26,18 @@ final class PaxosPeer extends LinkedPeer {
     private final RandomGenerator random;
     private @Nullable RoleChange roleChange;
 
-    /** The highest ballot anybody told of: the next one goes beyond, else whoever promised it would refuse. */
+    /** The highest ballot reported by any peer. A new ballot must be higher, or that peer would reject it. */
     private Ballot seen;
 
-    /** How often in a row leaders have offered a state no newer than the one here. */
+    /** The number of consecutive snapshot offers that were no newer than this peer's log. */
     int olderStates;
 
     private long stays;
     private long probes;
 
-    /** How a role ends. The caller returns at once: it is no role any more. */
+    /** Switches roles. After a switch, the calling role is no longer active and must return immediately. */
     interface RoleChange {
-        /** @param patience ticks before this peer asks to lead */
+        /** @param patience the ticks to wait before this peer starts a pre-vote */
         void look(String note, long patience);
 
         void propose(boolean takeOver);
@@ -46,7 +46,7 @@ final class PaxosPeer extends LinkedPeer {
 
         void follow(PeerId leader, Ballot ballot);
 
-        /** Told at once, before the effects that follow from it. */
+        /** Emits the new status immediately, ahead of the effects that depend on it. */
         void statusChanged();
     }
 
@@ -66,7 +66,7 @@ final class PaxosPeer extends LinkedPeer {
         seen = log.promised();
     }
 
-    /** Said once, before the first role. */
+    /** Call once, before the first role is entered. */
     void changeRolesBy(RoleChange changes) {
         roleChange = changes;
     }
@@ -80,7 +80,7 @@ final class PaxosPeer extends LinkedPeer {
         return log;
     }
 
-    /** When it may leave is the message's own rule: nobody decides that anew. Nothing when there is no link. */
+    /** Sends the message when {@link PaxosMessage#when} allows. Does nothing if the peer is not connected. */
     void send(PeerId to, PaxosMessage message) {
         send(to, message, message.when());
     }
@@ -116,17 +116,17 @@ final class PaxosPeer extends LinkedPeer {
         seen = Ballot.max(seen, ballot);
     }
 
-    /** A ballot that this peer has never used: beyond its own promises, which are durable before a ballot is used. */
+    /** A ballot that this peer has never used: it exceeds the peer's promise, which is durable before any use. */
     Ballot unusedBallot() {
         return Ballot.max(seen, log.promised()).nextOf(self());
     }
 
-    /** Up to {@code electionTicks}, at least one: whom it makes wait less is the next to lead. */
+    /** A random election timeout of 1 to {@code electionTicks} ticks. The peer with the shortest one usually wins. */
     long soon() {
         return 1L + random.nextInt(timing.electionTicks());
     }
 
-    /** Long enough for somebody else to win. */
+    /** A random timeout that is long enough for another peer to win the election first. */
     long later() {
         return timing.electionTicks() + soon();
     }

@@ -4,12 +4,12 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.consensus.PeerRole;
 import org.jspecify.annotations.Nullable;
 
-/** What a peer does just now: what it answers, and what else happens to it. */
+/** A Multi-Paxos peer's current role, which handles its messages and events. */
 interface PaxosRole extends PeerRole, PaxosMessage.Handler {
-    /** The ballot of the leadership that this peer is part of; null when it is of none. */
+    /** The ballot under which this peer leads or follows; null if it has no leader. */
     @Nullable Ballot ballot();
 
-    /** Whether this peer leads, or hears whoever does: then nobody else is to try. */
+    /** Whether this peer is the leader or has a live one, in which case it does not support other candidates. */
     boolean hearsLeader();
 
     default void linkUp(PeerId peer) {}

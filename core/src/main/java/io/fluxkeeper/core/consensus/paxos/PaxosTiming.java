@@ -4,16 +4,16 @@ import io.fluxkeeper.core.Require;
 import io.fluxkeeper.core.consensus.lead.LeaderTiming;
 
 /**
- * Multi-Paxos's waits, in ticks.
+ * Multi-Paxos's intervals and timeouts, in ticks.
  *
- * @param pingTicks between two heartbeats of a leader
- * @param electionTicks a peer without a leader waits up to so long, drawn at random, before it asks to be one, and at
- *     least so long before it asks again. Longer makes duels rarer, shorter fails over sooner
- * @param syncTicks without word after which a follower leaves its leader and a leader its office
- * @param initTicks without progress that phase 1, or the way of a follower to its leader, may last
- * @param diskStallTicks after which a peer whose oldest batch is still not durable stops serving or leading
- * @param stateTransferTicksMax that a state transfer may last, and the history after it be kept
- * @param handOverTicksMax that a leader waits for a successor that has everything
+ * @param pingTicks the interval between a leader's heartbeats
+ * @param electionTicks the maximum random delay before a peer without a leader starts a pre-vote, and the minimum delay
+ *     before it retries. A longer one makes dueling proposers rarer, a shorter one fails over sooner
+ * @param syncTicks the heartbeat timeout, after which a follower leaves its leader and a leader steps down
+ * @param initTicks how long phase 1, or a follower's catch-up, may go without progress
+ * @param diskStallTicks a peer stops serving or leading if a journal batch is still not durable after this long
+ * @param stateTransferTicksMax the timeout of a snapshot transfer, and of the log retention for it
+ * @param handOverTicksMax how long a leader transfer waits for a successor to catch up
  */
 public record PaxosTiming(
         int pingTicks,
@@ -23,7 +23,7 @@ public record PaxosTiming(
         int diskStallTicks,
         int stateTransferTicksMax,
         int handOverTicksMax) {
-    /** For ticks of 50 ms. */
+    /** The defaults, for ticks of 50 ms. */
     public static final PaxosTiming DEFAULT = new PaxosTiming(4, 4, 30, 60, 60, 12_000, 60);
 
     public PaxosTiming {
@@ -44,7 +44,7 @@ public record PaxosTiming(
         return new LeaderTiming(pingTicks, syncTicks, diskStallTicks, handOverTicksMax);
     }
 
-    /** That a follower waits before it tries again what failed for a reason of its own: a second for ticks of 50 ms. */
+    /** How long a follower backs off before it retries a failed synchronization: one second by default. */
     int restTicks() {
         return 5 * pingTicks;
     }

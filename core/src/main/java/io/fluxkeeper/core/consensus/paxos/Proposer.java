@@ -16,11 +16,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Phase 1: a ballot of its own, promises of a quorum for all slots from the first it does not know decided, whatever is
- * decided beyond that, and then for every slot the value that it must propose. Phase 2 is {@link Leading}.
+ * Paxos phase 1, which completes a leader election. The candidate picks a new ballot, collects a quorum of promises for
+ * all slots after its decided log, fetches any decided entries that it lacks, and determines the value that it must
+ * propose for each remaining slot. Phase 2 is {@link Leading}.
  */
 final class Proposer implements PaxosRole {
-    /** A slot that must be filled and that nobody has accepted anything for. */
+    /** Fills a gap: a slot for which no peer in the quorum has accepted a value. */
     private static final byte[] NO_OP = {};
 
     private final PaxosPeer peer;
@@ -30,17 +31,17 @@ final class Proposer implements PaxosRole {
     private final Ballot ballot;
     private final Zxid from;
     private final TreeMap<PeerId, Report> reports = new TreeMap<>();
-    /** The batch with this peer's own promise. */
+    /** The journal batch with this peer's own promise. */
     private long promiseBatch;
 
     private long askedAt;
     private long progressAt;
-    /** How far anybody of the quorum knows decisions. */
+    /** The highest decided slot reported by any peer in the quorum. */
     private Zxid decidedMax = Zxid.ZERO;
-    /** Whom decided entries are fetched from; null when nothing is. */
+    /** The peer that decided entries are being fetched from; null if none are. */
     private @Nullable PeerId source;
 
-    /** What an acceptor has promised so far, page by page. */
+    /** An acceptor's promise, accumulated page by page. */
     private static final class Report {
         final List<DurableRecord.Accepted> votes = new ArrayList<>();
         Zxid nextPage;
@@ -52,7 +53,7 @@ final class Proposer implements PaxosRole {
         }
     }
 
-    /** @param takeOver the leader asked for it, so that peers promise though they hear one */
+    /** @param takeOver whether this is a leader transfer, so that peers promise even if they have a live leader */
     Proposer(PaxosPeer peer, Acceptor acceptor, Learner learner, boolean takeOver) {
         this.peer = peer;
         this.acceptor = acceptor;
@@ -105,7 +106,10 @@ final class Proposer implements PaxosRole {
         learner.drop();
     }
 
-    /** 1a, to all that have not promised; after the own promise is durable, for that makes the ballot one never reused. */
+    /**
+     * Sends phase 1a to all peers without a complete promise. It waits for this peer's own promise to be durable, which
+     * guarantees that the ballot is never reused.
+     */
     private void ask() {
         askedAt = peer.now();
         for (PeerId other : peer.linked()) {
@@ -127,7 +131,7 @@ final class Proposer implements PaxosRole {
         }
         Report report = reports.computeIfAbsent(sender, id -> new Report(from));
         if (report.complete || !promise.from().equals(report.nextPage)) {
-            return; // the same page again: it was asked for twice
+            return; // a duplicate response to a resent request
         }
         progressAt = peer.now();
         report.votes.addAll(promise.votes());
@@ -142,7 +146,7 @@ final class Proposer implements PaxosRole {
         }
     }
 
-    /** With complete promises of a quorum: first learn what any of them knows decided, then propose the rest. */
+    /** Once a quorum's promises are complete, fetches the entries that any of them has decided, then starts leading. */
     private void leadWhenComplete() {
         TreeMap<PeerId, Report> complete = complete();
         if (source != null
@@ -170,7 +174,7 @@ final class Proposer implements PaxosRole {
         return complete;
     }
 
-    // ---- what is decided already
+    // ---- fetching decided entries
 
     private void fetchMore() {
         if (source != null) {
@@ -183,7 +187,7 @@ final class Proposer implements PaxosRole {
         if (!sender.equals(source) || !learn.ballot().equals(ballot) || learner.isFetching()) {
             return;
         }
-        String refusal = learn.entries().isEmpty() ? "nothing to learn" : learner.learn(learn.entries());
+        String refusal = learn.entries().isEmpty() ? "the peer sent none of the decided entries that it reported" : learner.learn(learn.entries());
         if (refusal != null) {
             giveUp(refusal);
         } else {
@@ -207,13 +211,13 @@ final class Proposer implements PaxosRole {
             if (snap.zxid().isAfter(peer.log.decided())) {
                 learner.fetch(sender, snap);
             } else {
-                giveUp("the state that peer " + sender + " offers, at " + snap.zxid()
-                        + ", is no newer than the one here");
+                giveUp("the snapshot that peer " + sender + " offers, at " + snap.zxid()
+                        + ", is no newer than this peer's state");
             }
         }
     }
 
-    /** Whether the state was for this; if not, its file is to be thrown away. */
+    /** Returns whether this candidate accepts the snapshot. If not, the caller discards its file. */
     boolean onStateFetched(Input.StateFetched fetched) {
         PeerId sender = source;
         if (sender == null || !learner.awaits(fetched.transfer())) {
@@ -234,7 +238,7 @@ final class Proposer implements PaxosRole {
 
     void onStateFetchFailed(Input.StateFetchFailed failed) {
         if (learner.awaits(failed.transfer())) {
-            giveUp("the state could not be fetched: " + failed.reason());
+            giveUp("snapshot download failed: " + failed.reason());
         }
     }
 
@@ -242,17 +246,17 @@ final class Proposer implements PaxosRole {
         peer.lookAfter(peer.later(), reason);
     }
 
-    // ---- 2a, for what was found
+    // ---- phase 2a for the values found in phase 1
 
     /**
-     * For every slot that somebody accepted something for, the value of the highest ballot; for one in between, that
-     * nobody of a quorum accepted anything for, a no-op: nothing can have been chosen there.
+     * Proposes, for each slot, the accepted value with the highest ballot. A slot for which the quorum reported no
+     * value gets a no-op, since nothing can have been chosen there.
      */
     private void lead(Collection<Report> quorum) {
         Zxid decided = peer.log.decided();
-        Invariant.check(!decidedMax.isAfter(decided), "%s is decided, and would be proposed anew", decidedMax);
+        Invariant.check(!decidedMax.isAfter(decided), "slot %s is already decided and must not be proposed again", decidedMax);
         Invariant.check(
-                ballot.equals(peer.log.promised()), "%s leads, but %s is promised", ballot, peer.log.promised());
+                ballot.equals(peer.log.promised()), "cannot lead with ballot %s: the promised ballot is %s", ballot, peer.log.promised());
         TreeMap<Zxid, List<SlotAcceptor.Vote<byte[]>>> found = new TreeMap<>();
         for (Report report : quorum) {
             for (DurableRecord.Accepted vote : report.votes) {
@@ -266,12 +270,12 @@ final class Proposer implements PaxosRole {
         Zxid end = found.isEmpty() ? decided : found.lastKey();
         for (Zxid slot = AcceptedTail.next(decided); !slot.isAfter(end); slot = AcceptedTail.next(slot)) {
             byte[] value = SlotAcceptor.valueToPropose(found.getOrDefault(slot, List.of()), NO_OP);
-            Invariant.check(acceptor.accept(ballot, slot, value), "%s does not accept its own ballot", peer.self());
+            Invariant.check(acceptor.accept(ballot, slot, value), "%s rejected its own ballot", peer.self());
         }
         peer.lead(ballot);
     }
 
-    // ---- what else happens
+    // ---- other events
 
     @Override
     public void onNack(PeerId sender, PaxosMessage.Nack nack) {
@@ -306,12 +310,12 @@ final class Proposer implements PaxosRole {
         askFor(other, from);
     }
 
-    /** What it promised may be forgotten by the time the link is back: a disk may have been wiped. */
+    /** Discards the peer's promise, because its disk may have been wiped by the time it reconnects. */
     @Override
     public void linkDown(PeerId other) {
         reports.remove(other);
         if (other.equals(source)) {
-            giveUp("the link to peer " + other + " went down, which knows more decided");
+            giveUp("the link to peer " + other + " went down while fetching decided entries from it");
         }
     }
 }

@@ -4,8 +4,8 @@ import io.fluxkeeper.core.Zxid;
 import java.util.List;
 
 /**
- * Phase 2 for one follower after the other: 2a with the values it has not been sent, in slot order, as its window has
- * room; what is decided; the state, when it lacks more than is kept here.
+ * Multi-Paxos log replication. Sends each follower its missing values (phase 2a) in slot order, as its window allows,
+ * followed by the decided position. A follower that lags behind the retained log gets a snapshot.
  */
 final class Replication {
     private final PaxosPeer peer;
@@ -17,13 +17,13 @@ final class Replication {
     }
 
     /**
-     * Decided slots are proposed to it like the others: of whatever is decided nothing else can be proposed, so its
-     * acceptance tells the truth in either case.
+     * Starts replicating to a follower. Decided slots are proposed like any others, which is safe because only the
+     * chosen value can ever be proposed for a decided slot.
      */
     void begin(PaxosFollower follower) {
         boolean known = peer.log.valuesAfter(follower.sent(), 0) != null;
         boolean tooMuch = peer.log.history().bytesAfter(follower.sent()) > peer.limits.diffBytesMax();
-        // Another state would take as long as the one it has just taken: it would lack as much again.
+        // Do not send a second snapshot in a row: after it, the follower would lag just as far again.
         if (!known || tooMuch && !peer.giving.isTaken(follower.id(), follower.sent())) {
             giveState(follower);
         } else {
@@ -36,7 +36,7 @@ final class Replication {
         peer.giving.give(follower.id(), follower.bond);
     }
 
-    /** False when the follower could not be kept. */
+    /** Sends as many values as the window allows. Returns false if the follower had to be dropped. */
     private boolean pump(PaxosFollower follower) {
         while (!follower.lacksState) {
             long room = peer.limits.windowBytes() - follower.inFlightBytes();
@@ -46,10 +46,10 @@ final class Replication {
             Zxid after = follower.sent();
             List<PaxosLog.Value> values = peer.log.valuesAfter(after, Math.min(room, peer.limits.messageBytesMax()));
             if (values == null) {
-                leading.drop(follower, "follower " + follower.id() + " fell behind the history, at " + after);
+                leading.drop(follower, "follower " + follower.id() + " fell behind the retained log, at " + after);
                 return false;
             }
-            // One value may exceed the window, but only alone.
+            // A value may exceed the window only if nothing else is in flight.
             if (values.isEmpty() || values.get(0).size() > room && follower.inFlightBytes() > 0) {
                 return true;
             }
@@ -60,14 +60,14 @@ final class Replication {
         return true;
     }
 
-    /** Sends it what there is to send. */
+    /** Sends pending values and decisions to the follower. */
     void endOfDrain(PaxosFollower follower) {
         if (pump(follower)) {
             tellDecided(follower);
         }
     }
 
-    /** Never beyond what it was sent: the message comes behind the values, by the same lane. */
+    /** Sends the decided position, capped at the last slot sent. The message follows the values in the same lane. */
     private void tellDecided(PaxosFollower follower) {
         if (follower.lacksState) {
             return;

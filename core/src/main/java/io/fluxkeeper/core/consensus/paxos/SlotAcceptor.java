@@ -4,50 +4,50 @@ import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One acceptor of one decision: Paxos itself, as section 2.2 of "Paxos Made Simple" has it. Everything else in this
- * package is about doing this for many slots, about time, and about disks.
+ * The acceptor of single-decree Paxos, as in section 2.2 of "Paxos Made Simple". The rest of this package extends it to
+ * many slots, and adds timeouts and persistence.
  *
- * <p>Immutable: an answer that is a new memory must be durable before anybody hears of it.
+ * <p>Immutable. A new state must be durable before the acceptor responds.
  *
- * @param promised the highest ballot answered with a promise, or accepted
- * @param vote the proposal accepted last, which is that of the highest ballot; null for none
+ * @param promised the highest ballot promised or accepted
+ * @param vote the last accepted proposal, which has the highest ballot; null if there is none
  */
 record SlotAcceptor<V>(Ballot promised, @Nullable Vote<V> vote) {
     /** A proposal that an acceptor has accepted. */
     record Vote<V>(Ballot ballot, V value) {}
 
-    /** An acceptor that has heard nothing yet. */
+    /** An acceptor that has received no messages yet. */
     static <V> SlotAcceptor<V> empty() {
         return new SlotAcceptor<>(Ballot.NONE, null);
     }
 
     /**
-     * Phase 1(b): whoever asks with a number above all that were promised gets the promise that nothing below it will be
-     * accepted any more, and hears which proposal, if any, was accepted last.
+     * Phase 1(b): if {@code n} exceeds every promised ballot, promises to accept nothing below {@code n}, and reports
+     * the last accepted proposal, if any.
      *
-     * <p>The same n again is the same proposer asking again, and gets the same promise.
+     * <p>The same {@code n} again is a retry by the same proposer, and gets the same promise.
      *
-     * @return null when it refuses; else its memory, whose vote goes with the promise
+     * @return the new state, whose vote is sent with the promise; null if the request is rejected
      */
     @Nullable SlotAcceptor<V> prepare(Ballot n) {
         return promised.isAbove(n) ? null : new SlotAcceptor<>(n, vote);
     }
 
     /**
-     * Phase 2(b): a proposal is accepted unless a higher number was promised meanwhile.
+     * Phase 2(b): accepts the proposal unless a higher ballot has been promised.
      *
-     * @return null when it refuses
+     * @return the new state; null if the proposal is rejected
      */
     @Nullable SlotAcceptor<V> accept(Ballot n, V value) {
         return promised.isAbove(n) ? null : new SlotAcceptor<>(n, new Vote<>(n, value));
     }
 
     /**
-     * Phase 2(a), for a proposer that has promises of a quorum: it must propose what the highest number reported to it
-     * proposed, and is free only when nobody reported anything.
+     * Phase 2(a): a proposer with a quorum of promises must propose the reported value with the highest ballot. It may
+     * choose freely only if no value was reported.
      *
-     * @param votes what the quorum reported
-     * @param free what the proposer proposes when it may choose
+     * @param votes the votes that the quorum reported
+     * @param free the value to propose if there are none
      */
     static <V> V valueToPropose(Collection<Vote<V>> votes, V free) {
         Vote<V> highest = null;

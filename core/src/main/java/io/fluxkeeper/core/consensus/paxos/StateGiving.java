@@ -10,16 +10,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * State transfers that this peer gives, in whatever role: a leader to a follower, and anybody to a candidate that it
- * promised its ballot. One a peer at a time. The history after the state stays here until its receiver has come back,
- * within a time and a size, and then until it has caught up.
+ * Outgoing snapshot transfers, in any role: from a leader to a follower, or from any peer to a candidate whose ballot
+ * it has promised. There is at most one per receiver. The log after the snapshot is retained, within a time and size
+ * limit, until the receiver has rejoined and caught up.
  */
 final class StateGiving {
     private final PaxosPeer peer;
     private final TreeMap<PeerId, Gift> gifts = new TreeMap<>();
     private long transfers;
 
-    /** @param pinned the position of the state; null until it is there to be fetched */
+    /** @param pinned the snapshot's position; null until the host has pinned it */
     private record Gift(
             long transfer, Bond bond, long since, @Nullable Zxid pinned) {}
 
@@ -27,14 +27,14 @@ final class StateGiving {
         this.peer = peer;
     }
 
-    /** Begins one, unless it has begun. */
+    /** Starts a transfer, unless one is already running for this session. */
     void give(PeerId to, Bond bond) {
         Gift before = gifts.get(to);
         if (before != null && before.bond().equals(bond)) {
             return;
         }
         release(to);
-        // Unique at the receiver, whoever gives and however often it starts again.
+        // The id must be unique at the receiver, across all senders and their restarts.
         long transfer =
                 (bond.ballot().round() & 0x7fffff) << 40 | (long) peer.self().value() << 32 | ++transfers;
         gifts.put(to, new Gift(transfer, bond, peer.now(), null));
@@ -51,7 +51,7 @@ final class StateGiving {
         PeerId to = found.getKey();
         Gift gift = found.getValue();
         if (!peer.log.history().holds(pinned.zxid(), pinned.chain())) {
-            drop(to, "the state pinned at " + pinned.zxid() + " does not meet the history");
+            drop(to, "the snapshot pinned at " + pinned.zxid() + " does not match the log");
             return;
         }
         peer.log.retention().pin(pinned.transfer(), pinned.zxid(), peer.votesOrWill(to));
@@ -61,21 +61,21 @@ final class StateGiving {
                 new PaxosMessage.Snap(gift.bond(), pinned.transfer(), pinned.zxid(), pinned.chain(), pinned.digest()));
     }
 
-    /** The host's pin is gone; the history after it is kept without that. */
+    /** The host has unpinned the snapshot. The log after the snapshot is retained independently of that. */
     void released(long transfer) {
         Map.Entry<PeerId, Gift> found = of(transfer);
         if (found != null && found.getValue().pinned() == null) {
-            drop(found.getKey(), "the state could not be pinned");
+            drop(found.getKey(), "could not pin a snapshot to send");
         }
     }
 
-    /** Whether a peer that has everything up to there has it from the state that it was given. */
+    /** Whether the peer, whose log ends at {@code decided}, has installed the snapshot that it was sent. */
     boolean isTaken(PeerId by, Zxid decided) {
         Gift gift = gifts.get(by);
         return gift != null && gift.pinned() != null && !gift.pinned().isAfter(decided);
     }
 
-    /** Its receiver is back and lacks what came after {@code decided}: that is kept on until it has caught up. */
+    /** Ends the transfer when its receiver rejoins. The log after {@code decided} is retained until it catches up. */
     void taken(PeerId by, Zxid decided) {
         Gift gift = gifts.get(by);
         if (gift != null) {
@@ -84,7 +84,7 @@ final class StateGiving {
         }
     }
 
-    /** Gives up what is held for a peer. */
+    /** Releases the log and the snapshot retained for a peer. */
     void release(PeerId to) {
         peer.log.retention().forget(to);
         end(to);
@@ -119,9 +119,9 @@ final class StateGiving {
     void tick() {
         new TreeMap<>(gifts).forEach((to, gift) -> {
             if (peer.now() - gift.since() > peer.timing.stateTransferTicksMax()) {
-                drop(to, "the state transfer takes too long");
+                drop(to, "snapshot transfer timed out");
             } else if (peer.log.retention().isOutrun()) {
-                drop(to, "the state transfer keeps too much history");
+                drop(to, "snapshot transfer aborted: the log retained for it grew too large");
             }
         });
     }

@@ -1,11 +1,12 @@
 /**
  * Multi-Paxos (Lamport, "Paxos Made Simple"; van Renesse, "Paxos Made Moderately Complex") as a pure state machine.
- * Imports {@code core}, {@code core.binary} and {@code core.consensus}; nothing of Zab.
+ * Depends on {@code core}, {@code core.binary} and {@code core.consensus}, but not on Zab.
  *
- * <p>Begin at {@link io.fluxkeeper.core.consensus.paxos.SlotAcceptor}, Paxos for one decision, then {@code PaxosMessage}
- * and {@link io.fluxkeeper.core.consensus.paxos.MultiPaxos}. A leadership runs through {@code Looking}, {@code Proposer}
- * (phase 1) and {@code Leading} (phase 2); its followers are {@code Following}. {@code Acceptor} and {@code Learner} are
- * there in every role. Messages, steps, and what differs from the papers and why: {@code core/docs/paxos.md}.
+ * <p>Start at {@link io.fluxkeeper.core.consensus.paxos.SlotAcceptor} (single-decree Paxos), then read
+ * {@code PaxosMessage} and {@link io.fluxkeeper.core.consensus.paxos.MultiPaxos}. Leader election is {@code Looking}
+ * (pre-vote) and {@code Proposer} (phase 1). Log replication is {@code Leading} (phase 2), {@code Replication} and
+ * {@code Following}. {@code Acceptor} and {@code Learner} are active in every role. {@code core/docs/paxos.md}
+ * describes the messages, the steps and the differences from the papers.
  */
 @NullMarked
 package io.fluxkeeper.core.consensus.paxos;

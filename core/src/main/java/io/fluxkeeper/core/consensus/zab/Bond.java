@@ -1,11 +1,11 @@
 package io.fluxkeeper.core.consensus.zab;
 
 /**
- * What binds a message to one leadership and to one follower's stay in it: whatever carries another bond is a leftover.
+ * Identifies one follower's session with one leader. A message that carries any other session is stale.
  *
  * @param epoch the epoch that the leader proposed
- * @param join the follower's number for its stay: it counts how often it began to follow, so that on one link a second
- *     stay with the same leader is not taken for the first
+ * @param join counts how often the follower has started following, which distinguishes two sessions with the same
+ *     leader on the same link
  */
 public record Bond(long epoch, long join) {
     @Override

@@ -5,15 +5,18 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.zab.ZabFollower.Phase;
 import org.jspecify.annotations.Nullable;
 
-/** Phase 3 at the leader: establishment by a quorum of ACK-NEWLEADER, then proposals, acks, commits. */
+/**
+ * Zab's phase 3 on the leader: log replication. The leader is established once a quorum has acknowledged NEWLEADER, and
+ * then proposes entries, counts acknowledgements and commits.
+ */
 final class Broadcast {
     private final ZabPeer peer;
     private final Leading leading;
-    /** 0 until discovery is done. */
+    /** The new epoch; 0 until discovery is done. */
     private long epoch;
-    /** The batch with this peer's own currentEpoch: when durable, it is its ACK-NEWLEADER. */
+    /** The journal batch with the leader's new currentEpoch. Once durable, it counts as the leader's ACK-NEWLEADER. */
     private long epochBatch;
-    /** The history this peer came with. */
+    /** The end of the leader's log at the start of the epoch. */
     private Zxid initialLast = Zxid.ZERO;
 
     private boolean established;
@@ -28,7 +31,7 @@ final class Broadcast {
         return established;
     }
 
-    /** The history is that of the new epoch. */
+    /** Makes this peer's log the initial history of the new epoch. */
     void begin(long newEpoch) {
         epoch = newEpoch;
         initialLast = peer.log.last();
@@ -56,7 +59,7 @@ final class Broadcast {
         }
         if (leading.isQuorum(ZabFollower::isSynced)) {
             established = true;
-            peer.log.commit(initialLast); // first: reads that wait for a leader ask at once how far the service is
+            peer.log.commit(initialLast); // before the status change, on which waiting reads request their read index
             peer.statusChanged();
             advance();
             for (ZabFollower follower : leading.followers()) {
@@ -67,31 +70,31 @@ final class Broadcast {
         }
     }
 
-    /** Carries what is committed now, not what the follower acknowledged. */
+    /** UPTODATE carries the leader's current commit position, not the position that the follower acknowledged. */
     private void sendUpToDate(ZabFollower follower) {
         follower.phase = Phase.UP_TO_DATE;
         follower.commitSent = Zxid.min(peer.log.committed(), follower.sent());
         peer.sendNow(follower.id(), new ZabMessage.UpToDate(leading.bondOf(follower), peer.log.committed()));
     }
 
-    /** Null when this epoch has no number left; then this peer leads no more. */
+    /** Returns null if the epoch has run out of zxids, in which case this peer steps down. */
     @Nullable Zxid propose(byte[] payload) {
-        Invariant.check(established, "a proposal before epoch %d is established", epoch);
+        Invariant.check(established, "cannot propose before epoch %d is established", epoch);
         if (counter >= peer.limits.counterMax()) {
-            peer.look("epoch " + epoch + " has no transaction number left after " + counter);
+            peer.look("epoch " + epoch + " ran out of zxids at counter " + counter);
             return null;
         }
         counter++;
         return peer.log.propose(Zxid.of(epoch, counter), payload).zxid();
     }
 
-    /** Everything up to there is durable at that follower. */
+    /** Records that all entries up to {@code last} are durable at the follower. */
     void acked(ZabFollower follower, Zxid last) {
         follower.acked(last);
         advance();
     }
 
-    /** Commits what a quorum holds durably; this peer counts by its own disk alone, and only then. */
+    /** Commits the entries that are durable on a quorum. The leader counts only for entries durable on its own disk. */
     private void advance() {
         if (!established) {
             return;

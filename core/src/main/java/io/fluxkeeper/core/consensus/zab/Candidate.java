@@ -4,10 +4,10 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 
 /**
- * Whom a vote is for, and why: the greatest history wins, by the epoch it belongs to, then its length, then the id.
+ * The candidate that a vote is for. The highest epoch wins, then the highest zxid, then the highest id.
  *
- * @param currentEpoch of the candidate: whose history it holds
- * @param last the last transaction in its log
+ * @param currentEpoch the epoch of the last leader that the candidate synchronized with
+ * @param last the last transaction in the candidate's log
  */
 public record Candidate(long currentEpoch, Zxid last, PeerId id) implements Comparable<Candidate> {
     @Override

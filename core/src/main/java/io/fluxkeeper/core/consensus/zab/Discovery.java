@@ -3,15 +3,15 @@ package io.fluxkeeper.core.consensus.zab;
 import io.fluxkeeper.core.consensus.zab.ZabFollower.Phase;
 
 /**
- * Phase 1 at the leader: an epoch that nobody in a quorum has promised before, and the proof that no history in that
- * quorum is greater than this peer's.
+ * Zab's phase 1 on the leader. Picks an epoch higher than any that a quorum has promised, and verifies that no peer in
+ * that quorum has a newer log than the leader.
  */
 final class Discovery {
     private final ZabPeer peer;
     private final Leading leading;
-    /** 0 until a quorum has come. */
+    /** The proposed epoch; 0 until a quorum has joined. */
     private long epoch;
-    /** The batch with this peer's own promise. */
+    /** The journal batch with the leader's own promise. */
     private long promiseBatch;
 
     private boolean done;
@@ -33,13 +33,13 @@ final class Discovery {
         proposeEpochWhenQuorum();
     }
 
-    /** Takes a FOLLOWERINFO. */
+    /** Handles a FOLLOWERINFO. */
     void joined(ZabFollower follower) {
         if (epoch == 0) {
             proposeEpochWhenQuorum();
         } else if (follower.acceptedEpoch > epoch) {
-            // It could never join this epoch. The next one will be beyond what it has promised.
-            peer.look("peer " + follower.id() + " has promised epoch " + follower.acceptedEpoch + ", beyond " + epoch);
+            // This follower could never join the epoch. Restart the election to pick a higher one.
+            peer.look("peer " + follower.id() + " has promised epoch " + follower.acceptedEpoch + ", which is higher than " + epoch);
         } else {
             sendLeaderInfo(follower);
             beginAnewWhenHopeless();
@@ -47,12 +47,13 @@ final class Discovery {
     }
 
     /**
-     * A quorum is here, and too many of it have promised this epoch in a stay that broke before they could say so: their
-     * ACKEPOCH does not count any more. They would wait for ever; the next epoch is one that they can promise.
+     * Restarts the election if a quorum has joined but cannot complete discovery. That happens when too many followers
+     * promised this epoch in a session that broke before their ACKEPOCH arrived, since a repeated promise does not
+     * count. Without a new epoch they would wait forever.
      */
     private void beginAnewWhenHopeless() {
         if (!done && leading.isQuorum(follower -> true) && !leading.isQuorum(this::canCount)) {
-            peer.look("epoch " + epoch + " was promised in stays that broke; the next one is begun");
+            peer.look("epoch " + epoch + " has no quorum: followers reconnected after promising it. Retrying with a new epoch");
         }
     }
 
@@ -78,8 +79,8 @@ final class Discovery {
     }
 
     /**
-     * Takes an ACKEPOCH. A leader never copies a history: it gives way to whoever has a greater one.
-     * This check is what makes the election a mere oracle.
+     * Handles an ACKEPOCH. The leader never fetches a follower's log; it steps down if a follower's log is newer.
+     * Because of this check, safety does not depend on the leader election.
      */
     void epochAcked(ZabFollower follower) {
         if (!follower.isVoter()) {

@@ -10,17 +10,17 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Phase 2 at the follower: stages what the leader sends and makes it this peer's history as a whole. What cannot go on
- * is answered with the reason in words; null means it was taken.
+ * Zab's phase 2 on the follower. Stages the entries or the snapshot transfer from the leader, then applies them to the
+ * log atomically. Methods that return a string return an error message, or null on success.
  */
 final class FollowerSynchronization {
     private final ZabPeer peer;
     private final PeerId leader;
-    /** Null when nothing is being synchronised. */
+    /** Null if no synchronization is in progress. */
     private @Nullable StagedSync stage;
-    /** Came before the state it builds on was fetched. */
+    /** A NEWLEADER that is waiting for the snapshot download to finish. */
     private ZabMessage.@Nullable NewLeader waitingNewLeader;
-    /** What the leader was last told; null when the beginning is still to be told. */
+    /** The position last reported to the leader; null before the first report. */
     private @Nullable Zxid receipt;
 
     FollowerSynchronization(ZabPeer peer, PeerId leader) {
@@ -42,13 +42,13 @@ final class FollowerSynchronization {
 
     @Nullable String begin(ZabMessage.Diff diff) {
         if (!diff.from().equals(peer.log.last()) || !history().holds(diff.from(), diff.chain())) {
-            return "DIFF from " + diff.from() + " does not meet the history here, " + peer.log.last();
+            return "DIFF from " + diff.from() + " does not match this peer's log, which ends at " + peer.log.last();
         }
         start(StagedSync.diff(diff.from(), diff.chain()));
         return null;
     }
 
-    /** False when this peer cannot be cut to that entry; then the leader is told to what it could be. */
+    /** Returns false if the log cannot be truncated to that entry, after sending the leader an alternative. */
     boolean begin(ZabMessage.Trunc trunc) {
         if (history().holds(trunc.to(), trunc.chain()) && !peer.log.committed().isAfter(trunc.to())) {
             start(StagedSync.trunc(trunc.to(), trunc.chain()));
@@ -58,7 +58,7 @@ final class FollowerSynchronization {
         return false;
     }
 
-    /** Names the highest entry below that could be cut to: not below the state, nor what is committed. */
+    /** Offers the nearest earlier entry as the truncation point, unless it precedes the base or the commit position. */
     private void refuse(ZabMessage.Trunc trunc) {
         Zxid held = history().floor(trunc.to());
         OptionalLong chain = held == null ? OptionalLong.empty() : history().chainAt(held);
@@ -93,24 +93,24 @@ final class FollowerSynchronization {
             return "gap: " + entry + " does not continue " + staging.end();
         }
         return staging.bytes() > peer.limits.stageBytesMax()
-                ? "synchronisation exceeds " + peer.limits.stageBytesMax() + " bytes"
+                ? "synchronization exceeds " + peer.limits.stageBytesMax() + " bytes"
                 : null;
     }
 
     @Nullable String end(ZabMessage.NewLeader newLeader) {
         if (stage == null || !stage.endsAt(newLeader.last(), newLeader.chain())) {
-            return "NEWLEADER at " + newLeader.last() + " does not meet what was received";
+            return "NEWLEADER at " + newLeader.last() + " does not match the entries received";
         }
         waitingNewLeader = newLeader;
         return null;
     }
 
-    /** The end of what will be this peer's history; null while something is missing. */
+    /** The end of the log after this synchronization; null until NEWLEADER and any snapshot have arrived. */
     @Nullable Zxid completeUpTo() {
         return stage == null || waitingNewLeader == null || stage.isFetching() ? null : stage.end();
     }
 
-    /** Once NEWLEADER and the state are there, the stage becomes history; null while they are not. */
+    /** Applies the staged data to the log once NEWLEADER and any snapshot have arrived; until then returns null. */
     ZabMessage.@Nullable NewLeader adoptWhenComplete() {
         StagedSync complete = stage;
         ZabMessage.NewLeader newLeader = waitingNewLeader;
@@ -125,7 +125,7 @@ final class FollowerSynchronization {
         return newLeader;
     }
 
-    /** Whether a state is fetched for this. */
+    /** Whether this synchronization is waiting for that snapshot transfer. */
     boolean awaits(long transfer) {
         return stage != null && stage.isFetching() && stage.isFor(transfer);
     }
@@ -133,12 +133,12 @@ final class FollowerSynchronization {
     @Nullable String fetched(Input.StateFetched fetched) {
         return stage != null && stage.fetched(fetched)
                 ? null
-                : "the state fetched, at " + fetched.zxid() + ", is not the one announced";
+                : "the downloaded snapshot, at " + fetched.zxid() + ", is not the one announced";
     }
 
     /**
-     * Tells the leader how much has arrived; at the beginning in any case, which for TRUNC is the consent that it
-     * waits for. After NEWLEADER no more: it would let the leader send more than a window beyond it.
+     * Reports progress to the leader. The first report is always sent, because it also confirms a TRUNC. Reports stop
+     * after NEWLEADER; otherwise the leader could send more than one window beyond it.
      */
     void sendReceipt(Bond bond) {
         if (stage != null
@@ -149,7 +149,7 @@ final class FollowerSynchronization {
         }
     }
 
-    /** Interrupted: the log is what it was, and a fetched file goes. */
+    /** Aborts the synchronization. The log is unchanged, and any downloaded snapshot is deleted. */
     void drop() {
         Input.StateFetched state = stage == null ? null : stage.state();
         if (state != null) {

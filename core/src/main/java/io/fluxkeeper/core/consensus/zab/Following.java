@@ -10,15 +10,15 @@ import io.fluxkeeper.core.consensus.Role;
 import io.fluxkeeper.core.consensus.zab.ZabMessage.Vote;
 import org.jspecify.annotations.Nullable;
 
-/** A follower, from FOLLOWERINFO on; also a learner, whose word does not count yet. */
+/** The role of a Zab follower, from FOLLOWERINFO on. Learners and observers use it too, but do not count in quorums. */
 final class Following implements ZabRole {
-    /** States older than this peer's own that it is offered in a row before it takes them for all there is. */
+    /** After this many consecutive offers of a snapshot older than its own state, the follower assumes divergence. */
     private static final int OLDER_STATES_MAX = 5;
 
     private final ZabPeer peer;
     private final PeerId leader;
     private final long join;
-    /** The election round in which this leader was chosen: if it looks in a later one, it leads no more. */
+    /** The election round that chose this leader. If the leader votes in a later round, it has stepped down. */
     private final long electedRound;
 
     private final FollowerSynchronization synchronization;
@@ -27,7 +27,7 @@ final class Following implements ZabRole {
     /** Null until LEADERINFO. */
     private @Nullable Bond bond;
 
-    /** Why it rests; empty while it does not. */
+    /** The reason for the RESTING phase; otherwise empty. */
     private String restReason = "";
 
     private long restUntil;
@@ -35,23 +35,23 @@ final class Following implements ZabRole {
     private long heardAt;
     private long progressAt;
     private long sentAt;
-    /** What the leader was last told to be durable here. */
+    /** The last position acknowledged to the leader. */
     private Zxid acknowledged = Zxid.ZERO;
-    /** What the leader said is committed; may be more than has arrived here. */
+    /** The leader's commit position, which may be ahead of the entries received. */
     private Zxid leaderCommitted = Zxid.ZERO;
 
     private enum Phase {
         /** FOLLOWERINFO sent. */
         DISCOVERY,
-        /** ACKEPOCH sent; the leader decides how to synchronise. */
+        /** ACKEPOCH sent; waiting for DIFF, TRUNC or SNAP. */
         EPOCH_ACKED,
-        /** History is being received. */
+        /** Receiving entries or a snapshot. */
         STAGING,
-        /** NEWLEADER taken: history and epoch are in the journal. */
+        /** NEWLEADER processed: the entries and the epoch are in the journal. */
         SYNCED,
         /** UPTODATE received. */
         SERVING,
-        /** It cannot go on now, nor could it in a moment; it will begin anew, or stands aside until the leader is another. */
+        /** Backing off after a failure until a retry or, if the logs have diverged, until the leader changes. */
         RESTING
     }
 
@@ -113,7 +113,7 @@ final class Following implements ZabRole {
             return;
         }
         if (phase != Phase.DISCOVERY) {
-            peer.look("leader " + leader + " began epoch " + epoch + " anew");
+            peer.look("leader " + leader + " restarted discovery with epoch " + epoch);
             return;
         }
         if (epoch < peer.log.acceptedEpoch()) {
@@ -121,7 +121,7 @@ final class Following implements ZabRole {
                     + " is promised");
             return;
         }
-        // An epoch number promised before may have been promised to somebody else: then it must not count again.
+        // A repeated promise must not count, because the first may have gone to another leader with the same epoch.
         boolean counts = epoch > peer.log.acceptedEpoch();
         if (counts) {
             peer.log.promise(epoch);
@@ -146,7 +146,7 @@ final class Following implements ZabRole {
         heardAt = peer.now();
     }
 
-    /** Whether a message belongs to this stay with this leader, and the stay goes on; anything else is a leftover. */
+    /** Whether the message belongs to the current session with this leader, and the follower is not backing off. */
     private boolean isOurs(PeerId from, Bond theirs) {
         return isLeaders(from, theirs) && phase != Phase.RESTING;
     }
@@ -159,7 +159,7 @@ final class Following implements ZabRole {
         return true;
     }
 
-    // ---- synchronisation
+    // ---- synchronization
 
     @Override
     public void onDiff(PeerId from, ZabMessage.Diff diff) {
@@ -174,7 +174,7 @@ final class Following implements ZabRole {
             return;
         }
         if (peer.log.committed().isAfter(trunc.to())) {
-            standAside(trunc.to()); // the leader has nothing between that entry and the end of what is here
+            standAside(trunc.to()); // the leader lacks entries that are committed here
         } else {
             enter(synchronization.begin(trunc) ? Phase.STAGING : Phase.EPOCH_ACKED);
         }
@@ -196,12 +196,12 @@ final class Following implements ZabRole {
         }
     }
 
-    /** A leader's store may be a little behind its log, but not for long. */
+    /** Retries a few times, because a leader's checkpoint may briefly lag behind its log. */
     private void refuseOlder(Zxid offered) {
         if (++peer.olderStates > OLDER_STATES_MAX) {
             standAside(offered);
         } else {
-            rest("the state that leader " + leader + " offers, at " + offered + ", is older than the one here");
+            rest("the snapshot that leader " + leader + " offers, at " + offered + ", is older than this peer's state");
         }
     }
 
@@ -213,7 +213,7 @@ final class Following implements ZabRole {
         }
     }
 
-    /** False, after ending this stay, when the message makes no sense now. */
+    /** Ends the session and returns false if the message is not valid in the current phase. */
     private boolean expects(Phase expected, String name) {
         if (phase != expected) {
             giveUp(name + " in phase " + phase);
@@ -235,7 +235,7 @@ final class Following implements ZabRole {
         return refusal != null;
     }
 
-    /** For what would fail again at once. Until it gives up it answers pings, so that nobody takes it for dead. */
+    /** Backs off when an immediate retry would fail too. The follower still responds to pings meanwhile. */
     private void rest(String reason) {
         restUntil(peer.now() + peer.timing.restTicks(), reason);
     }
@@ -247,7 +247,9 @@ final class Following implements ZabRole {
         enter(Phase.RESTING);
     }
 
-    /** For as long as this leader leads: it lacks what was committed here, and nobody but an operator may give that up. */
+    /**
+     * Stops following until the leader changes. It lacks entries committed here, which only an operator may discard.
+     */
     private void standAside(Zxid leaderAt) {
         restUntil(Long.MAX_VALUE, peer.standsAside(leader, leaderAt));
     }
@@ -279,7 +281,7 @@ final class Following implements ZabRole {
         return phase == Phase.SYNCED || phase == Phase.SERVING;
     }
 
-    /** 1.5: the next entry is taken, an exact duplicate is acknowledged again, anything else is a gap. */
+    /** Appends the next entry, or re-acknowledges an exact duplicate. Returns an error message for any other entry. */
     private @Nullable String append(Entry entry) {
         History history = peer.log.history();
         if (history.holds(entry.zxid(), entry.chain())) {
@@ -321,7 +323,7 @@ final class Following implements ZabRole {
         }
     }
 
-    /** Whether the state was for this synchronisation; if not, its file is to be thrown away. */
+    /** Returns whether this synchronization accepts the snapshot. If not, the caller discards its file. */
     boolean onStateFetched(Input.StateFetched fetched) {
         if (!synchronization.awaits(fetched.transfer())) {
             return false;
@@ -342,7 +344,7 @@ final class Following implements ZabRole {
 
     void onStateFetchFailed(Input.StateFetchFailed failed) {
         if (synchronization.awaits(failed.transfer())) {
-            rest("the state could not be fetched: " + failed.reason());
+            rest("snapshot download failed: " + failed.reason());
         }
     }
 
@@ -361,7 +363,7 @@ final class Following implements ZabRole {
         if (!isOurs(from, commit.bond()) || !expects(Phase.SERVING, "COMMIT")) {
             return;
         }
-        // It comes behind what it commits, by the same lane.
+        // A COMMIT always follows its entries in the same lane.
         if (commit.last().isAfter(peer.log.last())) {
             giveUp("gap: COMMIT of " + commit.last() + " after " + peer.log.last());
             return;
@@ -369,7 +371,7 @@ final class Following implements ZabRole {
         commit(commit.last());
     }
 
-    /** UPTODATE may tell of commits whose entries are still on their way. */
+    /** UPTODATE may report commits of entries that are still in flight. */
     private void commit(Zxid committed) {
         leaderCommitted = Zxid.max(leaderCommitted, committed);
         peer.log.commit(Zxid.min(leaderCommitted, peer.log.last()));
@@ -392,11 +394,11 @@ final class Following implements ZabRole {
     @Override
     public void onTakeOver(PeerId from, ZabMessage.TakeOver takeOver) {
         if (isOurs(from, takeOver.bond())) {
-            peer.look("leader " + leader + " hands over");
+            peer.look("leader " + leader + " is transferring leadership");
         }
     }
 
-    // ---- what else happens
+    // ---- other events
 
     @Override
     public void onVote(PeerId from, Vote theirs) {
@@ -408,11 +410,11 @@ final class Following implements ZabRole {
     }
 
     /**
-     * A leader that has handed over votes for its successor: that one has everything, and room on its disk. So does this peer if
-     * it has no room itself, or if it would win by its id alone though another one was wanted.
+     * After a leader transfer, the old leader votes for its successor, which has the whole log and free disk space.
+     * This peer votes the same way if its own disk is low, or if it would otherwise beat the successor by id alone.
      */
     private void leaderLeft(@Nullable Candidate favoured) {
-        String note = "leader " + leader + " leads no more";
+        String note = "leader " + leader + " has stepped down";
         boolean handedOver = favoured != null && !favoured.id().equals(leader);
         if (favoured != null && (peer.isDiskLow() || handedOver && favoured.id().compareTo(peer.self()) < 0)) {
             peer.lookAndFavour(favoured.id(), note);
@@ -439,7 +441,7 @@ final class Following implements ZabRole {
                 giveUp(restReason);
             }
         } else if (isSynced() && peer.now() - heardAt > peer.timing.syncTicks()) {
-            peer.look("no word from leader " + leader);
+            peer.look("heartbeat timeout: no message from leader " + leader);
         } else if (!isSynced() && peer.now() - progressAt > progressTicks()) {
             giveUp("no progress with leader " + leader + " in phase " + phase);
         }
@@ -485,7 +487,7 @@ final class Following implements ZabRole {
     @Override
     public void persisted() {}
 
-    // What follows is said to a leader, which this peer is not, or is no more.
+    // The following messages are addressed to a leader, so a follower ignores them.
 
     @Override
     public void onFollowerInfo(PeerId from, ZabMessage.FollowerInfo info) {}

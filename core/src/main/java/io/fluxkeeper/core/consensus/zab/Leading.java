@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A leader, prospective until a quorum holds its history. The phases do the work. */
+/**
+ * The role of a Zab leader, which is only prospective until a quorum has synchronized with it. Delegates to
+ * {@link Discovery}, {@link Synchronization} and {@link Broadcast}.
+ */
 final class Leading extends LeaderRole<ZabFollower> implements ZabRole {
     private final ZabPeer peer;
     private final long electedRound;
@@ -21,10 +24,10 @@ final class Leading extends LeaderRole<ZabFollower> implements ZabRole {
     private final Discovery discovery;
     private final Synchronization synchronization;
     private final Broadcast broadcast;
-    /** The tick of the last step towards being established. */
+    /** The tick of the last progress toward becoming established. */
     private long progressAt;
 
-    /** @param waiting followers that elected this peer before it knew */
+    /** @param waiting FOLLOWERINFO messages that arrived before this peer knew that it had won the election */
     Leading(ZabPeer peer, PeerHealth health, Map<PeerId, ZabMessage.FollowerInfo> waiting) {
         super(peer, health, peer.timing.ofLeader());
         this.peer = peer;
@@ -58,7 +61,7 @@ final class Leading extends LeaderRole<ZabFollower> implements ZabRole {
         }
     }
 
-    // ---- what the phases ask of the whole
+    // ---- callbacks from the phases
 
     @Override
     protected Bond bondOf(ZabFollower follower) {
@@ -74,7 +77,7 @@ final class Leading extends LeaderRole<ZabFollower> implements ZabRole {
         return discovery.epoch();
     }
 
-    /** Discovery found this history to be the greatest: it becomes that of the epoch. */
+    /** Starts synchronization, after discovery has confirmed that this peer has the newest log in a quorum. */
     void discovered() {
         progressAt = peer.now();
         broadcast.begin(discovery.epoch());
@@ -91,7 +94,7 @@ final class Leading extends LeaderRole<ZabFollower> implements ZabRole {
         synchronization.release(follower);
     }
 
-    // ---- messages of followers
+    // ---- messages from followers
 
     @Override
     public void onFollowerInfo(PeerId from, ZabMessage.FollowerInfo info) {
@@ -184,7 +187,7 @@ final class Leading extends LeaderRole<ZabFollower> implements ZabRole {
         }
     }
 
-    // ---- what followers are told
+    // ---- messages to followers
 
     @Override
     protected boolean mayPing() {
@@ -220,7 +223,7 @@ final class Leading extends LeaderRole<ZabFollower> implements ZabRole {
         peer.lookAndFavour(successor.id(), note);
     }
 
-    // ---- time, and the disk
+    // ---- timeouts and disk events
 
     @Override
     protected void ticked() {
@@ -239,7 +242,7 @@ final class Leading extends LeaderRole<ZabFollower> implements ZabRole {
         return synchronization.isTransferring() ? peer.timing.stateTransferTicksMax() : peer.timing.initTicks();
     }
 
-    /** Before it has answered LEADERINFO it answers no pings. */
+    /** Allows more time before ACKEPOCH, because a follower does not respond to pings until then. */
     @Override
     protected int patienceWith(ZabFollower follower) {
         return follower.phase == Phase.JOINED ? peer.timing.initTicks() : super.patienceWith(follower);
@@ -266,13 +269,13 @@ final class Leading extends LeaderRole<ZabFollower> implements ZabRole {
         synchronization.stateReleased(transfer);
     }
 
-    /** Null when this epoch has no number left; then this peer leads no more. */
+    /** Returns null if the epoch has run out of zxids, in which case this peer steps down. */
     @Override
     public @Nullable Zxid propose(byte[] payload) {
         return broadcast.propose(payload);
     }
 
-    // What follows is said by a leader: by another one, which this peer does not follow.
+    // The following messages can only come from another leader, so they are ignored.
 
     @Override
     public void onLeaderInfo(PeerId from, ZabMessage.LeaderInfo info) {}

@@ -13,23 +13,23 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Phase 0, fast leader election. An oracle only: discovery decides whether whom it names can lead.
+ * Zab's phase 0: fast leader election. The result is only a hint; {@link Discovery} verifies that the winner may lead.
  *
- * <p>A peer that may not vote only asks, and follows the leader that a quorum already has.
+ * <p>A peer that may not vote only polls the others, and follows the leader that a quorum already has.
  */
 final class Looking implements ZabRole {
     private final ZabPeer peer;
 
     /** Whether this peer is slow, and lets any peer with the same history win. */
     private final boolean yields;
-    /** Whom this peer votes for until it hears of a better one; after a hand-over not itself. */
+    /** This peer's initial vote: itself, or the successor after a leader transfer. */
     private PeerId firstChoice;
 
-    /** LOOKING peers' votes of this round. */
+    /** The votes of LOOKING peers in this round. */
     private final TreeMap<PeerId, Candidate> votes = new TreeMap<>();
-    /** What settled peers said. */
+    /** The last votes of peers that are already following or leading. */
     private final TreeMap<PeerId, Vote> settled = new TreeMap<>();
-    /** Followers that elected this peer before it knew: they wait for it to lead. */
+    /** FOLLOWERINFO messages from peers that elected this one before it knew the result. */
     private final TreeMap<PeerId, ZabMessage.FollowerInfo> waiting = new TreeMap<>();
 
     /** Null while this peer may not vote. */
@@ -37,10 +37,10 @@ final class Looking implements ZabRole {
 
     private long roundSince;
     private long sentAt;
-    /** Since when a quorum agrees while a reachable voter does not; -1 when no quorum does. */
+    /** The tick since which a quorum has agreed with this peer's vote; -1 if no quorum does. */
     private long quorumSince = -1;
 
-    /** @param favour whom to vote for at first, after a hand-over; null for oneself */
+    /** @param favour the successor to vote for first, after a leader transfer; null to vote for this peer */
     Looking(ZabPeer peer, @Nullable PeerId favour, boolean yields) {
         this.peer = peer;
         this.yields = yields;
@@ -93,8 +93,7 @@ final class Looking implements ZabRole {
     private Candidate candidate(PeerId id) {
         Zxid last = peer.log.last();
         if (yields && id.equals(peer.self()) && last.counter() > 0) {
-            // Understating the history by one entry loses ties, also against older releases. Discovery uses the real
-            // history.
+            // Understate the log by one entry to lose ties, even against older releases. Discovery uses the real log.
             last = new Zxid(last.value() - 1);
         }
         return new Candidate(peer.log.currentEpoch(), last, id);
@@ -129,8 +128,8 @@ final class Looking implements ZabRole {
         } else if (candidate.compareTo(vote) > 0) {
             adopt(candidate);
         } else if (candidate.compareTo(vote) < 0) {
-            // The better vote may have reached its sender before it looked, and been dropped: without this answer it
-            // would wait for the next resend.
+            // The sender may have dropped our better vote because it was not LOOKING yet. Respond now, so that it need
+            // not wait for the next resend.
             peer.send(from, vote());
         }
         votes.put(from, candidate);
@@ -155,7 +154,7 @@ final class Looking implements ZabRole {
         tellAll();
     }
 
-    /** Ends the election when a quorum agrees, at once if no reachable voter disagrees. */
+    /** Ends the election when a quorum agrees: immediately if all reachable voters agree, otherwise after a wait. */
     private void decide() {
         Candidate mine = vote;
         if (mine == null) {
@@ -190,7 +189,7 @@ final class Looking implements ZabRole {
         }
     }
 
-    /** Whoever was quick to follow in this round has voted in it, and goes on waiting for that leader. */
+    /** Whether a peer already follows this candidate in the current round, which still counts as its vote. */
     private boolean stillVotesFor(PeerId id, Vote said) {
         Candidate candidate = said.candidate();
         return said.role() == Role.FOLLOWING
@@ -199,14 +198,18 @@ final class Looking implements ZabRole {
                 && candidate.id().equals(id);
     }
 
-    /** Not observers, nor a leader that was just removed: they never vote, so waiting for them would be in vain. */
+    /** Excludes observers and a leader that was just removed: they never vote, so there is no point in waiting. */
     private Set<PeerId> reachableVoters() {
         Set<PeerId> reachable = new TreeSet<>(peer.linked());
         reachable.removeIf(id -> !peer.founding.isVoter(id) || !peer.electorate.counts(id));
         return reachable;
     }
 
-    /** Joins a leader that leads already, by its own word and that of a quorum. @return whether it did */
+    /**
+     * Follows an existing leader, if both that leader and a quorum confirm it.
+     *
+     * @return whether this peer is now following
+     */
     private boolean joinSettled(Vote theirs) {
         Candidate candidate = theirs.candidate();
         if (candidate == null || !mayFollow()) {
@@ -227,7 +230,7 @@ final class Looking implements ZabRole {
             agreeing.add(peer.self());
         }
         if (peer.electorate.quorum().isReachedBy(agreeing)) {
-            // The leader's round, so that its next LOOKING is recognised as newer than the one it settled in.
+            // Adopt the leader's round, so that its next LOOKING vote is recognized as newer.
             peer.round = leadersOwn.round();
             peer.follow(leader);
             return true;
@@ -270,7 +273,7 @@ final class Looking implements ZabRole {
         votes.remove(other);
         settled.remove(other);
         waiting.remove(other);
-        // The votes for it that still go round would elect a peer that is gone.
+        // Start a new round; otherwise the votes still circulating would elect a peer that is gone.
         if (vote != null && vote.id().equals(other)) {
             startRound(peer.self());
         } else {
@@ -284,7 +287,7 @@ final class Looking implements ZabRole {
     @Override
     public void endOfDrain() {}
 
-    // What follows belongs to a leadership that this peer has left, or that has left it: leftovers, dropped.
+    // During an election, the following messages are stale ones from an earlier leadership, so they are ignored.
 
     @Override
     public void onLeaderInfo(PeerId from, ZabMessage.LeaderInfo info) {}

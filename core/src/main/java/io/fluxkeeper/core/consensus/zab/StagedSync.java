@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a follower has received of a synchronisation, in memory. It replaces the follower's history only as a whole, at
- * NEWLEADER; until then the log is what it was, and an interruption throws this away.
+ * The data that a follower has received during synchronization, staged in memory. It is applied to the log atomically
+ * at NEWLEADER. Until then the log is unchanged, and an interruption discards the staged data.
  */
 final class StagedSync {
     private final Effect.SyncMode mode;
@@ -32,17 +32,17 @@ final class StagedSync {
         this.digest = digest;
     }
 
-    /** For DIFF: the follower's own history, whose end {@code begin} is, and what follows. */
+    /** DIFF: the staged entries extend the follower's log, which ends at {@code begin}. */
     static StagedSync diff(Zxid begin, long chain) {
         return new StagedSync(Effect.SyncMode.DIFF, begin, chain, null, 0);
     }
 
-    /** For TRUNC: the follower's own history up to {@code begin}, and what follows. */
+    /** TRUNC: the staged entries replace everything after {@code begin} in the follower's log. */
     static StagedSync trunc(Zxid begin, long chain) {
         return new StagedSync(Effect.SyncMode.TRUNC, begin, chain, null, 0);
     }
 
-    /** For SNAP: a state to be fetched, and what follows. */
+    /** SNAP: the staged entries follow a snapshot that is still to be downloaded. */
     static StagedSync snap(ZabMessage.Snap snap) {
         return new StagedSync(Effect.SyncMode.SNAP, snap.zxid(), snap.chain(), snap.transfer(), snap.digest());
     }
@@ -63,12 +63,12 @@ final class StagedSync {
         return entries.isEmpty() ? beginChain : entries.get(entries.size() - 1).chain();
     }
 
-    /** Whether {@code position} is the end of what is staged, with that chain. */
+    /** Whether the staged data ends at {@code position} with this chain hash. */
     boolean endsAt(Zxid position, long chain) {
         return position.equals(end()) && chain == endChain();
     }
 
-    /** Whether this very entry is staged already. */
+    /** Whether exactly this entry is already staged. */
     boolean holds(Entry entry) {
         int index = Collections.binarySearch(entries, entry, Comparator.comparing(Entry::zxid));
         return index >= 0 && entries.get(index).chain() == entry.chain();
@@ -82,7 +82,7 @@ final class StagedSync {
         return bytes;
     }
 
-    /** False for an entry that does not continue what is staged. */
+    /** Returns false if the entry does not continue the staged data. */
     boolean add(Entry entry) {
         if (!entry.zxid().follows(end()) || !entry.isChainedTo(end(), endChain())) {
             return false;
@@ -92,7 +92,7 @@ final class StagedSync {
         return true;
     }
 
-    /** The fetched state; null while it is not there, and for DIFF and TRUNC. */
+    /** The downloaded snapshot; null until it arrives, and for DIFF and TRUNC. */
     Input.@Nullable StateFetched state() {
         return state;
     }
@@ -105,7 +105,7 @@ final class StagedSync {
         return transfer != null && transfer == fetchedTransfer;
     }
 
-    /** False for a state that is not the one announced. */
+    /** Returns false if the snapshot is not the one that the leader announced. */
     boolean fetched(Input.StateFetched fetched) {
         if (!fetched.zxid().equals(begin) || fetched.chain() != beginChain || fetched.digest() != digest) {
             return false;

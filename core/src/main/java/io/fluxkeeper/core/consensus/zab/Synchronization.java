@@ -12,8 +12,8 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Phase 2 at the leader: brings each follower's history to its own, by DIFF, TRUNC or SNAP, and NEWLEADER behind
- * it; after that the same cursor sends it every proposal.
+ * Zab's phase 2 on the leader. Brings each follower's log up to date by DIFF, TRUNC or SNAP (snapshot transfer),
+ * followed by NEWLEADER. Normal log replication then continues from the same per-follower cursor.
  */
 final class Synchronization {
     private final ZabPeer peer;
@@ -29,7 +29,7 @@ final class Synchronization {
         return peer.log.history();
     }
 
-    /** Decides how to go on from where the follower's history ends. */
+    /** Chooses DIFF, TRUNC or SNAP, based on where the follower's log ends. */
     void begin(ZabFollower follower) {
         Zxid common = commonWith(follower.last, follower.lastChain);
         if (common == null || history().bytesAfter(common) > peer.limits.diffBytesMax()) {
@@ -45,9 +45,9 @@ final class Synchronization {
     }
 
     /**
-     * Where both histories may be one: the follower's last entry, or the highest one here below it, which the follower
-     * has to confirm. Null when only the state can help: it is further behind than what is kept, or holds something
-     * else under the same zxid, which is damage.
+     * The last position at which both logs may match: the follower's last entry, or else the leader's closest entry
+     * before it, which the follower must confirm. Null if the follower needs a snapshot, because it lags behind the
+     * retained log or has a different entry with the same zxid (corruption).
      */
     private @Nullable Zxid commonWith(Zxid last, long chain) {
         OptionalLong here = history().chainAt(last);
@@ -57,12 +57,12 @@ final class Synchronization {
         return history().floor(last);
     }
 
-    /** Entries go out from here on, up to the end of history as it is now, and NEWLEADER behind them. */
+    /** Starts sending the entries from {@code position} to the log's current end, followed by NEWLEADER. */
     private void startAt(ZabFollower follower, Zxid position) {
         follower.syncFrom(position, peer.log.last());
     }
 
-    /** The follower does not hold what it was to be cut to, and says what it holds: try from there. */
+    /** The follower lacks the proposed truncation point. Retries from the position that it reported instead. */
     void truncRefused(ZabFollower follower, ZabMessage.TruncRefused refused) {
         if (follower.phase != Phase.TRUNC_OFFERED) {
             return;
@@ -84,7 +84,7 @@ final class Synchronization {
         follower.truncOffered(common);
     }
 
-    /** A receipt: the window moves. To an offered TRUNC it is the consent. */
+    /** Handles a progress report, which advances the send window or confirms a pending TRUNC. */
     void progress(ZabFollower follower, Zxid received) {
         if (follower.phase == Phase.TRUNC_OFFERED && received.equals(follower.sent())) {
             startAt(follower, received);
@@ -93,10 +93,10 @@ final class Synchronization {
         }
     }
 
-    // ---- the state
+    // ---- snapshot transfer
 
     private void orderState(ZabFollower follower) {
-        // Unique in the ensemble: only one leader comes as far as this in an epoch.
+        // The id is unique in the ensemble, because only one leader per epoch gets this far.
         follower.transfer = Zxid.of(leading.epoch(), ++transfers).value();
         follower.transferSince = peer.now();
         follower.phase = Phase.STATE_ORDERED;
@@ -111,7 +111,7 @@ final class Synchronization {
             return;
         }
         if (!history().holds(pinned.zxid(), pinned.chain())) {
-            leading.drop(follower, "the state pinned at " + pinned.zxid() + " does not meet the history");
+            leading.drop(follower, "the snapshot pinned at " + pinned.zxid() + " does not match the log");
             return;
         }
         peer.log.retention().pin(follower.transfer, pinned.zxid(), peer.votesOrWill(follower.id()));
@@ -122,24 +122,24 @@ final class Synchronization {
         startAt(follower, pinned.zxid());
     }
 
-    /** The host's pin is gone; the history after it is kept without that. */
+    /** The host has unpinned the snapshot. The log after the snapshot is retained independently of that. */
     void stateReleased(long transfer) {
         ZabFollower follower = byTransfer(transfer);
         if (follower != null && follower.phase == Phase.STATE_ORDERED) {
-            leading.drop(follower, "the state could not be pinned");
+            leading.drop(follower, "could not pin a snapshot to send");
         }
     }
 
     /**
-     * What was sent before NEWLEADER is durable there. If that was a state, what the follower lacks is kept on: it may be more
-     * than a history keeps by itself, of what was written while the state was taken into use.
+     * Called when the follower has acknowledged NEWLEADER. After a snapshot transfer, the log stays retained for the
+     * follower, because the writes made during the installation may exceed normal retention.
      */
     void synced(ZabFollower follower) {
         peer.log.retention().taken(follower.transfer, follower.id(), follower.sent());
         endTransfer(follower);
     }
 
-    /** Gives up what is held for a follower. */
+    /** Releases the log and the snapshot retained for a follower. */
     void release(ZabFollower follower) {
         peer.log.retention().forget(follower.id());
         endTransfer(follower);
@@ -181,28 +181,28 @@ final class Synchronization {
 
     private void limit(ZabFollower follower) {
         if (peer.now() - follower.transferSince > peer.timing.stateTransferTicksMax()) {
-            leading.drop(follower, "the state transfer takes too long");
+            leading.drop(follower, "snapshot transfer timed out");
         } else if (peer.log.retention().isOutrun()) {
-            leading.drop(follower, "the state transfer keeps too much history");
+            leading.drop(follower, "snapshot transfer aborted: the log retained for it grew too large");
         }
     }
 
-    // ---- entries
+    // ---- log replication
 
-    /** Sends what the follower's window has room for, and NEWLEADER once its initial history has gone out. */
+    /** Sends as many entries as the follower's window allows, and NEWLEADER once the initial history has been sent. */
     void pump(ZabFollower follower) {
         if (!follower.receivesEntries()) {
             return;
         }
         if (history().base().isAfter(follower.sent())) {
-            leading.drop(follower, "follower " + follower.id() + " fell behind the history, at " + follower.sent());
+            leading.drop(follower, "follower " + follower.id() + " fell behind the retained log, at " + follower.sent());
             return;
         }
         sendEntries(follower);
         peer.log.retention().sent(follower.id(), follower.sent());
         if (follower.phase == Phase.SYNCING && follower.sent().compareTo(follower.target) >= 0) {
             long chain = history().chainAt(follower.sent()).getAsLong();
-            // After this peer's own currentEpoch is durable.
+            // NEWLEADER must wait until the leader's own currentEpoch is durable.
             peer.send(follower.id(), new ZabMessage.NewLeader(leading.bondOf(follower), follower.sent(), chain));
             follower.phase = Phase.NEW_LEADER_SENT;
         }
@@ -215,7 +215,7 @@ final class Synchronization {
                 return;
             }
             List<Entry> entries = history().after(follower.sent(), Math.min(room, peer.limits.messageBytesMax()));
-            // One entry may exceed the window, but only alone.
+            // An entry may exceed the window only if nothing else is in flight.
             if (entries.get(0).size() > room && follower.inFlightBytes() > 0) {
                 return;
             }

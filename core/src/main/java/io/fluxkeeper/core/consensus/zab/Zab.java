@@ -13,19 +13,19 @@ import java.util.Map;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
-/** One peer of a Zab ensemble. The paper's phases are the classes that the roles are made of. */
+/** One peer of a Zab ensemble. Its roles are built from one class per phase of the paper. */
 public final class Zab extends RolePeer<ZabRole> {
     private final ZabPeer peer;
 
-    /** As below, for an ensemble that all its configured peers found. */
+    /** Creates a peer of an ensemble that is bootstrapped by all its configured peers. */
     public Zab(Ensemble ensemble, ZabTiming timing, RecoveredLog recovered, ZabLimits limits, long freshEnsembleId) {
         this(ensemble, timing, recovered, limits, ensemble.peers(), freshEnsembleId);
     }
 
     /**
-     * @param recovered what this peer's disk says
-     * @param founders the peers that must agree to found the ensemble, a quorum at least
-     * @param freshEnsembleId a random positive number: the ensemble's id if this peer is the one to found it
+     * @param recovered the state recovered from this peer's disk
+     * @param founders the peers that must agree to bootstrap the ensemble; at least a quorum
+     * @param freshEnsembleId a random positive id for the ensemble, used if this peer is the one to propose it
      */
     public Zab(
             Ensemble ensemble,
@@ -51,7 +51,7 @@ public final class Zab extends RolePeer<ZabRole> {
         } else if (message instanceof Introduction introduction) {
             introduced(from, introduction);
         } else {
-            Invariant.check(false, "not a message of Zab: %s", message);
+            Invariant.check(false, "not a Zab message: %s", message);
         }
     }
 
@@ -102,7 +102,7 @@ public final class Zab extends RolePeer<ZabRole> {
         @Override
         public void look(String reason, @Nullable PeerId favour) {
             note(reason);
-            // Only for one election: the next one may need this peer's history.
+            // Yield for one election only: the next one may need this peer's log.
             boolean yields = health().isSlow() && current().isServing();
             become(new Looking(peer, favour, yields));
         }

@@ -14,7 +14,7 @@ import io.fluxkeeper.core.consensus.PeerMessageCodec;
 import io.fluxkeeper.core.consensus.Role;
 import org.jspecify.annotations.Nullable;
 
-/** The byte form of {@link ZabMessage}s and of {@link Introduction}; tags 1 to 63 are of this family. */
+/** Serializes {@link ZabMessage}s and the shared messages such as {@link Introduction}. Owns tags 1 to 63. */
 public final class ZabCodec implements PeerMessageCodec {
     private static final int TAG_MAX = 63;
     private static final int INTRODUCTION = 1;
@@ -60,7 +60,7 @@ public final class ZabCodec implements PeerMessageCodec {
             return true;
         }
         if (message instanceof ZabMessage zab) {
-            // Who sent it is the link's business.
+            // The sender is not encoded, because the link identifies it.
             zab.handledBy(NOBODY, new Writing(out));
             return true;
         }
@@ -97,14 +97,14 @@ public final class ZabCodec implements PeerMessageCodec {
             case PONG -> new ZabMessage.Pong(readBond(in), in.readLong(), in.readBoolean());
             case ADMIT -> new ZabMessage.Admit(readBond(in));
             case TAKE_OVER -> new ZabMessage.TakeOver(readBond(in));
-            default -> throw new MalformedBytesException("no message of Zab has tag " + tag);
+            default -> throw new MalformedBytesException("unknown Zab message tag " + tag);
         };
     }
 
     private static ZabMessage.Vote readVote(BinaryReader in) {
         int role = in.readByte();
         if (role >= Role.values().length) {
-            throw new MalformedBytesException("there is no role " + role);
+            throw new MalformedBytesException("unknown role " + role);
         }
         long round = in.readLong();
         return new ZabMessage.Vote(Role.values()[role], round, in.readBoolean() ? readCandidate(in) : null);
@@ -115,7 +115,7 @@ public final class ZabCodec implements PeerMessageCodec {
         Zxid last = readZxid(in);
         int id = in.readByte();
         if (id < 1 || id > PeerId.MAX) {
-            throw new MalformedBytesException("there is no peer " + id);
+            throw new MalformedBytesException("invalid peer id " + id);
         }
         return new Candidate(epoch, last, new PeerId(id));
     }
@@ -136,7 +136,7 @@ public final class ZabCodec implements PeerMessageCodec {
         return new Zxid(in.readNotNegative("a zxid"));
     }
 
-    /** Complete by the compiler: a new message does not build until it has bytes. */
+    /** A visitor, so that a new message type does not compile until it has an encoding. */
     private record Writing(BinaryWriter out) implements ZabMessage.Handler {
         private BinaryWriter tagged(int tag, Bond bond) {
             return out.writeByte(tag).writeLong(bond.epoch()).writeLong(bond.join());

@@ -5,48 +5,48 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Entry;
 import io.fluxkeeper.core.consensus.lead.Follower;
 
-/** A follower, and how far it has come through the phases. */
+/** The leader's view of a Zab follower and its progress through the phases. */
 final class ZabFollower extends Follower {
-    /** Its number for this stay. */
+    /** The follower's session number. */
     final long join;
-    /** What it had promised when it came. */
+    /** The highest epoch that the follower had promised when it joined. */
     final long acceptedEpoch;
 
     Phase phase = Phase.JOINED;
-    /** Its history as ACKEPOCH told it, or as it corrected that on a TRUNC. */
+    /** The end of the follower's log, from its ACKEPOCH or from its rejection of a TRUNC. */
     Zxid last = Zxid.ZERO;
 
     long lastChain;
     long currentEpoch;
-    /** Whether its ACKEPOCH counts. */
+    /** Whether the follower's ACKEPOCH counts toward the quorum. */
     boolean epochCounts;
 
-    /** NEWLEADER is due once this was sent. */
+    /** NEWLEADER is sent after this entry. */
     Zxid target = Zxid.ZERO;
-    /** The last commit told to it. */
+    /** The last commit position sent to the follower. */
     Zxid commitSent = Zxid.ZERO;
-    /** The state transfer it is given; 0 for none. */
+    /** The id of the follower's snapshot transfer; 0 if there is none. */
     long transfer;
 
     long transferSince;
 
-    /** In the order they are gone through. */
+    /** The phases, in chronological order. */
     enum Phase {
-        /** Its FOLLOWERINFO was taken. */
+        /** FOLLOWERINFO received. */
         JOINED,
-        /** Its ACKEPOCH was taken. */
+        /** ACKEPOCH received. */
         EPOCH_ACKED,
-        /** A TRUNC was offered; it consents by its first receipt. */
+        /** TRUNC sent; the follower confirms it with its first progress report. */
         TRUNC_OFFERED,
-        /** A version of the state is being pinned for it. */
+        /** Waiting for the host to pin a snapshot. */
         STATE_ORDERED,
-        /** It gets history. */
+        /** Sending the initial history. */
         SYNCING,
-        /** NEWLEADER is on its way: it gets every later proposal. */
+        /** NEWLEADER sent; the follower now gets every new proposal. */
         NEW_LEADER_SENT,
-        /** It has acknowledged NEWLEADER: history and epoch are durable there. */
+        /** NEWLEADER acknowledged: the initial history and the epoch are durable at the follower. */
         SYNCED,
-        /** UPTODATE is on its way: it gets commits. */
+        /** UPTODATE sent; the follower now gets commits. */
         UP_TO_DATE
     }
 
@@ -56,13 +56,13 @@ final class ZabFollower extends Follower {
         acceptedEpoch = info.acceptedEpoch();
     }
 
-    /** A TRUNC to that entry is on its way. */
+    /** Records that a TRUNC to {@code position} was sent. */
     void truncOffered(Zxid position) {
         startAt(position);
         phase = Phase.TRUNC_OFFERED;
     }
 
-    /** Entries go out from there on, and NEWLEADER behind {@code end}. */
+    /** Starts sending the entries after {@code position}, with NEWLEADER following {@code end}. */
     void syncFrom(Zxid position, Zxid end) {
         startAt(position);
         target = end;
@@ -77,7 +77,7 @@ final class ZabFollower extends Follower {
         return phase.compareTo(Phase.SYNCED) >= 0;
     }
 
-    /** Whether entries may be sent to it. */
+    /** Whether entries may be sent to the follower. */
     boolean receivesEntries() {
         return phase.compareTo(Phase.SYNCING) >= 0;
     }

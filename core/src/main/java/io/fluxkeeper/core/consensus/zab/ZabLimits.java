@@ -4,18 +4,18 @@ import io.fluxkeeper.core.Require;
 import io.fluxkeeper.core.Zxid;
 
 /**
- * Zab's bounds, each with what happens there.
+ * Zab's size limits.
  *
- * @param windowBytes sent to one follower and not acknowledged; beyond, its entries wait in the history
- * @param messageBytesMax of entries in one message, so that it fits a frame; a larger entry goes alone
- * @param stageBytesMax that a follower holds of an unfinished synchronisation; one that gets more closes the link. The same
- *     at all peers, whatever their heap: the leader would send what was refused again, for ever
- * @param historyEntriesKept entries that stay in memory for DIFF after they are in the state store
- * @param historyBytesKept bytes of them at most
- * @param historyBytesPinnedMax bytes that history may grow to behind a state transfer; beyond, the transfer is given up
- * @param inFlightEntriesMax entries not yet delivered here; beyond, proposals are refused (FULL)
- * @param inFlightBytesMax bytes of them
- * @param counterMax the last counter of an epoch; there the leader gives up leadership
+ * @param windowBytes the unacknowledged bytes in flight to one follower; further entries wait in the log
+ * @param messageBytesMax the bytes of entries per message, so that it fits in a frame; a larger entry is sent alone
+ * @param stageBytesMax the bytes that a follower stages during synchronization before it closes the link. Must be the
+ *     same on all peers, whatever their heap size, or the leader would resend the rejected data forever
+ * @param historyEntriesKept the number of checkpointed entries that stay in memory for DIFF
+ * @param historyBytesKept the maximum size of those entries
+ * @param historyBytesPinnedMax the log size at which a snapshot transfer is aborted
+ * @param inFlightEntriesMax the number of undelivered entries at which proposals are rejected (FULL)
+ * @param inFlightBytesMax the same limit in bytes
+ * @param counterMax the highest counter of an epoch, at which the leader steps down
  */
 public record ZabLimits(
         int windowBytes,
@@ -35,21 +35,21 @@ public record ZabLimits(
         Require.that(messageBytesMax >= 1, "messageBytesMax (%d) must be at least 1", messageBytesMax);
         Require.that(
                 stageBytesMax > 2L * windowBytes,
-                "stageBytesMax (%d) must exceed two windows (%d): what comes after NEWLEADER is staged too",
+                "stageBytesMax (%d) must exceed two windows (%d): entries sent after NEWLEADER are staged too",
                 stageBytesMax,
                 windowBytes);
-        Require.that(historyEntriesKept >= 0, "historyEntriesKept (%d) is negative", historyEntriesKept);
-        Require.that(historyBytesKept >= 0, "historyBytesKept (%d) is negative", historyBytesKept);
+        Require.that(historyEntriesKept >= 0, "historyEntriesKept (%d) must not be negative", historyEntriesKept);
+        Require.that(historyBytesKept >= 0, "historyBytesKept (%d) must not be negative", historyBytesKept);
         Require.that(
                 historyBytesPinnedMax >= historyBytesKept,
-                "historyBytesPinnedMax (%d) is below historyBytesKept (%d)",
+                "historyBytesPinnedMax (%d) must be at least historyBytesKept (%d)",
                 historyBytesPinnedMax,
                 historyBytesKept);
         Require.that(inFlightEntriesMax >= 1, "inFlightEntriesMax (%d) must be at least 1", inFlightEntriesMax);
         Require.that(inFlightBytesMax >= 1, "inFlightBytesMax (%d) must be at least 1", inFlightBytesMax);
         Require.that(
                 counterMax >= 1 && counterMax <= Zxid.COUNTER_MAX,
-                "counterMax (%d) is outside 1..%d",
+                "counterMax (%d) must be between 1 and %d",
                 counterMax,
                 Zxid.COUNTER_MAX);
     }
@@ -68,9 +68,9 @@ public record ZabLimits(
     }
 
     /**
-     * What a DIFF may hold; a leader sends the state rather than a longer one. The stage keeps room for a window that
-     * follows NEWLEADER. And the follower has it in its heap whole, beside its tree, until it is in the journal: so it is half
-     * of what a history may grow to at most, which is a share of the heap.
+     * The maximum size of a DIFF; beyond it, the leader sends a snapshot. It leaves room in the staging area for the
+     * window that follows NEWLEADER. It is also at most half of {@code historyBytesPinnedMax}, which scales with the
+     * heap, because the follower holds the whole DIFF in memory until it is in the journal.
      */
     long diffBytesMax() {
         return Math.min(stageBytesMax - 2L * windowBytes, historyBytesPinnedMax / 2);

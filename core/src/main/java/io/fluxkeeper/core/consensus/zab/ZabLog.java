@@ -16,38 +16,38 @@ import io.fluxkeeper.core.consensus.RecoveredLog;
 import java.util.ArrayDeque;
 
 /**
- * The durable side of a peer: its history and epochs as they were given to the journal, how far the journal is known
- * durable, and what of it was delivered. The only class that emits Persist and Deliver.
+ * A Zab peer's log and epochs as written to the journal, with the durable, committed and delivered positions. The only
+ * Zab class that emits Persist and Deliver.
  */
 final class ZabLog implements BroadcastLog {
     private final ZabLimits limits;
     private final History history;
-    /** Batches not known durable, oldest first. */
+    /** The batches that are not durable yet, oldest first. */
     private final ArrayDeque<Mark> marks = new ArrayDeque<>();
-    /** Fetched states whose record is not known durable yet, oldest first. Nothing is delivered while there is one. */
+    /** Snapshots whose StateInstalled record is not durable yet, oldest first. Delivery pauses while there are any. */
     private final ArrayDeque<Install> installs = new ArrayDeque<>();
 
     private final HistoryRetention retention;
 
-    /** [PERSISTENT] f.p: the highest epoch promised. */
+    /** Persistent; f.p in the paper: the highest epoch promised. */
     private long acceptedEpoch;
-    /** [PERSISTENT] f.a: the epoch whose leader's history this is. */
+    /** Persistent; f.a in the paper: the epoch of the last leader that this peer synchronized with. */
     private long currentEpoch;
-    /** Not persistent: the journal notes it, a leader tells it. */
+    /** Not hard state: the journal records it as a hint, and the leader sends the current value. */
     private Zxid committed;
-    /** Derived from Persisted. Never above an entry that a truncation not yet durable removed. */
+    /** The last durable entry. A truncation lowers it immediately, before the truncation itself is durable. */
     private Zxid durable;
 
     private Zxid delivered;
     private long deliveredChain;
-    /** Until the drain ends. */
+    /** The delivery budget of the current input batch. */
     private final DeliveryShare share = new DeliveryShare();
 
     private long durableBatch = -1;
     private long tick;
     private Effects effects;
 
-    /** @param last the last entry once the batch is durable */
+    /** @param last the log's last durable entry once this batch is durable */
     private record Mark(long batch, Zxid last, long tick) {}
 
     private record Install(long batch, Input.StateFetched state) {}
@@ -80,7 +80,6 @@ final class ZabLog implements BroadcastLog {
         committed = Zxid.max(delivered, Zxid.min(recovered.committed(), history.last()));
     }
 
-    /** Where effects of the current step go. */
     @Override
     public void begin(Effects stepEffects, long stepTick) {
         effects = stepEffects;
@@ -133,7 +132,6 @@ final class ZabLog implements BroadcastLog {
         return delivered;
     }
 
-    /** What is kept of the history, and for whom. */
     @Override
     public HistoryRetention retention() {
         return retention;
@@ -145,7 +143,7 @@ final class ZabLog implements BroadcastLog {
                 && history.bytesAfter(delivered) < limits.inFlightBytesMax();
     }
 
-    /** The batch that the records emitted now go into. */
+    /** The journal batch that new records go into. */
     long openBatch() {
         return effects.openBatch();
     }
@@ -160,16 +158,16 @@ final class ZabLog implements BroadcastLog {
         return marks.isEmpty() ? 0 : tick - marks.getFirst().tick();
     }
 
-    /** Promises to follow nobody of a lower epoch. */
+    /** Promises not to follow any leader with a lower epoch. */
     void promise(long epoch) {
-        Invariant.check(epoch > acceptedEpoch, "epoch %d is promised already (%d)", epoch, acceptedEpoch);
+        Invariant.check(epoch > acceptedEpoch, "epoch %d must be higher than the promised epoch %d", epoch, acceptedEpoch);
         acceptedEpoch = epoch;
         persist(new DurableRecord.Epochs(acceptedEpoch, currentEpoch));
     }
 
-    /** A leader's history becomes that of the epoch it proposed: it is in the journal before this record. */
+    /** Records the leader's new currentEpoch. Its initial history is already in the journal, before this record. */
     void lead(long epoch) {
-        Invariant.check(epoch == acceptedEpoch, "epoch %d to lead is not the one promised, %d", epoch, acceptedEpoch);
+        Invariant.check(epoch == acceptedEpoch, "cannot lead epoch %d: the promised epoch is %d", epoch, acceptedEpoch);
         currentEpoch = epoch;
         persist(new DurableRecord.Epochs(acceptedEpoch, currentEpoch));
     }
@@ -186,11 +184,11 @@ final class ZabLog implements BroadcastLog {
     }
 
     /**
-     * Makes the staged history this peer's own, and the epoch with it: one batch, so that no crash can leave one
-     * without the other (ZOOKEEPER-4643), nor a part of either (3642, 5094).
+     * Applies the staged synchronization and the new epoch in one journal batch, so that a crash cannot leave one
+     * without the other (ZOOKEEPER-4643), or a part of either (ZOOKEEPER-3642, ZOOKEEPER-5094).
      */
     void adopt(StagedSync stage, long epoch) {
-        Invariant.check(epoch == acceptedEpoch, "epoch %d to follow is not the one promised, %d", epoch, acceptedEpoch);
+        Invariant.check(epoch == acceptedEpoch, "cannot follow epoch %d: the promised epoch is %d", epoch, acceptedEpoch);
         Invariant.check(
                 !committed.isAfter(stage.end()),
                 "the leader of epoch %d has history up to %s, but %s is committed",
@@ -207,11 +205,11 @@ final class ZabLog implements BroadcastLog {
         stage.entries().forEach(this::append);
         currentEpoch = epoch;
         persist(new DurableRecord.Epochs(acceptedEpoch, currentEpoch));
-        Invariant.check(openBatch() == batch, "a synchronisation was split over batches %d and %d", batch, openBatch());
+        Invariant.check(openBatch() == batch, "a synchronization was split over batches %d and %d", batch, openBatch());
     }
 
     private void installState(long batch, Input.StateFetched state) {
-        Invariant.check(!delivered.isAfter(state.zxid()), "a state at %s would undo %s", state.zxid(), delivered);
+        Invariant.check(!delivered.isAfter(state.zxid()), "a snapshot at %s would undo delivered entry %s", state.zxid(), delivered);
         history.restartAt(state.zxid(), state.chain());
         limitDurable(Zxid.ZERO);
         persist(new DurableRecord.StateInstalled(state.file(), state.zxid(), state.chain(), state.digest()));
@@ -222,7 +220,7 @@ final class ZabLog implements BroadcastLog {
     private void truncateAfter(Zxid position) {
         Invariant.check(
                 !committed.isAfter(position),
-                "truncation to %s would remove what is committed, %s",
+                "truncation to %s would remove entries committed up to %s",
                 position,
                 committed);
         history.truncateAfter(position);
@@ -231,8 +229,9 @@ final class ZabLog implements BroadcastLog {
     }
 
     /**
-     * What is cut away cannot become durable any more. Without this, a batch before the truncation that completes
-     * would vouch for entries put in its place: zxids of the new history can lie below those cut away.
+     * Caps the durable position, including that of pending batches, at a truncation point. Otherwise an earlier batch
+     * that completes later would mark the replacement entries as durable, since their zxids can be lower than the
+     * truncated ones.
      */
     private void limitDurable(Zxid position) {
         durable = Zxid.min(durable, position);
@@ -249,7 +248,7 @@ final class ZabLog implements BroadcastLog {
 
     private void persist(DurableRecord record) {
         long batch = openBatch();
-        Invariant.check(batch > durableBatch, "batch %d is open and was reported durable", batch);
+        Invariant.check(batch > durableBatch, "batch %d was reported durable while still open", batch);
         effects.emit(new Effect.Persist(record));
         long since = tick;
         if (!marks.isEmpty() && marks.getLast().batch() == batch) {
@@ -258,7 +257,6 @@ final class ZabLog implements BroadcastLog {
         marks.addLast(new Mark(batch, last(), since));
     }
 
-    /** That batch and all before it are durable. */
     @Override
     public void persisted(long batch) {
         while (!marks.isEmpty() && marks.getFirst().batch() <= batch) {
@@ -275,14 +273,13 @@ final class ZabLog implements BroadcastLog {
         deliver();
     }
 
-    /** Everything up to {@code zxid}, which this log holds, is committed. */
+    /** Commits all entries up to {@code zxid}, which must be in this log. */
     void commit(Zxid zxid) {
         Invariant.check(!zxid.isAfter(last()), "%s is committed but history ends at %s", zxid, last());
         committed = Zxid.max(committed, zxid);
         deliver();
     }
 
-    /** Hands over what is committed and durable here, and nothing else; no more than a drain's share. */
     @Override
     public void deliver() {
         if (share.isUsedUp() || !hasMoreToDeliver()) {
@@ -305,7 +302,7 @@ final class ZabLog implements BroadcastLog {
         return installs.isEmpty() && Zxid.min(committed, durable).isAfter(delivered);
     }
 
-    /** What an earlier drain left is delivered as far as this one's share goes; the next one has its own. */
+    /** Delivers leftover entries within the remaining budget, then resets the budget for the next input batch. */
     @Override
     public void endOfDrain() {
         deliver();
@@ -313,7 +310,6 @@ final class ZabLog implements BroadcastLog {
         retention.delivered(delivered);
     }
 
-    /** The state store holds everything up to there: history may be forgotten as far as nobody else needs it. */
     @Override
     public void stateCommitted(Zxid zxid) {
         retention.stateCommitted(zxid, delivered);

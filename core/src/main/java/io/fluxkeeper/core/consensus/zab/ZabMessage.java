@@ -9,24 +9,24 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that Zab peers say to one another. F: follower, L: leader; the paper's names in brackets.
+ * The messages of Zab. F is a follower and L the leader; the paper's names are in brackets.
  *
  * <pre>
- *  election      any → any  Vote
- *  discovery     F → L      FollowerInfo [CEPOCH]
- *                L → F      LeaderInfo [NEWEPOCH]
- *                F → L      AckEpoch [ACK-E]
- *  synchronise   L → F      Diff | Trunc | Snap, Proposals..., NewLeader [NEWLEADER]
- *                F → L      TruncRefused, SyncProgress..., AckNewLeader [ACK-LD]
- *                L → F      UpToDate [COMMIT-LD]
- *  broadcast     L → F      Proposals [PROPOSE], Commit [COMMIT]
- *                F → L      Ack [ACK]
- *  all along     L → F      Ping, Admit, TakeOver
- *                F → L      Pong
+ *   election      any → any  Vote
+ *   discovery     F → L      FollowerInfo [CEPOCH]
+ *                 L → F      LeaderInfo [NEWEPOCH]
+ *                 F → L      AckEpoch [ACK-E]
+ *   synchronize   L → F      Diff | Trunc | Snap, Proposals..., NewLeader [NEWLEADER]
+ *                 F → L      TruncRefused, SyncProgress..., AckNewLeader [ACK-LD]
+ *                 L → F      UpToDate [COMMIT-LD]
+ *   broadcast     L → F      Proposals [PROPOSE], Commit [COMMIT]
+ *                 F → L      Ack [ACK]
+ *   any time      L → F      Ping, Admit, TakeOver
+ *                 F → L      Pong
  * </pre>
  */
 public sealed interface ZabMessage extends PeerMessage {
-    /** Calls the one method of {@code role} for this kind of message. */
+    /** Calls the role's method for this kind of message. */
     void handledBy(PeerId from, Handler role);
 
     @Override
@@ -34,7 +34,7 @@ public sealed interface ZabMessage extends PeerMessage {
         return Lane.LOG;
     }
 
-    /** A role: it says what it does with every message. */
+    /** A visitor that each role implements, so that every role must handle every message. */
     interface Handler {
         void onVote(PeerId from, Vote vote);
 
@@ -76,11 +76,10 @@ public sealed interface ZabMessage extends PeerMessage {
     }
 
     /**
-     * Where the sender stands in the election. A LOOKING peer sends its vote; others answer a LOOKING one with the
-     * leader they have.
+     * A leader election message. A LOOKING peer sends its vote; other peers respond with their current leader.
      *
-     * @param round the sender's election round; a settled peer tells the round in which it settled
-     * @param candidate null from a LOOKING peer that may not vote and only asks
+     * @param round the sender's election round; from a follower or leader, the round in which it chose its leader
+     * @param candidate null if the sender is LOOKING and may not vote
      */
     record Vote(Role role, long round, @Nullable Candidate candidate) implements ZabMessage {
         @Override
@@ -95,11 +94,11 @@ public sealed interface ZabMessage extends PeerMessage {
     }
 
     /**
-     * I follow you.
+     * Asks to follow the receiver.
      *
-     * @param join the sender's number for this stay
-     * @param acceptedEpoch durable
-     * @param voter whether what the sender promises and acknowledges counts
+     * @param join the sender's session number
+     * @param acceptedEpoch the highest epoch that the sender has durably promised
+     * @param voter whether the sender's promises and acknowledgements count
      */
     record FollowerInfo(long ensembleId, long join, long acceptedEpoch, boolean voter) implements ZabMessage {
         @Override
@@ -108,7 +107,7 @@ public sealed interface ZabMessage extends PeerMessage {
         }
     }
 
-    /** I propose to lead the epoch in the bond. */
+    /** Proposes the new epoch, which is in {@code bond}. */
     record LeaderInfo(Bond bond) implements ZabMessage {
         @Override
         public void handledBy(PeerId from, Handler role) {
@@ -117,9 +116,9 @@ public sealed interface ZabMessage extends PeerMessage {
     }
 
     /**
-     * I have promised that epoch; this is my history.
+     * Promises the proposed epoch, and reports the end of the follower's log.
      *
-     * @param counts false when the sender had promised this epoch number before: perhaps to somebody else
+     * @param counts false if the follower had already promised this epoch, possibly to another leader
      */
     record AckEpoch(Bond bond, boolean counts, long currentEpoch, Zxid last, long chain) implements ZabMessage {
         @Override
@@ -128,7 +127,7 @@ public sealed interface ZabMessage extends PeerMessage {
         }
     }
 
-    /** Your history is a prefix of mine, up to this entry, which is your last; the rest follows. */
+    /** The follower's log, which ends at {@code from}, is a prefix of the leader's. The missing entries follow. */
     record Diff(Bond bond, Zxid from, long chain) implements ZabMessage {
         @Override
         public void handledBy(PeerId from, Handler role) {
@@ -136,7 +135,9 @@ public sealed interface ZabMessage extends PeerMessage {
         }
     }
 
-    /** Your tail is not mine: drop everything after this entry, if you hold it with this chain. */
+    /**
+     * Tells the follower to truncate its log after {@code to}, provided that it has that entry with this chain hash.
+     */
     record Trunc(Bond bond, Zxid to, long chain) implements ZabMessage {
         @Override
         public void handledBy(PeerId from, Handler role) {
@@ -145,9 +146,9 @@ public sealed interface ZabMessage extends PeerMessage {
     }
 
     /**
-     * I do not hold that entry; this is the highest one up to it that I do hold.
+     * Rejects a TRUNC, because the follower lacks the entry to truncate to.
      *
-     * @param held null when that is before everything I can name
+     * @param held the follower's closest earlier entry; null if it has none that it could truncate to
      */
     record TruncRefused(Bond bond, @Nullable Zxid held, long chain) implements ZabMessage {
         @Override
@@ -156,7 +157,7 @@ public sealed interface ZabMessage extends PeerMessage {
         }
     }
 
-    /** Fetch my state, pinned at this position; the entries after it follow. */
+    /** Starts a snapshot transfer: the follower downloads the snapshot at {@code zxid}, and later entries follow. */
     record Snap(Bond bond, long transfer, Zxid zxid, long chain, long digest) implements ZabMessage {
         @Override
         public void handledBy(PeerId from, Handler role) {
@@ -164,7 +165,7 @@ public sealed interface ZabMessage extends PeerMessage {
         }
     }
 
-    /** A receipt, which promises nothing: I hold everything up to there in memory, send more. */
+    /** Flow control: the follower has received the entries up to {@code received}, but not persisted them. */
     record SyncProgress(Bond bond, Zxid received) implements ZabMessage {
         @Override
         public void handledBy(PeerId from, Handler role) {
@@ -172,7 +173,7 @@ public sealed interface ZabMessage extends PeerMessage {
         }
     }
 
-    /** With this entry you have my history: make it yours, durably, together with the epoch. */
+    /** Ends the initial history at {@code last}. The follower must persist it atomically with the new epoch. */
     record NewLeader(Bond bond, Zxid last, long chain) implements ZabMessage {
         @Override
         public void handledBy(PeerId from, Handler role) {
@@ -180,7 +181,7 @@ public sealed interface ZabMessage extends PeerMessage {
         }
     }
 
-    /** History up to {@code last} and the epoch are durable here. */
+    /** The entries up to {@code last} and the new epoch are durable at the follower. */
     record AckNewLeader(Bond bond, Zxid last) implements ZabMessage {
         @Override
         public void handledBy(PeerId from, Handler role) {
@@ -188,7 +189,7 @@ public sealed interface ZabMessage extends PeerMessage {
         }
     }
 
-    /** A quorum holds the initial history; so much is committed now: serve. */
+    /** A quorum has the initial history, so the follower may serve. Carries the current commit position. */
     record UpToDate(Bond bond, Zxid committed) implements ZabMessage {
         @Override
         public void handledBy(PeerId from, Handler role) {
@@ -196,7 +197,7 @@ public sealed interface ZabMessage extends PeerMessage {
         }
     }
 
-    /** The next entries of the history, in synchronisation and in broadcast alike. */
+    /** The next log entries, during both synchronization and broadcast. */
     record Proposals(Bond bond, List<Entry> entries) implements ZabMessage {
         public Proposals {
             entries = List.copyOf(entries);
@@ -208,7 +209,7 @@ public sealed interface ZabMessage extends PeerMessage {
         }
     }
 
-    /** Everything up to there is durable here. */
+    /** All entries up to {@code last} are durable at the follower. */
     record Ack(Bond bond, Zxid last) implements ZabMessage {
         @Override
         public void handledBy(PeerId from, Handler role) {
@@ -216,7 +217,7 @@ public sealed interface ZabMessage extends PeerMessage {
         }
     }
 
-    /** Everything up to there is committed. */
+    /** All entries up to {@code last} are committed. */
     record Commit(Bond bond, Zxid last) implements ZabMessage {
         @Override
         public void handledBy(PeerId from, Handler role) {
@@ -224,7 +225,7 @@ public sealed interface ZabMessage extends PeerMessage {
         }
     }
 
-    /** I lead still; answer with the round. */
+    /** The leader's heartbeat. The follower responds with a {@link Pong} for the same round. */
     record Ping(Bond bond, long round) implements ZabMessage {
         @Override
         public Lane lane() {
@@ -237,7 +238,7 @@ public sealed interface ZabMessage extends PeerMessage {
         }
     }
 
-    /** I follow you still, and have promised nobody a newer epoch. */
+    /** Confirms that the sender still follows this leader and has not promised a newer epoch. */
     record Pong(Bond bond, long round, boolean diskLow) implements ZabMessage {
         @Override
         public Lane lane() {
@@ -250,7 +251,9 @@ public sealed interface ZabMessage extends PeerMessage {
         }
     }
 
-    /** A quorum without you has been confirmed since you came: be a voter. */
+    /**
+     * Promotes a learner to voter, after a quorum of other peers has confirmed the leader since the learner caught up.
+     */
     record Admit(Bond bond) implements ZabMessage {
         @Override
         public void handledBy(PeerId from, Handler role) {
@@ -258,7 +261,9 @@ public sealed interface ZabMessage extends PeerMessage {
         }
     }
 
-    /** You hold everything and I lead no more: stand for election. */
+    /**
+     * Leader transfer: the leader is stepping down, and the receiver, which has the whole log, should run for election.
+     */
     record TakeOver(Bond bond) implements ZabMessage {
         @Override
         public void handledBy(PeerId from, Handler role) {

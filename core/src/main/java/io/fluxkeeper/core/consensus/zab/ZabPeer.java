@@ -16,17 +16,17 @@ import java.util.Objects;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
-/** What a peer keeps from one role to the next, and how every role speaks and changes places. */
+/** The state that a Zab peer keeps across role changes, with helpers for sending messages and switching roles. */
 final class ZabPeer extends LinkedPeer {
-    /** Elections and synchronisations that may fail before a peer without a leader goes on alone, if it may. */
+    /** Unsafe recovery waits for this many election or synchronization timeouts ({@code initTicks}). */
     private static final int RESCUE_TIMES_INIT = 10;
 
     private static final int EPOCHS_SKIPPED_MAX = 255;
 
-    /** In the id for a new ensemble, which is drawn at random at each start. */
+    /** The bit offset in the random {@code freshEnsembleId} from which {@link #epochsSkipped} is taken. */
     private static final int RANDOM_BITS_AT = 40;
 
-    /** Epochs between those of a peer that goes on alone and any that others may still be in. */
+    /** The number of epochs that unsafe recovery skips, to get ahead of any epoch that other peers may be in. */
     static final int LEAP = 1_000;
 
     final ZabTiming timing;
@@ -34,32 +34,32 @@ final class ZabPeer extends LinkedPeer {
     final ZabLog log;
     private @Nullable RoleChange roleChange;
 
-    /** ZooKeeper's logicalClock: how often this ensemble has looked for a leader, as far as this peer knows. */
+    /** The current election round, like ZooKeeper's logicalClock. */
     long round;
-    /** The highest epoch anybody told of: the next leadership goes beyond, else whoever promised it could not join. */
+    /** The highest epoch reported by any peer. A new epoch must be higher, or that peer could not join it. */
     long epochSeen;
 
-    /** Numbers that the first epoch which this process begins leaves out, if all are still to come. */
+    /** How many epochs this process skips when it first leads. Scaled down as the remaining epochs run out. */
     private final int epochsSkipped;
 
-    /** Whether this process has begun an epoch. */
+    /** Whether this process has already skipped epochs. */
     private boolean hasBegunEpoch;
 
-    /** How often in a row leaders have offered a state older than the one here. */
+    /** The number of consecutive snapshot offers that were older than this peer's state. */
     int olderStates;
 
     private long joins;
 
-    /** How a role ends. The caller returns at once: it is no role any more. */
+    /** Switches roles. After a switch, the calling role is no longer active and must return immediately. */
     interface RoleChange {
-        /** @param favour whom to vote for at first; null for oneself */
+        /** @param favour the peer to vote for first; null for this peer */
         void look(String note, @Nullable PeerId favour);
 
         void follow(PeerId leader);
 
         void lead();
 
-        /** Told at once, before the effects that follow from it. */
+        /** Emits the new status immediately, ahead of the effects that depend on it. */
         void statusChanged();
     }
 
@@ -82,7 +82,7 @@ final class ZabPeer extends LinkedPeer {
         epochSeen = recovered.acceptedEpoch();
     }
 
-    /** Said once, before the first role. */
+    /** Call once, before the first role is entered. */
     void changeRolesBy(RoleChange changes) {
         roleChange = changes;
     }
@@ -96,12 +96,12 @@ final class ZabPeer extends LinkedPeer {
         return log;
     }
 
-    /** By the rule: after everything emitted so far is durable. Nothing when there is no link. */
+    /** Sends the message once all records emitted so far are durable. Does nothing if the peer is not connected. */
     void send(PeerId to, PeerMessage message) {
         send(to, message, Effect.When.DURABLE);
     }
 
-    /** Only what promises nothing of this disk. */
+    /** Sends the message immediately. Only for messages that make no claim about this peer's disk. */
     void sendNow(PeerId to, PeerMessage message) {
         send(to, message, Effect.When.NOW);
     }
@@ -113,13 +113,14 @@ final class ZabPeer extends LinkedPeer {
     }
 
     /**
-     * Beyond everything that anybody told of. The first one after a start leaves out some at random: a peer that was set back to
-     * a copy would otherwise give the numbers that its other history had to other transactions, and whoever saw those could not
-     * tell. A new ensemble begins with 1, a restored one right after the restore.
+     * Returns an epoch higher than any reported. The first one after a restart skips a random number of epochs:
+     * otherwise a peer whose data was rolled back would reuse zxids for different transactions, and anyone who had seen
+     * the originals could not detect it. A new ensemble starts with epoch 1, and a restored one with the epoch after
+     * the restore's.
      */
     long nextEpoch() {
         long next = Math.max(epochSeen, log.acceptedEpoch()) + 1;
-        Invariant.check(next <= Zxid.EPOCH_MAX, "epochs are used up: there is none after %d", Zxid.EPOCH_MAX);
+        Invariant.check(next <= Zxid.EPOCH_MAX, "out of epochs: the maximum is %d", Zxid.EPOCH_MAX);
         InitialState initial = InitialState.ofEnsemble(founding.ensembleId());
         if (hasBegunEpoch || next == (initial == null ? 0 : initial.epoch()) + 1) {
             return next;

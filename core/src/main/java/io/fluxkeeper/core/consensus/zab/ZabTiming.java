@@ -4,18 +4,18 @@ import io.fluxkeeper.core.Require;
 import io.fluxkeeper.core.consensus.lead.LeaderTiming;
 
 /**
- * Zab's waits, in ticks.
+ * Zab's intervals and timeouts, in ticks.
  *
- * @param pingTicks between two pings of a leader
- * @param resendTicks after which a vote or a FollowerInfo without an answer is sent again
- * @param finalizeTicks that a quorum's vote is held for a better one while some reachable voter does not agree;
+ * @param pingTicks the interval between a leader's pings
+ * @param resendTicks the interval for resending an unanswered vote or FollowerInfo
+ * @param finalizeTicks how long to wait for a better vote when a quorum agrees but a reachable voter does not;
  *     ZooKeeper's finalizeWait
- * @param syncTicks without word after which a follower leaves its leader and a leader its office; ZooKeeper's
- *     syncLimit. Longer survives pauses, shorter fails over sooner
- * @param initTicks without progress that an election, discovery or synchronisation may last; ZooKeeper's initLimit
- * @param diskStallTicks after which a peer whose oldest batch is still not durable stops serving or leading
- * @param stateTransferTicksMax that a state transfer may last, and the history after it be kept
- * @param handOverTicksMax that a leader waits for a successor that has everything
+ * @param syncTicks the heartbeat timeout, after which a follower leaves its leader and a leader steps down; ZooKeeper's
+ *     syncLimit. A longer one tolerates pauses, a shorter one fails over sooner
+ * @param initTicks how long an election, discovery or synchronization may go without progress; ZooKeeper's initLimit
+ * @param diskStallTicks a peer stops serving or leading if a journal batch is still not durable after this long
+ * @param stateTransferTicksMax the timeout of a snapshot transfer, and of the log retention for it
+ * @param handOverTicksMax how long a leader transfer waits for a successor to catch up
  */
 public record ZabTiming(
         int pingTicks,
@@ -26,7 +26,7 @@ public record ZabTiming(
         int diskStallTicks,
         int stateTransferTicksMax,
         int handOverTicksMax) {
-    /** For ticks of 50 ms. */
+    /** The defaults, for ticks of 50 ms. */
     public static final ZabTiming DEFAULT = new ZabTiming(4, 4, 4, 30, 60, 60, 12_000, 60);
 
     public ZabTiming {
@@ -51,7 +51,7 @@ public record ZabTiming(
         return new LeaderTiming(pingTicks, syncTicks, diskStallTicks, handOverTicksMax);
     }
 
-    /** That a follower waits before it tries again what failed for a reason of its own: a second for ticks of 50 ms. */
+    /** How long a follower backs off before it retries a failed synchronization: one second by default. */
     int restTicks() {
         return 5 * pingTicks;
     }

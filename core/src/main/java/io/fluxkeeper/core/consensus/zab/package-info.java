@@ -1,10 +1,11 @@
 /**
- * Zab, the atomic broadcast of ZooKeeper (Junqueira, Reed, Serafini, DSN 2011), as a pure state machine. Imports
- * {@code core}, {@code core.binary} and {@code core.consensus}; nothing of Multi-Paxos.
+ * Zab, ZooKeeper's atomic broadcast protocol (Junqueira, Reed, Serafini, DSN 2011), as a pure state machine. Depends on
+ * {@code core}, {@code core.binary} and {@code core.consensus}, but not on Multi-Paxos.
  *
- * <p>Begin at {@link io.fluxkeeper.core.consensus.zab.Zab}, then {@link io.fluxkeeper.core.consensus.zab.ZabMessage};
- * a leadership runs through {@code Looking}, {@code Discovery}, {@code Synchronization} and {@code Broadcast}, the
- * phases of the paper. The message table, the steps and what differs from the paper and why: {@code core/docs/zab.md}.
+ * <p>Start at {@link io.fluxkeeper.core.consensus.zab.Zab}, then read
+ * {@link io.fluxkeeper.core.consensus.zab.ZabMessage}. A leader goes through the paper's phases: {@code Looking}
+ * (leader election), {@code Discovery}, {@code Synchronization} (catch-up and snapshot transfer) and {@code Broadcast}
+ * (log replication). {@code core/docs/zab.md} describes the messages, the steps and the differences from the paper.
  */
 @NullMarked
 package io.fluxkeeper.core.consensus.zab;

@@ -412,7 +412,7 @@ class PaxosRulesTest {
 
         assertThatThrownBy(() -> peer.receive(TWO, new PaxosMessage.Decided(bond, slot(1), 12345, true)))
                 .isInstanceOf(Invariant.Broken.class)
-                .hasMessageContaining("another value than the leader's is decided up to 0:1");
+                .hasMessageContaining("the decided log differs from the leader's at or before 0:1");
     }
 
     @Test
@@ -424,7 +424,7 @@ class PaxosRulesTest {
 
         assertThatThrownBy(() -> log.decide(slot(1), B2))
                 .isInstanceOf(Invariant.Broken.class)
-                .hasMessageContaining("slot 0:1 is decided by ballot 2.2, but accepted here is 0:1@257");
+                .hasMessageContaining("slot 0:1 is decided by ballot 2.2, but this peer accepted 0:1@257");
     }
 
     @Test
@@ -441,6 +441,6 @@ class PaxosRulesTest {
         assertThatThrownBy(() -> new PaxosTiming(5, 3, 10, 20, 20, 200, 20))
                 .hasMessage("syncTicks (10) must exceed two pingTicks (5)");
         assertThatThrownBy(() -> new PaxosLimits(100, 100, 1, 0, 10, 5, 1, 1))
-                .hasMessage("historyBytesPinnedMax (5) is below historyBytesKept (10)");
+                .hasMessage("historyBytesPinnedMax (5) must be at least historyBytesKept (10)");
     }
 }

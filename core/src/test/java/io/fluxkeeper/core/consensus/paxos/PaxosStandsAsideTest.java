@@ -54,7 +54,7 @@ class PaxosStandsAsideTest {
             Bond bond = peer.last(PaxosMessage.Join.class).bond();
             peer.receive(TWO, new PaxosMessage.Snap(bond, 9 + offers, slot(2), 55, 66));
             if (offers < 5) {
-                assertThat(peer.host.status().note()).contains("no newer than the one here");
+                assertThat(peer.host.status().note()).contains("no newer than this peer's state");
                 peer.tick(30)
                         .receive(TWO, new PaxosMessage.Heartbeat(B2, offers))
                         .persist();

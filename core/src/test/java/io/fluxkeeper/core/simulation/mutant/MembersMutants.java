@@ -190,7 +190,7 @@ final class MembersMutants {
                             "a new leader says how far the service is before it knows",
                             "sync is linearizable",
                             "consensus/zab/Broadcast",
-                            "            peer.log.commit(initialLast); // first: reads that wait for a leader ask at once how far the service is\n            peer.statusChanged();\n",
+                            "            peer.log.commit(initialLast); // before the status change, on which waiting reads request their read index\n            peer.statusChanged();\n",
                             "            peer.statusChanged();\n            peer.log.commit(initialLast);\n")
                     .whereMembersAreWritten());
 

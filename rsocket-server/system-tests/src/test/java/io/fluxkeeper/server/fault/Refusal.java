@@ -18,7 +18,7 @@ record Refusal(boolean ended, int code, List<String> words) {
     private static final String SOMEBODY = "(peers?|leader|ensemble) \\[?[0-9a-f]+";
     /** How two sides, or a directory and its owner, stand to each other. */
     private static final String RELATION =
-            "(belongs? to|lacks?\\b|runs already|has changes|(another|other|different) (history|ensemble)|set back|copy of)";
+            "(belongs? to|lacks?\\b|runs already|has changes|(another|other|different) (history|ensemble)|(set|rolled) back|copy of)";
 
     private static final Pattern NAMES_BOTH =
             Pattern.compile(RELATION + ".*" + SOMEBODY + "|" + SOMEBODY + ".*" + RELATION);

@@ -99,7 +99,7 @@ class HandoverCommandTest {
                                 1,
                                 "",
                                 "fluxkeeper: BAD_ARGUMENTS: peer " + gone
-                                        + " is not linked with the leader, or does not follow it\n")));
+                                        + " is not connected to the leader, or is not following it\n")));
         assertThat(commands.run("handover", "--to", "0").err()).contains("--to: a peer's id is 1 to 255, not '0'");
         assertThat(leader()).isEqualTo(leader);
         String follower =
