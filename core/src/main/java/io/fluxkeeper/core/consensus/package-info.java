@@ -10,12 +10,12 @@
  * <li>Leader election: {@code zab.Looking}; {@code paxos.Looking} and {@code paxos.Proposer}.
  * <li>Log replication: {@code zab.Broadcast} and {@code zab.Synchronization}; {@code paxos.Replication}.
  * <li>Membership change by joint consensus: {@link io.fluxkeeper.core.consensus.Members} and
- * {@link io.fluxkeeper.core.consensus.lead.MembersChange}.
- * <li>Leader transfer: {@link io.fluxkeeper.core.consensus.lead.HandingOver}.
+ * {@code MembersChange}.
+ * <li>Leader transfer: {@code HandingOver}.
  * <li>Snapshot transfer: {@link io.fluxkeeper.core.consensus.Effect.Transfer}, driven by {@code zab.Synchronization}
- * and {@link io.fluxkeeper.core.consensus.paxos.StateGiving}.
+ * and {@code StateGiving}.
  * <li>Bootstrap: {@link io.fluxkeeper.core.consensus.Founding}.
- * <li>Unsafe recovery: {@link io.fluxkeeper.core.consensus.Rescue}.
+ * <li>Unsafe recovery: {@code Rescue}.
  * </ul>
  */
 @NullMarked
