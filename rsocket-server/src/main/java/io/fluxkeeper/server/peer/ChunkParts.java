@@ -8,22 +8,22 @@ import io.fluxkeeper.core.store.StateChunk;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chunks as a link carries them, cut into parts: a row may be larger than any frame, and a chunk ends with a whole row,
- * since CRC, store and state machine are about whole rows.
+ * Splits snapshot chunks into parts for a link, and reassembles them. A row may be larger than any frame, yet a chunk
+ * must end on a row boundary, because the CRC, the store and the state machine all work on whole rows.
  */
 final class ChunkParts {
-    /** Of one part. Small, so that what is under way can be little on a slow link. */
+    /** Maximum size of a part. Small, so that little data is in flight on a slow link. */
     static final int PART_BYTES_MAX = 128 << 10;
 
     /**
-     * Of one chunk put together, hence of one row: a whole change log of the default size as one transaction. More is
-     * refused before it is in memory.
+     * Maximum size of a reassembled chunk, and so of a row: enough for one transaction that fills a change log of the
+     * default size. A larger chunk is rejected before it is buffered.
      */
     static final int CHUNK_BYTES_MAX = 128 << 20;
 
     private ChunkParts() {}
 
-    /** A chunk that leaves, part by part. */
+    /** A chunk that is being sent, one part at a time. */
     static final class Outgoing {
         private final BinaryWriter bytes;
         private int sent;
@@ -32,7 +32,7 @@ final class ChunkParts {
             bytes = ChunkCodec.write(chunk);
         }
 
-        /** Not to be asked for after the last one. */
+        /** Must not be called after the last part. */
         TransferFrame.Part next() {
             int size = Math.min(PART_BYTES_MAX, bytes.size() - sent);
             byte[] part = new BinaryReader(bytes.array(), sent, size).readRaw(size);
@@ -41,7 +41,7 @@ final class ChunkParts {
         }
     }
 
-    /** The chunk that comes in. */
+    /** Reassembles the chunk that is being received. */
     static final class Incoming {
         private final int bytesMax;
         private BinaryWriter bytes = new BinaryWriter();
@@ -51,13 +51,13 @@ final class ChunkParts {
         }
 
         /**
-         * The chunk, if that was its last part.
+         * Returns the chunk if this part completes it, or else null.
          *
-         * @throws MalformedBytesException if it is none, or too large
+         * @throws MalformedBytesException if the chunk is malformed or too large
          */
         @Nullable StateChunk add(TransferFrame.Part part) {
             if (part.bytes().length > bytesMax - bytes.size()) {
-                throw new MalformedBytesException("a chunk of the state is larger than " + bytesMax + " bytes");
+                throw new MalformedBytesException("a snapshot chunk is larger than " + bytesMax + " bytes");
             }
             bytes.writeRaw(part.bytes(), 0, part.bytes().length);
             if (!part.last()) {

@@ -4,25 +4,29 @@ import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How many parts of a state may be under way at a time. Pings wait behind them on the same connection, and a peer whose
- * pings are late is taken for silent: so there are as many as the link carries in a fraction of that time. On a fast link
- * there are many, since the leader reads parts between the commits of its own state, and then all that it was asked for.
+ * Decides how many snapshot parts may be in flight. Heartbeats queue behind them on the same connection, and a peer
+ * whose heartbeats are late is considered dead, so the window is what the link can carry in a fraction of that timeout.
+ * A fast link gets a large window, because the leader reads parts only between its checkpoints, and then reads all that
+ * were requested.
  */
 final class FetchPace {
     static final int PARTS_MIN = 4;
     static final int PARTS_MAX = 64;
     static final int PARTS_FIRST = 16;
 
-    /** A fifth of what a peer may be silent, unless it is configured to less. */
+    /** A fifth of the default time for which a peer may be silent. */
     private static final long UNDER_WAY_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
-    /** The middle one of the last few gaps is the link's own: a leader that commits makes a long one now and then. */
+    /**
+     * The last few gaps between arrivals. Their median is used, because a checkpoint on the leader causes an occasional
+     * long gap that says nothing about the link.
+     */
     private final long[] gaps = new long[5];
 
     private long arrivals;
     private long lastNanos;
 
-    /** @param nanos by System.nanoTime */
+    /** @param nanos the arrival time, from System.nanoTime */
     void arrived(long nanos) {
         if (arrivals > 0) {
             gaps[(int) (arrivals % gaps.length)] = nanos - lastNanos;
@@ -31,7 +35,7 @@ final class FetchPace {
         arrivals++;
     }
 
-    /** Parts that may be under way now. */
+    /** The number of parts that may be in flight now. */
     int parts() {
         if (arrivals <= gaps.length) {
             return PARTS_FIRST;

@@ -12,12 +12,11 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Which of the configured peers say that they belong to another ensemble than this peer's data directory. One of them
- * may itself be the stray: it gets no link, and that is all. When a quorum belongs to one and the same other ensemble,
- * it is this peer whose directory or whose configuration is wrong, and as no quorum is left that it could be part of,
- * nothing is lost when it stops.
+ * Tracks the configured peers that report a different ensemble id than this peer's data directory. A single such peer
+ * may itself be misconfigured, so it is only denied a link. If a quorum reports the same other id, this peer's
+ * directory or configuration is wrong. It can then never be part of a quorum, so it is safe to stop it.
  *
- * <p>Synchronised because each link lives on an event loop of its own.
+ * <p>Synchronized, because links run on different event loops.
  */
 public final class ForeignPeers {
     /** Guarded by this object. */
@@ -26,14 +25,15 @@ public final class ForeignPeers {
     private final PeerId self;
     private final LongSupplier ensembleId;
     private final Consumer<String> whenOutvoted;
-    /** What each peer with which there is no link said last, while it is another ensemble than ours. */
+    /** The last ensemble id that each unlinked peer reported, if it differs from ours. */
     private final SortedMap<PeerId, Long> ensembles = new TreeMap<>();
 
     private boolean outvoted;
 
     /**
-     * @param ensembleId of this peer's data directory; 0 while it belongs to none yet. Asked on event loops
-     * @param whenOutvoted told once, on an event loop, in a sentence that continues "the data directory …"
+     * @param ensembleId supplies the ensemble id of this peer's data directory, or 0 if it has none yet; called on
+     *     event loops
+     * @param whenOutvoted called once, on an event loop, with a message that continues "the data directory …"
      */
     public ForeignPeers(Ensemble ensemble, LongSupplier ensembleId, Consumer<String> whenOutvoted) {
         this.self = ensemble.self();
@@ -42,12 +42,12 @@ public final class ForeignPeers {
         this.whenOutvoted = whenOutvoted;
     }
 
-    /** This peer's own; 0 for none yet. */
+    /** This peer's ensemble id, or 0 if it has none yet. */
     long ensembleId() {
         return ensembleId.getAsLong();
     }
 
-    /** That peer, one of the ensemble, has said which one it belongs to, and that is not ours. */
+    /** Records that a configured peer has reported an ensemble id that differs from ours. */
     void heard(PeerId peer, long itsEnsembleId) {
         SortedSet<PeerId> agreeing = new TreeSet<>();
         synchronized (this) {
@@ -67,7 +67,7 @@ public final class ForeignPeers {
                 + ": correct the ensemble or the data directory.");
     }
 
-    /** From now on they are the others in the ensemble. */
+    /** Replaces the set of other peers in the ensemble. */
     synchronized void peers(Set<PeerId> others) {
         TreeSet<PeerId> all = new TreeSet<>(others);
         all.add(self);
@@ -75,7 +75,7 @@ public final class ForeignPeers {
         ensembles.keySet().retainAll(others);
     }
 
-    /** A link with that peer is up: whatever it said before, it is one of ours. */
+    /** Forgets the peer's earlier report: an established link shows that it belongs to our ensemble. */
     synchronized void linked(PeerId peer) {
         ensembles.remove(peer);
     }

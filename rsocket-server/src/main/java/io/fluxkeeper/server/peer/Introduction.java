@@ -12,24 +12,24 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a dialling peer says of itself in SETUP.
+ * The handshake that a dialling peer sends in its SETUP frame.
  *
- * @param peer the id it claims, 1 to 255; checked only by {@link #refusal}
- * @param target whom it believes to have dialled
- * @param ensembleId 0 when it does not know its ensemble yet
- * @param consensus name of its algorithm
- * @param incarnation of its process
+ * @param peer the id that the caller claims, 1 to 255; validated only by {@link #refusal}
+ * @param target the id of the peer that the caller meant to dial
+ * @param ensembleId 0 if the caller has no ensemble id yet
+ * @param consensus the name of the caller's consensus algorithm
+ * @param incarnation identifies the caller's process
  */
 record Introduction(int peer, int target, long ensembleId, String consensus, long incarnation) {
-    /** Raised with any change of what peers say to each other. */
+    /** Must be raised whenever the peer protocol changes. */
     static final int VERSION = 1;
 
-    /** A longer one is refused unread. */
+    /** A longer handshake is rejected without being parsed. */
     static final int BYTES_MAX = 256;
 
     private static final int MAGIC = 0x464b5031;
 
-    /** RSocket's refusal of a SETUP has room for a sentence and nothing else, so the id is read back from that. */
+    /** An RSocket SETUP rejection carries only text, so the ensemble id is parsed from the message. */
     private static final Pattern FOREIGN =
             Pattern.compile("peer \\d+ belongs to the ensemble \\p{XDigit}+, but peer \\d+ to (\\p{XDigit}{1,16})");
 
@@ -47,13 +47,13 @@ record Introduction(int peer, int target, long ensembleId, String consensus, lon
                 .toByteArray();
     }
 
-    /** @throws MalformedBytesException with a sentence for the other side, if this is no introduction of our version */
+    /** @throws MalformedBytesException if this is not a handshake of our version; the message is sent to the caller */
     static Introduction read(BinaryReader in) {
         if (in.remaining() > BYTES_MAX) {
-            throw new MalformedBytesException("the introduction is longer than " + BYTES_MAX + " bytes");
+            throw new MalformedBytesException("the peer handshake is longer than " + BYTES_MAX + " bytes");
         }
         if (in.readInt() != MAGIC) {
-            throw new MalformedBytesException("this is the port for peers, but the caller is not one");
+            throw new MalformedBytesException("this is the peer port, but the caller is not a peer");
         }
         int version = in.readInt();
         if (version != VERSION) {
@@ -66,7 +66,7 @@ record Introduction(int peer, int target, long ensembleId, String consensus, lon
         return introduction;
     }
 
-    /** Why this peer does not want that link, whatever ensemble it belongs to, in one sentence; null when it may. */
+    /** Returns why this peer rejects the link, or null if it is acceptable. Does not check the ensemble id. */
     @Nullable String refusal(PeerId us, Set<PeerId> others, String ourConsensus) {
         int self = us.value();
         if (target != self) {
@@ -75,7 +75,7 @@ record Introduction(int peer, int target, long ensembleId, String consensus, lon
         if (peer < 1 || !others.contains(new PeerId(peer))) {
             TreeSet<PeerId> known = new TreeSet<>(others);
             known.add(us);
-            return "peer " + peer + " is not one of the ensemble " + known + " that peer " + self + " knows";
+            return "peer " + peer + " is not a member of the ensemble " + known + " known to peer " + self;
         }
         if (peer < self) {
             return "peer " + peer + " does not dial peer " + self + ": the one with the larger id dials";
@@ -88,18 +88,18 @@ record Introduction(int peer, int target, long ensembleId, String consensus, lon
         return null;
     }
 
-    /** Whether both know which ensemble they belong to, and it is not the same. */
+    /** Whether both peers have an ensemble id and the ids differ. */
     boolean isForeign(long ourEnsembleId) {
         return ensembleId != 0 && ourEnsembleId != 0 && ensembleId != ourEnsembleId;
     }
 
-    /** The refusal of a foreign one; {@link #ensembleOfRefusing} reads it. */
+    /** The rejection message for a peer of another ensemble. {@link #ensembleOfRefusing} parses it. */
     String foreignRefusal(long ourEnsembleId) {
         return "peer " + peer + " belongs to the ensemble " + Long.toHexString(ensembleId) + ", but peer " + target
                 + " to " + Long.toHexString(ourEnsembleId);
     }
 
-    /** The refusal of a second process of a peer; {@link #isOfSecondProcess} knows it. */
+    /** The rejection message for a second process with the same peer id. {@link #isOfSecondProcess} recognizes it. */
     String secondProcessRefusal(String whereFirst) {
         return "peer " + peer + " runs already: another process of it" + whereFirst + " is linked with peer " + target;
     }
@@ -108,7 +108,7 @@ record Introduction(int peer, int target, long ensembleId, String consensus, lon
         return SECOND.matcher(refusal).matches();
     }
 
-    /** The ensemble of the peer that refused this one's introduction because of it; 0 if the refusal is another. */
+    /** Parses the rejecting peer's ensemble id from a rejection message. Returns 0 for any other kind of rejection. */
     static long ensembleOfRefusing(String refusal) {
         Matcher foreign = FOREIGN.matcher(refusal);
         return foreign.matches() ? Long.parseUnsignedLong(foreign.group(1), 16) : 0;

@@ -17,21 +17,24 @@ import org.reactivestreams.Subscription;
 import reactor.core.CoreSubscriber;
 
 /**
- * One request-channel of a link, both ways. Its first element in each direction is a hello that names the lane, since a
- * channel opens only with its first element. Confined to the link's event loop, except where signals of a dying
- * connection come from elsewhere: those only close the link, which changes threads by itself.
+ * One lane of a link: a bidirectional RSocket request-channel. A channel opens only with its first element, so each
+ * side starts with a hello that names the lane. Confined to the link's event loop. Signals from a failing connection
+ * may arrive on other threads, but they only close the link, which is thread-safe.
  */
 final class LaneStream implements CoreSubscriber<Payload> {
-    /** Log frames a side asks for before it has handled them; each may be large. Asked for again by halves. */
+    /** Credit for log frames, which may be large. Replenished when half of it is used. */
     static final int LOG_PREFETCH = 4;
 
-    /** Live frames, which are small. By halves too: asking for each would double the frames of an idle link. */
+    /**
+     * Credit for live frames, which are small. Also replenished when half is used, because a request per frame would
+     * double the traffic on an idle link.
+     */
     static final int LIVE_PREFETCH = 16;
 
-    /** Waiting frames are joined up to this size; only a single larger message makes a larger one. */
+    /** Queued frames are merged up to this size. A frame is larger only if it holds a single larger message. */
     static final int FRAME_BYTES = 1 << 20;
 
-    /** A correct peer never has more than a hello and LIVE_PREFETCH outstanding; beyond, the link is closed. */
+    /** A correct peer never requests more than a hello plus LIVE_PREFETCH frames. Higher demand closes the link. */
     private static final int DEMAND_MAX = 4 * LIVE_PREFETCH;
 
     private static final int HELLO_MAGIC = 0x464b4c41;
@@ -43,12 +46,13 @@ final class LaneStream implements CoreSubscriber<Payload> {
     private @Nullable Lane lane;
     private boolean greeted;
     private @Nullable Subscription subscription;
-    /** Frames handled and not asked for again yet. */
+    /** Handled frames whose credit has not been returned yet. */
     private int handled;
 
     /**
-     * @param lane null on the accepting side, until the dialler has said hello
-     * @param incoming on the accepting side, where it is subscribed with the outgoing half; null when dialling
+     * @param lane null on the accepting side, which learns it from the dialler's hello
+     * @param incoming on the accepting side, the inbound frames, subscribed together with the outbound half; null on
+     *     the dialling side
      */
     LaneStream(PeerLink link, @Nullable Lane lane, @Nullable Publisher<Payload> incoming) {
         this.link = link;
@@ -56,24 +60,24 @@ final class LaneStream implements CoreSubscriber<Payload> {
         this.incoming = incoming;
     }
 
-    /** What RSocket is to send. Subscribed once. */
+    /** The frames for RSocket to send. Supports one subscriber. */
     Publisher<Payload> outgoing() {
         return outgoing;
     }
 
-    /** Null before the dialler has said hello. */
+    /** Null until the dialler's hello has arrived. */
     @Nullable Lane lane() {
         return lane;
     }
 
-    /** Bytes that wait for the other side to ask. */
+    /** Bytes that are queued until the other side grants credit. */
     long queuedBytes() {
         return outgoing.queuedBytes;
     }
 
     /**
-     * Queues one encoded message or several, the first {@code size} bytes of the array. What still waits is one frame with
-     * it, while that fits: frames are what flow control counts.
+     * Queues the encoded messages in the first {@code size} bytes of the array. They are appended to the last queued
+     * frame if they fit, because flow control counts frames.
      */
     void offer(byte[] messages, int size) {
         if (size > PeerLink.PAYLOAD_BYTES_MAX) {
@@ -96,7 +100,10 @@ final class LaneStream implements CoreSubscriber<Payload> {
         }
     }
 
-    /** Whether more waits than that. A window lets a long message through whatever its length, so those have room beside it. */
+    /**
+     * Whether the queue exceeds {@code bytesMax}. The replication window admits a long message of any length, so parts
+     * of long messages get an extra allowance.
+     */
     boolean holdsMoreThan(long bytesMax) {
         if (outgoing.queuedBytes <= bytesMax) {
             return false;
@@ -108,26 +115,26 @@ final class LaneStream implements CoreSubscriber<Payload> {
         return outgoing.queuedBytes - Math.min(ofParts, 2L * LongMessages.BYTES_MAX) > bytesMax;
     }
 
-    /** The link is closed: what waits is wanted by nobody. */
+    /** Releases the queued frames after the link has closed. */
     void discard() {
         outgoing.waiting.forEach(ByteBuf::release);
         outgoing.waiting.clear();
         outgoing.queuedBytes = 0;
     }
 
-    /** Sends as much as the other side has asked for. */
+    /** Sends as many frames as the other side has requested. */
     void flush() {
         outgoing.flush();
     }
 
-    /** Asks for that many more frames. */
+    /** Grants the other side credit for more frames. */
     void request(int frames) {
         if (subscription != null) {
             subscription.request(frames);
         }
     }
 
-    /** A live frame has been handled. */
+    /** Counts a handled live frame, and returns credit once half of it is used. */
     void liveFrameHandled() {
         handled++;
         if (handled == LIVE_PREFETCH / 2) {
@@ -152,7 +159,7 @@ final class LaneStream implements CoreSubscriber<Payload> {
                 welcome(in, payload);
             }
         } catch (RuntimeException broken) {
-            link.close("what it sent makes no sense: " + broken.getMessage());
+            link.close("the peer sent a malformed frame: " + broken.getMessage());
         } finally {
             payload.release();
         }
@@ -165,7 +172,7 @@ final class LaneStream implements CoreSubscriber<Payload> {
             link.close("the first frame of a lane is not its hello");
             return;
         }
-        if (lane != null) { // the dialling side, which hears by it whom it has reached
+        if (lane != null) { // The dialling side learns the other peer's versions from this hello.
             link.said(PeerVersions.of(hello));
         }
         lane = named;
@@ -187,7 +194,7 @@ final class LaneStream implements CoreSubscriber<Payload> {
         link.close("the peer closed a lane");
     }
 
-    /** The sending half: encoded frames wait here until the other side asks. */
+    /** The sending half. Encoded frames are queued here until the other side requests them. */
     private final class Outgoing implements Publisher<Payload>, Subscription {
         private final Deque<ByteBuf> waiting = new ArrayDeque<>();
         private long queuedBytes;
@@ -210,7 +217,7 @@ final class LaneStream implements CoreSubscriber<Payload> {
             link.onLoop(() -> {
                 demand += n;
                 if (demand < 0 || demand > DEMAND_MAX) {
-                    link.close("it asked for " + demand + " frames at once");
+                    link.close("the peer requested " + demand + " frames at once");
                     return;
                 }
                 flush();
@@ -219,8 +226,9 @@ final class LaneStream implements CoreSubscriber<Payload> {
 
         @Override
         public void cancel() {
-            // RSocket cancels this half before it tells the other one why: that reason is the better one.
-            link.onLoopLater(() -> link.onLoopLater(() -> link.close("the peer does not listen to a lane any more")));
+            // RSocket cancels this half before it reports the cause to the receiving half. Defer, so that the more
+            // useful reason wins.
+            link.onLoopLater(() -> link.onLoopLater(() -> link.close("the peer cancelled a lane")));
         }
 
         private void flush() {
@@ -250,7 +258,9 @@ final class LaneStream implements CoreSubscriber<Payload> {
             return ByteBufPayload.create(first);
         }
 
-        /** Null as long as there is none: the accepting side learns its lane from the dialler's, and answers after it. */
+        /**
+         * Null while the lane is unknown: the accepting side sends its hello only after it has received the dialler's.
+         */
         private @Nullable Payload hello() {
             Lane named = lane;
             if (named == null) {

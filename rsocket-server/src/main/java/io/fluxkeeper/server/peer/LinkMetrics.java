@@ -6,7 +6,7 @@ import io.micrometer.core.instrument.Counter;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The meters of the link with one other peer. Written on event loops, read by whoever scrapes. */
+/** The meters of the link to one peer. Updated on event loops and read by the metrics scraper. */
 final class LinkMetrics {
     private static final String REMOTE = "remote";
 
@@ -23,7 +23,7 @@ final class LinkMetrics {
         meters.gauge("fluxkeeper.peer.link.up", "1 while the link with that peer is up", up::get, REMOTE, id);
         meters.gauge(
                 "fluxkeeper.peer.queue.bytes",
-                "Bytes that are encoded and wait for that peer to ask",
+                "Encoded bytes queued until that peer requests them",
                 queuedBytes::get,
                 REMOTE,
                 id);

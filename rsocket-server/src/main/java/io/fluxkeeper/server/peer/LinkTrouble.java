@@ -4,18 +4,21 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells what of the failed attempts to reach a peer is worth a line of the log. That nobody answers is normal while the
- * others start; it is said when it lasts, and once. What the other peer answers is said at once.
+ * Decides which failed connection attempts to log. An unreachable peer is normal during startup, so it is logged once,
+ * after a grace period. A rejection by the other peer is logged immediately.
  */
 final class LinkTrouble {
-    /** Time in which a peer starts, on a slow machine too. */
+    /** Long enough for a peer to start, even on a slow machine. */
     static final Duration STARTING = Duration.ofSeconds(20);
 
     private @Nullable Long silentSince;
     private boolean silenceSaid;
     private @Nullable String lastAnswer;
 
-    /** @param answered whether the reason is the other peer's word @return a line for the log; null for none */
+    /**
+     * @param answered whether the reason came from the other peer
+     * @return the line to log, or null if there is nothing to log
+     */
     @Nullable String ofFailure(String reason, boolean answered, long nowNanos) {
         if (answered) {
             boolean isNews = !reason.equals(lastAnswer);

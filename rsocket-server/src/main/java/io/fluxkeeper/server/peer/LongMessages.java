@@ -9,20 +9,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages that are longer than a frame travel in parts. Each is a frame of its own: {@link #MARK}, the length of the whole,
- * and its next bytes. This puts together those of one lane.
+ * Splits messages that are longer than a frame into parts, and reassembles them for one lane. Each part is a frame that
+ * holds {@link #MARK}, the total length, and the next bytes of the message.
  */
 final class LongMessages {
-    /** The longest request that any peer can be told to take, with room for what a log entry adds. */
+    /** The largest configurable request size, plus the overhead of a log entry. */
     static final int BYTES_MAX = 80 << 20;
 
-    /** No message begins so. */
+    /** No ordinary message starts with these bytes. */
     private static final int MARK = 0xff46_4b50;
 
     private byte @Nullable [] whole;
     private int filled;
 
-    /** The frames of a message; whoever takes them releases them. */
+    /** Splits a message into frames, which the caller must release. */
     static List<ByteBuf> partsOf(byte[] message, int size) {
         List<ByteBuf> parts = new ArrayList<>();
         for (int from = 0; from < size; from += LaneStream.FRAME_BYTES) {
@@ -41,9 +41,9 @@ final class LongMessages {
     }
 
     /**
-     * The messages that are complete with this frame; none if it is a part and not the last one.
+     * Returns a reader of the messages that this frame completes. It is empty for any part but the last.
      *
-     * @throws MalformedBytesException if parts do not fit together
+     * @throws MalformedBytesException if the parts are inconsistent
      */
     BinaryReader messagesOf(BinaryReader frame) {
         if (frame.remaining() < Integer.BYTES || !frame.skipInt(MARK)) {
@@ -55,7 +55,7 @@ final class LongMessages {
         int size = frame.readInt();
         int length = frame.remaining();
         if (size > BYTES_MAX || size < filled + length || whole != null && whole.length != size) {
-            throw new MalformedBytesException(length + " bytes are no further part of a message of " + size);
+            throw new MalformedBytesException("a part of " + length + " bytes does not fit a message of " + size + " bytes");
         }
         byte[] into = whole == null ? new byte[size] : whole;
         System.arraycopy(frame.readRaw(length), 0, into, filled, length);

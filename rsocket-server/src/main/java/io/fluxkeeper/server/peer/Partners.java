@@ -22,8 +22,8 @@ import reactor.core.publisher.Mono;
 import reactor.netty.resources.LoopResources;
 
 /**
- * The other peers that this one has links with, which may come and go: a slot for each, and a dialler for those with smaller
- * ids. Changed by the replica's thread, which never waits here; read by event loops.
+ * The changing set of peers that this peer keeps links to: a slot for each, and a dialler for each with a smaller id.
+ * Updated by the replica thread, which never blocks here, and read by event loops.
  */
 final class Partners {
     private static final Logger log = LoggerFactory.getLogger(Partners.class);
@@ -72,7 +72,7 @@ final class Partners {
         config.ensemble().others().forEach(this::add);
     }
 
-    /** Null for a peer that this one has no link with, now or later. */
+    /** Null if the peer is not in the set. */
     @Nullable PeerSlot slot(PeerId peer) {
         Partner partner = partners.get(peer);
         return partner == null ? null : partner.slot;
@@ -83,7 +83,7 @@ final class Partners {
         return Collections.unmodifiableSet(partners.keySet());
     }
 
-    /** As the ensemble has it; null where nobody has said it. */
+    /** The peer's host in the ensemble's configuration, or null if it is unknown. */
     @Nullable String hostOf(PeerId peer) {
         InetSocketAddress place = places.get(peer);
         return place == null ? null : place.getHostString();
@@ -94,20 +94,21 @@ final class Partners {
         partners.keySet().forEach(this::dial);
     }
 
-    /** Closes all links for good. Complete when they are down. */
+    /** Closes all links permanently. The result completes when they are down. */
     synchronized Mono<Void> stop() {
         stopped = true;
         List<Mono<Void>> ends = new ArrayList<>();
         for (Partner partner : partners.values()) {
-            ends.add(end(partner, "this peer stops"));
+            ends.add(end(partner, "this peer is stopping"));
         }
         return Mono.when(ends);
     }
 
     /**
-     * From now on these alone.
+     * Replaces the set of peers.
      *
-     * @param wanted where they are, as {@code HOST:PORT}; empty for one that stays where it is. This peer may be one of them
+     * @param wanted each peer's address as {@code HOST:PORT}, or an empty string to keep its current address; may
+     *     include this peer
      */
     synchronized void set(SortedMap<PeerId, String> wanted) {
         if (stopped) {
@@ -119,7 +120,7 @@ final class Partners {
             moved(other.getKey(), other.getValue());
             if (!partners.containsKey(other.getKey())) {
                 add(other.getKey());
-                log.debug("peer {} is linked with from now on", other.getKey());
+                log.debug("added peer {} to the set of linked peers", other.getKey());
             }
             dial(other.getKey());
         }
@@ -159,7 +160,7 @@ final class Partners {
         partners.put(peer, new Partner(slot, own));
     }
 
-    /** The one with the larger id dials. */
+    /** Of each pair of peers, the one with the larger id dials. */
     private void dial(PeerId peer) {
         Partner partner = partners.get(peer);
         if (started

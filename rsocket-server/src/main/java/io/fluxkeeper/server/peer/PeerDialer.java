@@ -26,8 +26,8 @@ import reactor.core.publisher.Mono;
 import reactor.netty.resources.LoopResources;
 
 /**
- * Dials one peer with a smaller id, again and again, for as long as this process runs. One event loop does it all: its
- * timers, its attempts and their links.
+ * Connects to one peer with a smaller id, and reconnects for as long as this process runs. Its timers, attempts and
+ * links all run on one event loop.
  */
 final class PeerDialer {
     private static final Logger log = LoggerFactory.getLogger(PeerDialer.class);
@@ -42,13 +42,13 @@ final class PeerDialer {
     private final Names names;
     private final SplittableRandom jitter = new SplittableRandom();
 
-    // The loop's own.
+    // Confined to the event loop.
     private long pauseMillis;
     private final LinkTrouble trouble = new LinkTrouble();
-    /** Whether the other peer itself ended the attempt, and its reason is its word. */
+    /** Whether the other peer ended the attempt, so that the failure reason came from that peer. */
     private boolean answered;
 
-    /** Since the last link. */
+    /** Attempts since the link was last up. */
     private long attempts;
 
     private @Nullable PeerLink link;
@@ -58,7 +58,7 @@ final class PeerDialer {
     private boolean refusedByHost;
     private boolean stopped;
 
-    /** @param places where peers are; looked up for each attempt, and the slot's peer is there */
+    /** @param places peer addresses, looked up for each attempt; must contain the slot's peer */
     PeerDialer(
             PeerLinksConfig config,
             Map<PeerId, InetSocketAddress> places,
@@ -143,7 +143,7 @@ final class PeerDialer {
         attempted.onLoop(() -> {
             refusedByHost = error instanceof ConnectException;
             if (refusedByHost) {
-                attempts = 0; // a peer that is down has not turned down TLS
+                attempts = 0; // a refused connection says nothing about TLS support
             }
             answered = !(error instanceof IOException);
             attempted.close(PeerLink.reasonOf(error));
@@ -157,7 +157,7 @@ final class PeerDialer {
         }
     }
 
-    /** The attempt failed, or the link it had made is down. */
+    /** Called when the attempt has failed or its link has gone down. */
     private void closed(String reason) {
         boolean wasUp = link != null && link.number() != 0;
         link = null;
@@ -191,7 +191,7 @@ final class PeerDialer {
         retry = loop.schedule(this::attempt, nextPauseMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Doubles from attempt to attempt; half of it is random, so that peers that lost each other do not move in step. */
+    /** Exponential backoff. Half of the delay is jitter, so that disconnected peers do not retry in lockstep. */
     private long nextPauseMillis() {
         PeerLinksConfig.Timing timing = config.timing();
         long max = (refusedByHost ? timing.refusedRetryMax() : timing.retryMax()).toMillis();

@@ -29,19 +29,19 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /**
- * One connection with another peer. Lives on its event loop, where it also encodes and decodes; the replica thread only
- * drops frames into a queue and wakes the loop once for many of them.
+ * One connection to another peer. It runs on its event loop, which also encodes and decodes messages. The replica
+ * thread only queues frames, and wakes the loop once for many of them.
  *
- * <p>Connecting, then open (both hellos on both lanes), then up (numbered by its {@link PeerSlot}), then closed; any
- * error closes it, for good.
+ * <p>States: connecting, open (hellos exchanged on both lanes), up (numbered by its {@link PeerSlot}), closed. Any
+ * error closes the link permanently.
  */
 final class PeerLink implements LiveConnection.Listener {
-    /** The largest frame that leaves and is taken in, with room for RSocket's header. */
+    /** The largest payload that is sent or accepted. The transport's limit adds room for RSocket's header. */
     static final int PAYLOAD_BYTES_MAX = 2 << 20;
 
     static final int TRANSPORT_FRAME_MAX = PAYLOAD_BYTES_MAX + 1024;
 
-    /** What all links of this process share. */
+    /** The services that all links of this process share. */
     record Shared(
             PeerFrameCodec codec,
             Mailbox mailbox,
@@ -65,21 +65,21 @@ final class PeerLink implements LiveConnection.Listener {
     private final AtomicInteger inboxFrames = new AtomicInteger();
     private final AtomicInteger handledLogFrames = new AtomicInteger();
     private final AtomicInteger wakeups = new AtomicInteger();
-    /** 0 before it is up. Written under the slot's lock. */
+    /** 0 until the link is up. Written under the slot's lock. */
     private volatile long number;
-    /** What the other side has said of itself by the time that both lanes are open; also read under the slot's lock. */
+    /** The other peer's versions, known by the time both lanes are open. Also read under the slot's lock. */
     private volatile PeerVersions theirs = PeerVersions.FIRST;
-    /** Also read by the replica thread, to drop frames for a link that is gone. */
+    /** Also read by the replica thread, so that it can drop frames for a closed link. */
     private volatile boolean closed;
 
-    // The loop's own.
+    // Confined to the event loop.
     private final BinaryWriter scratch = new BinaryWriter(4096);
     private byte[] frame = new byte[4096];
     private @Nullable RSocket rsocket;
     private @Nullable LaneStream logLane;
     private @Nullable LaneStream liveLane;
 
-    /** @param whenClosed told once, on the loop, why it closed; after the slot */
+    /** @param whenClosed called once with the close reason, on the event loop, after the slot has been notified */
     PeerLink(
             Shared shared,
             PeerSlot slot,
@@ -99,12 +99,12 @@ final class PeerLink implements LiveConnection.Listener {
         return number;
     }
 
-    /** Of the process at the other end; 0 when this side dialled. */
+    /** The incarnation of the remote process, or 0 if this side dialled. */
     long incarnation() {
         return incarnation;
     }
 
-    /** Where it is, for a sentence that goes on with it. */
+    /** The remote address as a phrase for messages (" at ADDRESS"), or empty if this side dialled. */
     String remote() {
         return remote;
     }
@@ -113,12 +113,12 @@ final class PeerLink implements LiveConnection.Listener {
         return theirs;
     }
 
-    /** What this side says in a lane's hello. */
+    /** The versions that this side sends in each lane's hello. */
     PeerVersions ours() {
         return shared.versions.ours();
     }
 
-    /** The other side has said that of itself. */
+    /** Records the other peer's versions, and closes the link if they are incompatible. */
     void said(PeerVersions versions) {
         theirs = versions;
         String refusal = shared.versions.refusal(slot.peer().value(), versions);
@@ -135,13 +135,13 @@ final class PeerLink implements LiveConnection.Listener {
         return closed;
     }
 
-    /** The accepting side's beginning: the dialler will open the lanes. */
+    /** Starts the link on the accepting side. The dialler will open the lanes. */
     void accept(RSocket requester) {
         rsocket = requester;
         requester.onClose().subscribe(nothing -> {}, error -> close(reasonOf(error)), () -> close("connection closed"));
     }
 
-    /** The dialling side's beginning: opens both lanes. */
+    /** Starts the link on the dialling side by opening both lanes. */
     void dial(RSocket requester) {
         if (closed) {
             requester.dispose();
@@ -154,13 +154,13 @@ final class PeerLink implements LiveConnection.Listener {
         }
     }
 
-    /** The other peer's process or host is gone, or the way to it. */
+    /** Called on a keep-alive timeout: the other process, its host or the network has failed. */
     @Override
     public void silent(String why) {
         close(why);
     }
 
-    /** A lane's hello has come. */
+    /** Called when a lane's hello has arrived. */
     void opened(LaneStream stream) {
         boolean isLog = stream.lane() == Lane.LOG;
         if (closed || (isLog ? logLane : liveLane) != null) {
@@ -173,18 +173,21 @@ final class PeerLink implements LiveConnection.Listener {
             liveLane = stream;
         }
         if (logLane != null && liveLane != null) {
-            // Before the last hello is answered: a link that is not wanted here must not come up over there.
+            // Do this before answering the last hello, so that a link rejected here never comes up on the other side.
             slot.established(this);
         }
         stream.flush();
     }
 
-    /** Whether both lanes are open, so that it is up or waits for an older link to go down. On the loop. */
+    /**
+     * Whether both lanes are open, so the link is either up or waiting for an older link to close. Call on the event
+     * loop.
+     */
     boolean isOpen() {
         return logLane != null && liveLane != null;
     }
 
-    /** From now on messages may come and go. Called by the slot, on any loop. */
+    /** Marks the link as up and starts the flow of messages. Called by the slot, on any event loop. */
     void up(long linkNumber) {
         number = linkNumber;
         onLoop(() -> {
@@ -201,14 +204,14 @@ final class PeerLink implements LiveConnection.Listener {
             return;
         }
         if (inboxFrames.incrementAndGet() > shared.bounds.unencodedFramesMax()) {
-            close("more than " + shared.bounds.unencodedFramesMax() + " frames wait to be encoded");
+            close("more than " + shared.bounds.unencodedFramesMax() + " frames are waiting to be encoded");
             return;
         }
         inbox.add(frame);
         wake();
     }
 
-    /** One task on the loop for all that happened since the last one began. From any thread. */
+    /** Schedules one task on the event loop for all work that has arrived since the last one started. Thread-safe. */
     private void wake() {
         if (wakeups.getAndIncrement() == 0) {
             onLoopLater(this::drain);
@@ -226,7 +229,7 @@ final class PeerLink implements LiveConnection.Listener {
 
     private void askForMore() {
         if (handledLogFrames.get() >= LaneStream.LOG_PREFETCH / 2 && !closed && logLane != null) {
-            logLane.request(handledLogFrames.getAndSet(0)); // all: nobody wakes this loop for those beyond a half
+            logLane.request(handledLogFrames.getAndSet(0)); // return all credit: no later wake-up is due
         }
     }
 
@@ -256,7 +259,7 @@ final class PeerLink implements LiveConnection.Listener {
                 return;
             }
             if (scratch.size() - before > LongMessages.BYTES_MAX) {
-                close("a message of " + (scratch.size() - before) + " bytes is longer than any peer takes");
+                close("a message of " + (scratch.size() - before) + " bytes exceeds the maximum message size");
                 return;
             }
             if (scratch.size() > LaneStream.FRAME_BYTES && before > 0) {
@@ -269,7 +272,7 @@ final class PeerLink implements LiveConnection.Listener {
         scratch.clear(2 * PAYLOAD_BYTES_MAX);
     }
 
-    /** Queues the first {@code size} bytes of the scratch and keeps the rest. */
+    /** Queues the first {@code size} bytes of the scratch buffer and keeps the rest. */
     private void cut(int size, LaneStream stream) {
         stream.offer(scratch.array(), size);
         scratch.removeFirst(size);
@@ -280,9 +283,9 @@ final class PeerLink implements LiveConnection.Listener {
         long liveBytes = live.queuedBytes();
         slot.metrics().queued(logBytes + liveBytes);
         if (log.holdsMoreThan(shared.bounds.logQueueBytesMax())) {
-            close(logBytes + " bytes wait in the log lane and the peer does not take them");
+            close(logBytes + " bytes are queued in the log lane; the peer is not reading them");
         } else if (live.holdsMoreThan(shared.bounds.liveQueueBytesMax())) {
-            close(liveBytes + " bytes wait in the live lane and the peer does not take them");
+            close(liveBytes + " bytes are queued in the live lane; the peer is not reading them");
         }
     }
 
@@ -290,7 +293,7 @@ final class PeerLink implements LiveConnection.Listener {
         slot.metrics().sent(bytes);
     }
 
-    /** A frame after the hello. Nothing is passed on after LinkDown, which the loop itself has made happen. */
+    /** Handles a frame after the hello. LinkDown is raised on this same loop, so no message is delivered after it. */
     void received(LaneStream stream, BinaryReader in) {
         if (closed) {
             return;
@@ -299,7 +302,7 @@ final class PeerLink implements LiveConnection.Listener {
         List<ReplicaInput> inputs = new ArrayList<>();
         for (PeerMessage message : shared.codec.read(in)) {
             if (message.lane() != stream.lane()) {
-                close("a message of the lane " + message.lane() + " came by the lane " + stream.lane());
+                close("a message for lane " + message.lane() + " arrived on lane " + stream.lane());
                 return;
             }
             inputs.add(new ReplicaInput.Consensus(new Input.Received(slot.peer(), number, message)));
@@ -311,7 +314,7 @@ final class PeerLink implements LiveConnection.Listener {
         }
     }
 
-    /** On the replica thread. */
+    /** Called on the replica thread when it has handled a log frame. */
     private void handled() {
         if (handledLogFrames.incrementAndGet() == LaneStream.LOG_PREFETCH / 2) {
             wake();
@@ -328,7 +331,7 @@ final class PeerLink implements LiveConnection.Listener {
         stream.liveFrameHandled();
     }
 
-    /** Closes it, for good; safe from any thread, any number of times. The first reason counts. */
+    /** Closes the link permanently. Thread-safe and idempotent; only the first reason is reported. */
     void close(String reason) {
         onLoop(() -> {
             if (closed) {
@@ -353,12 +356,12 @@ final class PeerLink implements LiveConnection.Listener {
         }
     }
 
-    /** Complete once it is closed. */
+    /** Completes when the link is closed. */
     Mono<Void> gone() {
         return gone.asMono();
     }
 
-    /** What the other peer may ask of this one by this connection. */
+    /** Handles the other peer's requests on this connection. */
     RSocket responder(boolean dialled) {
         return new RSocket() {
             @Override
@@ -388,12 +391,12 @@ final class PeerLink implements LiveConnection.Listener {
         };
     }
 
-    /** Null before the connection is made. On the loop. */
+    /** Null until the connection is established. Call on the event loop. */
     @Nullable RSocket requester() {
         return rsocket;
     }
 
-    /** Runs the task on the loop, at once when this is the loop. Dropped once the loop has shut down. */
+    /** Runs the task on the event loop, inline if already on it. The task is dropped if the loop has shut down. */
     void onLoop(Runnable task) {
         if (loop.inEventLoop()) {
             task.run();
@@ -402,17 +405,17 @@ final class PeerLink implements LiveConnection.Listener {
         }
     }
 
-    /** Runs the task on the loop after what waits there. Dropped once the loop has shut down. */
+    /** Queues the task on the event loop. The task is dropped if the loop has shut down. */
     void onLoopLater(Runnable task) {
         try {
             loop.execute(task);
         } catch (RejectedExecutionException shutDown) {
-            // The process stops: nobody is left who could be told.
+            // The process is stopping, so there is no one to notify.
             inbox.clear();
         }
     }
 
-    /** Of a copy: the payload may be released. */
+    /** Returns a reader of a copy of the data, so that the payload can be released. */
     static BinaryReader reader(Payload payload) {
         ByteBuf data = payload.sliceData();
         byte[] copy = new byte[data.readableBytes()];
@@ -421,8 +424,8 @@ final class PeerLink implements LiveConnection.Listener {
     }
 
     /**
-     * As {@link #reader}, of the link's own copy, which is good until the next frame: to a garbage collector a new array of
-     * a frame's size for each frame is the most expensive thing there is.
+     * Like {@link #reader}, but copies into a reused buffer that is valid until the next frame. Allocating a large
+     * array per frame would put heavy pressure on the garbage collector.
      */
     BinaryReader frameReader(Payload payload) {
         ByteBuf data = payload.sliceData();
@@ -435,7 +438,8 @@ final class PeerLink implements LiveConnection.Listener {
     }
 
     static String reasonOf(Throwable error) {
-        if (error instanceof ClosedChannelException || "Disposed".equals(error.getMessage())) { // RSocket's word for it
+        // RSocket's message for a closed connection.
+        if (error instanceof ClosedChannelException || "Disposed".equals(error.getMessage())) {
             return "connection closed";
         }
         String message = error.getMessage();

@@ -30,9 +30,9 @@ import reactor.netty.DisposableServer;
 import reactor.netty.resources.LoopResources;
 
 /**
- * The links to all other peers. The peer with the larger id dials; a link is one TCP connection with two ordered lanes
- * each way, and goes down for good at the first error, to be made anew. Frames of a link arrive completely, in the
- * order of their lane, up to some point, or not at all.
+ * The links to all other peers. A link is one TCP connection with two ordered lanes in each direction, dialled by the
+ * peer with the larger id. The first error closes a link permanently, and a new one is dialled. Each lane delivers a
+ * prefix of the frames sent on it: whole, in order and without gaps.
  */
 public final class PeerLinks implements PeerPort {
     private static final Logger log = LoggerFactory.getLogger(PeerLinks.class);
@@ -47,14 +47,14 @@ public final class PeerLinks implements PeerPort {
     private final VersionCheck versions;
     private final StateFetch.Shared fetching;
     private final Names names;
-    /** Set once by {@link #start}, read by {@link #stop} on whatever threads call them. */
+    /** Set once by {@link #start} and read by {@link #stop}, possibly on another thread. */
     private volatile @Nullable DisposableServer server;
 
     /**
-     * @param foreign knows this peer's ensemble and hears of others
-     * @param codec of everything peers say
-     * @param loaders makes the loader for each state that is fetched, given the last change of the one in use
-     * @param loops event loops, the owner's to dispose of after {@link #stop}
+     * @param foreign supplies this peer's ensemble id and tracks peers that report another
+     * @param codec encodes and decodes all peer messages
+     * @param loaders creates the loader for a received snapshot, given the last change of the current state
+     * @param loops the event loops; the caller must dispose of them after {@link #stop}
      */
     public PeerLinks(
             PeerLinksConfig config,
@@ -87,7 +87,7 @@ public final class PeerLinks implements PeerPort {
         this.listener = new PeerListener(config, foreign, partners, shared);
     }
 
-    /** Listens and dials. Cold; gives the address it listens at, or the error that kept it from listening. */
+    /** Starts listening and dialling on subscription. Emits the bound address, or fails with the bind error. */
     public Mono<InetSocketAddress> start() {
         return listener.bind(loops).map(bound -> {
             server = bound;
@@ -98,7 +98,7 @@ public final class PeerLinks implements PeerPort {
         });
     }
 
-    /** Closes everything. Cold; complete when nothing is accepted any more and all links are down. */
+    /** Closes everything on subscription. Completes when the listener is closed and all links are down. */
     public Mono<Void> stop() {
         return Mono.defer(() -> {
             List<Mono<Void>> ends = new ArrayList<>(List.of(partners.stop()));
@@ -107,7 +107,7 @@ public final class PeerLinks implements PeerPort {
                 bound.dispose();
                 ends.add(bound.onDispose());
             }
-            giver.releaseAll("this peer stops");
+            giver.releaseAll("this peer is stopping");
             return Mono.when(ends).doFinally(ended -> names.close());
         });
     }
@@ -161,7 +161,7 @@ public final class PeerLinks implements PeerPort {
         return sources;
     }
 
-    /** Carries out the steps of state transfers. */
+    /** Performs the steps of snapshot transfers. */
     private final class Steps implements Effect.TransferHandler {
         private final Zxid lastChange;
 
@@ -176,7 +176,7 @@ public final class PeerLinks implements PeerPort {
 
         @Override
         public void onReleaseState(Effect.ReleaseState release) {
-            giver.release(release.transfer(), "the replica gave it up");
+            giver.release(release.transfer(), "the replica cancelled it");
         }
 
         @Override
@@ -191,8 +191,8 @@ public final class PeerLinks implements PeerPort {
 
         @Override
         public void onInstallState(Effect.InstallState install) {
-            // A pin must not outlive the store it is of.
-            giver.releaseAll("the state is replaced");
+            // A pin must not outlive its store.
+            giver.releaseAll("the state is being replaced");
             storeThread.install(install.file(), install.keepOld());
         }
     }
@@ -201,8 +201,8 @@ public final class PeerLinks implements PeerPort {
         try {
             files.delete(file);
         } catch (IOException failure) {
-            // It does not count, and the next start deletes whatever does not.
-            log.warn("could not delete the fetched state {}", file, failure);
+            // The file is unused, and unused files are deleted at the next start.
+            log.warn("could not delete the received snapshot {}", file, failure);
         }
     }
 

@@ -12,18 +12,18 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What the links to other peers are told once.
+ * The fixed configuration of the links to other peers.
  *
- * @param ensemble the configured peers; this one among them
- * @param incarnation of this process: greater than that of any process of this peer before
- * @param consensus name of the algorithm, the same at all peers
- * @param bind where this peer listens for those with larger ids; port 0 takes a free one
- * @param addresses of all peers with a smaller id, which this one dials; others may be there and are not used. Names
- *     are resolved anew at each attempt when given unresolved
- * @param timing of connections and transfers
- * @param bounds of queues
- * @param hosts where names are looked up before DNS is asked
- * @param tls of the links
+ * @param ensemble the configured peers, including this one
+ * @param incarnation identifies this process; greater than that of any earlier process of this peer
+ * @param consensus the name of the algorithm, which must be the same on all peers
+ * @param bind where this peer listens for peers with larger ids; port 0 picks a free port
+ * @param addresses must include all peers with a smaller id, which this peer dials; others are ignored. Unresolved
+ *     names are resolved again for each attempt
+ * @param timing timeouts for connections and transfers
+ * @param bounds queue limits
+ * @param hosts the hosts file, consulted before DNS
+ * @param tls the TLS settings of the links
  */
 public record PeerLinksConfig(
         Ensemble ensemble,
@@ -68,19 +68,19 @@ public record PeerLinksConfig(
     }
 
     /**
-     * How long things may take.
+     * Timeouts and retry delays.
      *
-     * @param connectTimeout from dialling until both lanes are open; the same bound holds on the accepting side,
-     *     counted from the TCP connection
-     * @param retryMin pause after the first failed attempt; doubled each time, with jitter, until retryMax
-     * @param retryMax the longest pause
-     * @param refusedRetryMax the longest pause while the other host refuses connections: its process is down or
-     *     starting, an attempt costs nothing, and it should be met soon
-     * @param keepAliveInterval silence after which the other peer is asked for a word; each side looks so often whether
-     *     anything has come
-     * @param keepAliveMaxLifetime silence after which a socket counts as dead, found out within an interval after that;
-     *     it proves nothing about the replica
-     * @param stateTransferMax how long a transfer may hold its version of the state
+     * @param connectTimeout the time from dialling until both lanes are open; the accepting side counts it from the TCP
+     *     connection
+     * @param retryMin the delay after the first failed attempt; doubles each time, with jitter, up to retryMax
+     * @param retryMax the longest retry delay
+     * @param refusedRetryMax the longest retry delay while the other host refuses connections. Its process is then down
+     *     or starting, attempts are cheap, and it should be reached soon
+     * @param keepAliveInterval how often each side checks for traffic, and the idle time after which it sends a
+     *     keep-alive
+     * @param keepAliveMaxLifetime the idle time after which a socket is considered dead, detected within one more
+     *     interval; says nothing about the health of the replica
+     * @param stateTransferMax how long a snapshot transfer may pin its version of the state
      */
     public record Timing(
             Duration connectTimeout,
@@ -105,18 +105,20 @@ public record PeerLinksConfig(
     }
 
     /**
-     * Bounds of queues; each with what happens there.
+     * Queue limits.
      *
-     * @param logQueueBytesMax encoded and waiting for the receiver to ask, in the log lane; beyond, the link is closed
-     * @param liveQueueBytesMax the same in the live lane; this peer's clients may have as much under way and more, see
+     * @param logQueueBytesMax encoded bytes that may wait for credit in the log lane before the link is closed
+     * @param liveQueueBytesMax the same limit for the live lane; client requests in flight may need more, see
      *     {@link #withRequests}
-     * @param unencodedFramesMax frames handed over by the replica and not yet encoded; beyond, the link is closed
-     * @param connectionsMax connections accepted and not closed; further ones are closed at once
+     * @param unencodedFramesMax frames from the replica that may wait for encoding before the link is closed
+     * @param connectionsMax the limit on open accepted connections; further ones are closed immediately
      */
     public record Bounds(long logQueueBytesMax, long liveQueueBytesMax, int unencodedFramesMax, int connectionsMax) {
         public static final Bounds DEFAULT = new Bounds(16L << 20, 4L << 20, 16_384, 64);
 
-        /** With room in the live lane for so many bytes of requests: a link that was closed for them would lose them all. */
+        /**
+         * Adds room in the live lane for forwarded requests, because closing the link on overflow would lose them all.
+         */
         public Bounds withRequests(long bytes) {
             return new Bounds(logQueueBytesMax, liveQueueBytesMax + bytes, unencodedFramesMax, connectionsMax);
         }

@@ -29,14 +29,14 @@ import reactor.netty.DisposableServer;
 import reactor.netty.resources.LoopResources;
 import reactor.netty.tcp.TcpServer;
 
-/** Accepts connections from peers with higher ids, and refuses all others with a reason. */
+/** Accepts connections from peers with larger ids, and rejects all others with a reason. */
 final class PeerListener {
     private static final Logger log = LoggerFactory.getLogger(PeerListener.class);
 
-    /** The key for callers that did not say who they are, when refusals are logged. */
+    /** The key under which rejections of unidentified callers are logged. */
     private static final int UNKNOWN = 0;
 
-    /** How long further refusals of the same claimed id are not logged, as strangers may cause any number of them. */
+    /** How long further rejections of the same claimed id go unlogged, since any caller can cause them at will. */
     private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final PeerLinksConfig config;
@@ -44,7 +44,7 @@ final class PeerListener {
     private final Partners partners;
     private final PeerLink.Shared shared;
     private final AtomicInteger connections = new AtomicInteger();
-    /** The last refusal logged for each claimed id, 0 to 255, so that it is not repeated at every retry. */
+    /** The last logged rejection for each claimed id (0 to 255), so that retries do not repeat it. */
     private final Map<Integer, Logged> refusals = new ConcurrentHashMap<>();
 
     private record Logged(String reason, long atNanos) {}
@@ -80,10 +80,10 @@ final class PeerListener {
         new Caller(connection).serve();
     }
 
-    /** A connection from its acceptance until it becomes a link, and then the link's listener. */
+    /** An accepted connection. Handles its handshake, and then reports keep-alive timeouts to its link. */
     private final class Caller implements LiveConnection.Listener {
         private final Connection connection;
-        /** Null before its SETUP was taken. On the event loop. */
+        /** Null until the SETUP is accepted. Confined to the event loop. */
         private @Nullable PeerLink link;
 
         Caller(Connection connection) {
@@ -91,7 +91,7 @@ final class PeerListener {
         }
 
         void serve() {
-            // Both ends go by their own configuration, whatever the SETUP says.
+            // Each side uses its own keep-alive configuration and ignores the values in the SETUP.
             LiveConnection living = LiveConnection.accepted(
                     new TcpDuplexConnection("peer", connection),
                     connection.channel(),
@@ -104,7 +104,7 @@ final class PeerListener {
                     .asConnectionAcceptor(PeerLink.TRANSPORT_FRAME_MAX)
                     .apply(living)
                     .subscribe(nothing -> {}, error -> {
-                        log.debug("a connection ended before its SETUP was taken", error);
+                        log.debug("a connection ended before its SETUP was accepted", error);
                         connection.dispose();
                     });
         }
@@ -130,7 +130,7 @@ final class PeerListener {
                     refusal = introduction.foreignRefusal(foreign.ensembleId());
                 }
                 return refuse(
-                        introduction.peer(), refusal == null ? "peer " + introduction.peer() + " has gone" : refusal);
+                        introduction.peer(), refusal == null ? "peer " + introduction.peer() + " has been removed" : refusal);
             }
             refusal = refusal(setup, introduction, slot);
             if (refusal == null) {
@@ -163,24 +163,25 @@ final class PeerListener {
         PeerLink current = slot.current();
         long ours = foreign.ensembleId();
         if (introduction.isForeign(ours)) {
-            if (current == null) { // or that peer is one of ours, and this caller a second process of its id
+            if (current == null) { // otherwise the real peer is linked and this caller is a duplicate
                 foreign.heard(slot.peer(), introduction.ensembleId());
                 slot.foreign(introduction.ensembleId());
             }
             return introduction.foreignRefusal(ours);
         }
         if (current != null && current.incarnation() != introduction.incarnation()) {
-            // If it is dead, its link will be down in a moment, and the caller tries again.
+            // If the linked process is dead, its link will go down shortly and the caller's retry will succeed.
             return introduction.secondProcessRefusal(current.remote());
         }
         return null;
     }
 
     /**
-     * Tells the replica if the caller, which this peer is not configured with, counts this peer as a member of another
-     * ensemble. A claim can stop a peer that has data, so with TLS it then needs a certificate for the caller's address.
+     * Notifies the replica if a caller that is not in this peer's configuration treats this peer as a member of another
+     * ensemble. Such a claim can stop a peer that has data, so with TLS the caller's certificate must then match its
+     * address.
      *
-     * @return whether it does
+     * @return whether the replica was notified
      */
     private boolean reportClaim(Introduction caller, Channel channel) {
         long ours = foreign.ensembleId();
@@ -194,7 +195,7 @@ final class PeerListener {
         }
         String host = channel.remoteAddress() instanceof InetSocketAddress remote ? remote.getHostString() : null;
         boolean claims = ours == 0 || config.tls().whyNot(channel, host) == null;
-        // The live lane is bounded, and a report that is dropped comes again with the next call.
+        // The live lane is bounded. A dropped report is repeated when the caller reconnects.
         boolean unused = shared.mailbox()
                 .live(new ReplicaInput.ForeignPeer(new PeerId(caller.peer()), caller.ensembleId(), claims));
         return true;

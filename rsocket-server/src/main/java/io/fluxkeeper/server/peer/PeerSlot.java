@@ -12,8 +12,8 @@ import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
 
 /**
- * The slot for the link with one other peer. At most one link is up, and a newer connection takes over only after the
- * LinkDown of the older one. Synchronised, as the two may be on different event loops.
+ * Holds the link to one peer. At most one link is up, and a newer connection takes over only after the LinkDown of the
+ * older one. Synchronized, because the two may be on different event loops.
  */
 final class PeerSlot {
     private static final Logger log = LoggerFactory.getLogger(PeerSlot.class);
@@ -31,9 +31,9 @@ final class PeerSlot {
     private boolean stopped;
 
     /**
-     * @param lastLink the number of this process's last link, shared by all slots
-     * @param whenUp told that a link came up, before the mailbox is
-     * @param whenDown told the number of a link that went down, before the mailbox is
+     * @param lastLink the last link number that this process assigned, shared by all slots
+     * @param whenUp called when a link comes up, before the mailbox is notified
+     * @param whenDown called with the number of a link that went down, before the mailbox is notified
      */
     PeerSlot(
             PeerId peer,
@@ -69,14 +69,14 @@ final class PeerSlot {
         return current;
     }
 
-    /** Both lanes of that connection are open, so it comes up once the previous one is down. */
+    /** Called when both lanes of a connection are open. The link comes up once the previous one is down. */
     synchronized void established(PeerLink link) {
         if (stopped) {
-            link.close("there is to be no link with peer " + peer + " any more");
+            link.close("links to peer " + peer + " are no longer accepted");
             return;
         }
         if (successor != null) {
-            successor.close("an even newer connection came");
+            successor.close("replaced by an even newer connection");
         }
         successor = link;
         PeerLink old = current;
@@ -87,7 +87,11 @@ final class PeerSlot {
         }
     }
 
-    /** Takes the link down and allows no new one. @return completes once it is down */
+    /**
+     * Closes the link and accepts no new one.
+     *
+     * @return completes when the link is down
+     */
     synchronized Mono<Void> stop(String why) {
         stopped = true;
         if (successor != null) {
@@ -101,18 +105,18 @@ final class PeerSlot {
         return last.gone();
     }
 
-    /** The other peer gives no link, since it has one with another process of this peer's id. */
+    /** Reports that the other peer rejected the link because it is linked to another process with this peer's id. */
     void runsTwice(String why) {
         mailbox.internal(new ReplicaInput.Consensus(new Input.RunsTwice(peer, why)));
     }
 
-    /** The other peer belongs to that ensemble, which is not this peer's. */
+    /** Reports that the other peer belongs to a different ensemble. */
     void foreign(long ensembleId) {
-        // The live lane is bounded, and a report that is dropped comes again with the next attempt.
+        // The live lane is bounded. A dropped report is repeated on the next connection attempt.
         boolean unused = mailbox.live(new ReplicaInput.ForeignPeer(peer, ensembleId, false));
     }
 
-    /** That connection has closed, whether it ever was up or not. */
+    /** Called when a connection has closed, whether or not it ever came up. */
     synchronized void gone(PeerLink link, String reason) {
         if (successor == link) {
             successor = null;
@@ -134,7 +138,7 @@ final class PeerSlot {
             return;
         }
         successor = null;
-        // Links with several peers come up at once, and are told of in the order of their numbers.
+        // Links to several peers may come up concurrently. The replica must see them in the order of their numbers.
         synchronized (lastLink) {
             long number = lastLink.incrementAndGet();
             next.up(number);

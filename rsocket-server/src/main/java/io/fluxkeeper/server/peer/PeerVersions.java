@@ -8,12 +8,13 @@ import io.rsocket.Payload;
 import java.nio.ByteBuffer;
 
 /**
- * What a peer says of its program: the dialling one in the metadata of SETUP, the other one in that of each lane's hello.
- * The first released version neither reads nor writes these metadata, so that it links with newer ones as with its own.
+ * The versions that a peer supports. The dialler sends them in the SETUP metadata, and the acceptor in the metadata of
+ * each lane's hello. The first release neither reads nor writes this metadata, so it can still link with newer
+ * releases.
  *
- * @param speaksMin the oldest version of the peer protocol that it speaks
- * @param speaksMax the newest; two peers speak the newest that both do
- * @param knows the newest semantics version that it can execute
+ * @param speaksMin the oldest supported version of the peer protocol
+ * @param speaksMax the newest supported version; two peers use the newest that both support
+ * @param knows the newest semantics version that the peer can execute
  */
 record PeerVersions(int speaksMin, int speaksMax, int knows) {
     /** The versions of a peer that does not state any. */

@@ -14,12 +14,15 @@ import java.util.function.Function;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Carries the requests of {@code core.repair} as streams beside a link's lanes. A response may exceed a frame, so it goes in parts. */
+/**
+ * Carries the requests of {@code core.repair} as streams beside a link's lanes. A response may exceed a frame, so it
+ * goes in parts.
+ */
 final class RepairTransfer {
 
     private static final byte[] MARK = {'R'};
     private static final int PARTS_IN_FLIGHT = 8;
-    /** Responses in memory at once, for all peers together. A peer that is refused repeats its attempt. */
+    /** The limit on responses in memory, across all peers. A rejected peer retries. */
     private static final int RESPONSES_MAX = 4;
 
     private static final Duration SILENCE_MAX = Duration.ofSeconds(30);
@@ -40,7 +43,7 @@ final class RepairTransfer {
         return Flux.using(
                 responses::incrementAndGet,
                 open -> open > RESPONSES_MAX
-                        ? Flux.<Payload>error(new TransferException("busy with the repair of other peers"))
+                        ? Flux.<Payload>error(new TransferException("busy serving repair requests from other peers"))
                         : responder
                                 .apply(request.readRaw(request.remaining()))
                                 .flatMapMany(RepairTransfer::parts)

@@ -23,12 +23,12 @@ import org.reactivestreams.Subscription;
 import reactor.core.CoreSubscriber;
 
 /**
- * The follower's side of one state transfer. Parts of chunks come in on the link's event loop and are taken on the store
- * thread; a whole chunk goes into a new file and at the same time into a state machine; only then are further parts asked
- * for. Ends with exactly one of StateFetched and StateFetchFailed; after a failure nothing is left behind.
+ * The follower's side of one snapshot transfer. Chunk parts arrive on the link's event loop and are processed on the
+ * store thread. Each complete chunk is written to a new file and loaded into a new state machine before more parts are
+ * requested. Ends with exactly one StateFetched or StateFetchFailed, and cleans up after a failure.
  */
 final class StateFetch implements CoreSubscriber<Payload> {
-    /** What fetches share. */
+    /** The services that all snapshot receivers share. */
     record Shared(
             StoreTasks storeThread,
             Mailbox mailbox,
@@ -39,14 +39,14 @@ final class StateFetch implements CoreSubscriber<Payload> {
     private final Effect.FetchState wanted;
     private final PeerLink link;
 
-    // The event loop's own.
+    // Confined to the event loop.
     private @Nullable Subscription subscription;
     private @Nullable Future<?> deadline;
     private final FetchPace pace = new FetchPace();
-    /** Asked for and not taken yet. */
+    /** Parts that have been requested but not processed yet. */
     private int underWay;
 
-    // The store thread's own.
+    // Confined to the store thread.
     private StateStores.@Nullable StateReceiver receiver;
     private StateMachine.@Nullable Loader loader;
     private final ChunkParts.Incoming incoming = new ChunkParts.Incoming(ChunkParts.CHUNK_BYTES_MAX);
@@ -60,7 +60,10 @@ final class StateFetch implements CoreSubscriber<Payload> {
         this.link = link;
     }
 
-    /** @param lastChange of the state in use @param link null when it is gone already */
+    /**
+     * @param lastChange the last change of the current state
+     * @param link null if the link is already down
+     */
     static void start(Shared shared, Effect.FetchState wanted, Zxid lastChange, @Nullable PeerLink link) {
         if (link == null) {
             shared.mailbox.internal(new ReplicaInput.Consensus(
@@ -76,7 +79,7 @@ final class StateFetch implements CoreSubscriber<Payload> {
             receiver = files.receive();
             loader = shared.loaders.apply(lastChange);
         } catch (IOException | RuntimeException failure) {
-            fail("no new state file: " + PeerLink.reasonOf(failure));
+            fail("could not create a state file for the snapshot: " + PeerLink.reasonOf(failure));
             return;
         }
         link.onLoop(this::subscribe);
@@ -90,7 +93,7 @@ final class StateFetch implements CoreSubscriber<Payload> {
         }
         deadline = link.loop()
                 .schedule(
-                        () -> onStoreThread(() -> fail("it took longer than " + shared.transferMax)),
+                        () -> onStoreThread(() -> fail("the transfer took longer than " + shared.transferMax)),
                         shared.transferMax.toMillis(),
                         TimeUnit.MILLISECONDS);
         byte[] request = new TransferFrame.Fetch(wanted.transfer(), wanted.zxid(), wanted.digest()).toBytes();
@@ -103,7 +106,9 @@ final class StateFetch implements CoreSubscriber<Payload> {
         ask(s);
     }
 
-    /** By halves at least, each of which the leader reads at once. On the loop. */
+    /**
+     * Requests at least half a window at a time, so that the leader reads the parts in one go. Runs on the event loop.
+     */
     private void ask(Subscription from) {
         int parts = pace.parts();
         if (underWay <= parts / 2) {
@@ -145,7 +150,7 @@ final class StateFetch implements CoreSubscriber<Payload> {
         try {
             TransferFrame frame = TransferFrame.read(in);
             if (end != null) {
-                fail("something came after the end");
+                fail("received a frame after the end of the snapshot");
             } else if (frame instanceof TransferFrame.Part part) {
                 takePart(part, receiver, loader);
             } else {
@@ -167,7 +172,7 @@ final class StateFetch implements CoreSubscriber<Payload> {
 
     private void takeChunk(StateChunk chunk, StateStores.StateReceiver into, StateMachine.Loader also)
             throws IOException {
-        // The receiver checks the CRC: nothing unchecked reaches the state machine.
+        // The receiver checks the CRC first, so that no unverified data reaches the state machine.
         into.accept(chunk);
         chunk.showTo(also);
         chunks++;
@@ -179,11 +184,11 @@ final class StateFetch implements CoreSubscriber<Payload> {
         }
         TransferFrame.End last = end;
         if (last == null || last.chunks() != chunks) {
-            fail("the stream ended after " + chunks + " chunks, too early");
+            fail("the stream ended prematurely after " + chunks + " chunks");
             return;
         }
         if (!last.meta().applied().equals(wanted.zxid()) || last.meta().digest() != wanted.digest()) {
-            fail("the state at " + last.meta().applied() + " came instead of that at " + wanted.zxid());
+            fail("received a snapshot at " + last.meta().applied() + " instead of the one offered at " + wanted.zxid());
             return;
         }
         try {
@@ -224,7 +229,7 @@ final class StateFetch implements CoreSubscriber<Payload> {
         });
     }
 
-    /** A failure of the new file is this transfer's failure, not the peer's: such tasks throw nothing. */
+    /** An I/O error in the new file must fail only this transfer, not the peer, so these tasks never throw. */
     private void onStoreThread(Runnable task) {
         shared.storeThread.execute((inUse, files) -> task.run());
     }

@@ -30,17 +30,17 @@ import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * The leader's side of state transfers: pins versions of the state and streams them, part by part, as fast as the
- * follower asks. Offers live on the store thread; a pin is closed there, once, by the first of: the stream's end,
- * {@link #release}, loss of its link, {@code stateTransferMax}.
+ * The leader's side of snapshot transfers. Pins a version of the state and streams it in parts, as fast as the follower
+ * requests them. Offers are confined to the store thread. Each pin is closed there exactly once, by whichever comes
+ * first: the end of the stream, {@link #release}, loss of the link, or {@code stateTransferMax}.
  */
 final class StateGiver {
-    /** About the size of a chunk; a single larger row makes a larger one. */
+    /** The target size of a chunk. A single larger row makes a larger chunk. */
     static final int CHUNK_BYTES = 256 << 10;
 
     private static final Logger log = LoggerFactory.getLogger(StateGiver.class);
 
-    /** Whether that link is up. */
+    /** Reports whether a link is up. */
     @FunctionalInterface
     interface Links {
         boolean isUp(PeerId peer, long link);
@@ -52,11 +52,11 @@ final class StateGiver {
     private final EventLoop timer;
     private final Links links;
     /**
-     * Reads run where the pins live. Cancelling a worker of a plain executor drops its tasks and interrupts nobody,
-     * which an MVStore would not survive.
+     * Runs reads on the store thread, which owns the pins. Cancelling a worker of a plain executor drops its tasks
+     * without interrupting the thread; an interrupt would break the MVStore.
      */
     private final Scheduler storeScheduler;
-    /** The store thread's own, by transfer. */
+    /** Offers by transfer number. Confined to the store thread. */
     private final SortedMap<Long, Offer> offers = new TreeMap<>();
 
     StateGiver(StoreTasks storeThread, Mailbox mailbox, Duration transferMax, EventLoop timer, Links links) {
@@ -68,19 +68,19 @@ final class StateGiver {
         this.storeScheduler = Schedulers.fromExecutor(task -> storeThread.execute((inUse, files) -> task.run()));
     }
 
-    /** Pins the state and reports StatePinned; StateReleased follows later, in any case. */
+    /** Pins the state and reports StatePinned. StateReleased always follows. */
     void offer(Effect.OfferState wanted) {
         storeThread.execute((inUse, files) -> {
-            inUse.commit(); // the last version may be ten seconds old
+            inUse.commit(); // the last checkpoint may be ten seconds old
             Offer offer = new Offer(wanted, inUse.pin());
             offers.put(wanted.transfer(), offer);
             if (!links.isUp(wanted.to(), wanted.link())) {
-                // Its loss was noticed before the offer was there to be dropped with it.
+                // The link went down before this offer existed, so linkDown did not cancel it.
                 close(wanted.transfer(), "its link is gone");
                 return;
             }
             offer.deadline = timer.schedule(
-                    () -> release(wanted.transfer(), "it took longer than " + transferMax),
+                    () -> release(wanted.transfer(), "the transfer took longer than " + transferMax),
                     transferMax.toMillis(),
                     TimeUnit.MILLISECONDS);
             StateMeta meta = offer.pin.meta();
@@ -114,9 +114,10 @@ final class StateGiver {
     }
 
     /**
-     * The chunks of an offered state, then their end. Cold; produced on the store thread at the subscriber's demand.
+     * Streams the chunks of an offered snapshot, followed by an end frame. They are read on the store thread as the
+     * subscriber requests them.
      *
-     * @param link by which it is asked for
+     * @param link the link on which the request arrived
      */
     Flux<Payload> fetch(long link, BinaryReader request) {
         TransferFrame.Fetch fetch;
@@ -132,22 +133,22 @@ final class StateGiver {
     private Offer begin(long link, TransferFrame.Fetch fetch) {
         Offer offer = offers.get(fetch.transfer());
         if (offer == null || offer.wanted.link() != link) {
-            throw new TransferException("transfer " + fetch.transfer() + " is not offered by this link");
+            throw new TransferException("transfer " + fetch.transfer() + " was not offered on this link");
         }
         StateMeta meta = offer.pin.meta();
         if (!meta.applied().equals(fetch.zxid()) || meta.digest() != fetch.digest()) {
             throw new TransferException(
-                    "transfer " + fetch.transfer() + " is of the state at " + meta.applied() + ", not " + fetch.zxid());
+                    "transfer " + fetch.transfer() + " is a snapshot at " + meta.applied() + ", not " + fetch.zxid());
         }
         if (offer.chunks != null) {
-            throw new TransferException("transfer " + fetch.transfer() + " is fetched already");
+            throw new TransferException("transfer " + fetch.transfer() + " has already been fetched");
         }
         offer.chunks = offer.pin.chunks(CHUNK_BYTES);
         return offer;
     }
 
     private void streamOver(Offer offer) {
-        release(offer.wanted.transfer(), "the stream is over");
+        release(offer.wanted.transfer(), "the stream ended");
     }
 
     private void close(long transfer, String reason) {
@@ -161,7 +162,7 @@ final class StateGiver {
         offer.closed = true;
         offer.pin.close();
         log.info(
-                "state transfer {} to peer {} ended after {} chunks: {}",
+                "snapshot transfer {} to peer {} ended after {} chunks: {}",
                 transfer,
                 offer.wanted.to(),
                 offer.sent,
@@ -180,9 +181,9 @@ final class StateGiver {
         private @Nullable Future<?> deadline;
         /** Null until it is fetched. */
         private @Nullable Iterator<StateChunk> chunks;
-        /** The chunk of which not all parts have gone. */
+        /** The chunk that has been partly sent, if any. */
         private ChunkParts.@Nullable Outgoing begun;
-        /** Whole chunks. */
+        /** The number of complete chunks sent. */
         private long sent;
 
         private boolean closed;
@@ -194,7 +195,7 @@ final class StateGiver {
 
         Offer next(SynchronousSink<Payload> sink) {
             if (closed || chunks == null) {
-                sink.error(new TransferException("transfer " + wanted.transfer() + " was given up"));
+                sink.error(new TransferException("transfer " + wanted.transfer() + " was cancelled"));
             } else if (begun != null || chunks.hasNext()) {
                 sink.next(DefaultPayload.create(nextPart(chunks).toBytes()));
             } else {

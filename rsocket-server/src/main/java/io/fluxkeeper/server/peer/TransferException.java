@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.peer;
 
-/** Why a state transfer cannot continue, for the other peer's log. */
+/** A transfer cannot continue. The message ends up in the other peer's log. */
 final class TransferException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

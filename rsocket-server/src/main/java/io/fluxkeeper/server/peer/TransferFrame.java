@@ -6,26 +6,26 @@ import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.binary.MalformedBytesException;
 import io.fluxkeeper.core.store.StateMeta;
 
-/** What a state transfer's stream consists of: chunks in parts, then one end that says what they were. */
+/** The frames of a snapshot transfer: the parts of all chunks, then one end frame that describes the snapshot. */
 sealed interface TransferFrame {
     int PART = 1;
     int END = 2;
 
     /**
      * @param bytes at most {@link ChunkParts#PART_BYTES_MAX}
-     * @param last whether the chunk is whole with it
+     * @param last whether this part completes its chunk
      */
     record Part(byte[] bytes, boolean last) implements TransferFrame {}
 
-    /** @param chunks how many there were, so that a stream cut short is never taken for a whole one */
+    /** @param chunks the number of chunks sent, so that a truncated stream is detected */
     record End(StateMeta meta, long chunks) implements TransferFrame {}
 
     /**
-     * What opens the stream.
+     * The request that opens the stream.
      *
-     * @param transfer the number under which the state was offered
-     * @param zxid what the offer said it holds
-     * @param digest likewise
+     * @param transfer the number under which the snapshot was offered
+     * @param zxid the snapshot's zxid, as offered
+     * @param digest the snapshot's digest, as offered
      */
     record Fetch(long transfer, Zxid zxid, long digest) {
         byte[] toBytes() {
@@ -61,13 +61,13 @@ sealed interface TransferFrame {
                 .toByteArray();
     }
 
-    /** @throws MalformedBytesException if the bytes are neither */
+    /** @throws MalformedBytesException if the bytes are neither a part nor an end frame */
     static TransferFrame read(BinaryReader in) {
         int tag = in.readByte();
         TransferFrame frame = switch (tag) {
             case PART -> part(in);
             case END -> new End(new StateMeta(readZxid(in), in.readLong(), in.readLong()), in.readLong());
-            default -> throw new MalformedBytesException("no frame of a state transfer has the tag " + tag);
+            default -> throw new MalformedBytesException("unknown snapshot frame tag " + tag);
         };
         in.requireEnd();
         return frame;
@@ -81,7 +81,7 @@ sealed interface TransferFrame {
     private static Zxid readZxid(BinaryReader in) {
         long value = in.readLong();
         if (value < 0) {
-            throw new MalformedBytesException("a zxid is not negative: " + value);
+            throw new MalformedBytesException("a zxid must not be negative: " + value);
         }
         return new Zxid(value);
     }

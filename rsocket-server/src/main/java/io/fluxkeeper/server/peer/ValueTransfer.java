@@ -27,24 +27,26 @@ import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * Copies single large values between peers, as a stream beside a link's lanes. The request lists names. The response has the values
- * that the other peer can read, in parts that each begin with the name.
+ * Copies individual blobs between peers, on a stream beside a link's lanes. The request lists blob references. The
+ * response has the blobs that the other peer can read, in parts that each start with the reference.
  */
 final class ValueTransfer {
     private static final Logger LOG = LoggerFactory.getLogger(ValueTransfer.class);
 
-    /** The metadata of a request; that for a snapshot has none. */
+    /** The metadata that marks a blob request. A snapshot request has no metadata. */
     private static final byte[] MARK = {'V'};
 
     private static final int PARTS_IN_FLIGHT = 8;
 
-    /** A peer that sends nothing for so long counts as having no copy. */
+    /** A peer that sends nothing for this long is assumed to have no copy. */
     private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
 
     private final ValueTasks values;
     private final Mailbox mailbox;
 
-    /** Cancelling a worker of a plain executor interrupts nobody, which a file channel would not survive. */
+    /**
+     * Cancelling a worker of a plain executor does not interrupt the thread; an interrupt would close the file channel.
+     */
     private final Scheduler valueThread;
 
     ValueTransfer(ValueTasks values, Mailbox mailbox) {
@@ -85,7 +87,11 @@ final class ValueTransfer {
         });
     }
 
-    /** Never blocks. @param link null if it is down */
+    /**
+     * Never blocks.
+     *
+     * @param link null if the link is down
+     */
     void fetch(ReplicaEffect.FetchValues wanted, @Nullable PeerLink link) {
         if (link == null) {
             mailbox.internal(new ReplicaInput.FetchEnded());
@@ -111,7 +117,7 @@ final class ValueTransfer {
                 .timeout(SILENCE_MAX);
     }
 
-    /** Assembles and verifies the values of one fetch, on the value thread. */
+    /** Assembles and verifies the blobs of one fetch, on the blob thread. */
     private final class Receiver {
         private final ReplicaEffect.FetchValues wanted;
         private final ValueWriter writer = values.writer();
@@ -153,7 +159,7 @@ final class ValueTransfer {
             }
         }
 
-        /** Keeps the values that arrived before a failure of the stream. */
+        /** Keeps the blobs that arrived before the stream failed. */
         void end(@Nullable Throwable failure) {
             if (failure != null) {
                 LOG.warn("Could not fetch values from peer {}: {}", wanted.from(), PeerLink.reasonOf(failure));

@@ -4,13 +4,14 @@ import io.fluxkeeper.core.PeerId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which versions of other peers this one may be linked with. The replica raises the requirement, event loops check it.
+ * Checks that another peer's versions are compatible with this peer. The replica raises the required version, and event
+ * loops check it.
  */
 final class VersionCheck {
     private final PeerId self;
     private final PeerVersions ours = PeerVersions.ours();
 
-    /** The semantics version of what is in this peer's log. Written by the replica's thread. */
+    /** The semantics version that this peer's log requires. Written by the replica thread. */
     private volatile int needed;
 
     VersionCheck(PeerId self) {
@@ -25,7 +26,7 @@ final class VersionCheck {
         return ours;
     }
 
-    /** Why there can be no link with a peer of these versions; null if there can. */
+    /** Returns why a peer with these versions must be rejected, or null if it is compatible. */
     @Nullable String refusal(int peer, PeerVersions theirs) {
         if (theirs.speaksMin() > ours.speaksMax() || theirs.speaksMax() < ours.speaksMin()) {
             return "peer " + peer + " speaks versions " + theirs.speaksMin() + " to " + theirs.speaksMax()

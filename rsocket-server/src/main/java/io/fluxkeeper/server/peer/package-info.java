@@ -1,6 +1,6 @@
 /**
- * Links to other peers over RSocket: one connection per pair, with two ordered lanes each way and state transfer.
- * Imports core, {@code server.loop}'s ports, RSocket and Reactor Netty. Start with
+ * Links to other peers over RSocket: one connection per pair, with two ordered lanes in each direction, plus snapshot
+ * transfer. Depends on core, the ports of {@code server.loop}, RSocket and Reactor Netty. Start with
  * {@link io.fluxkeeper.server.peer.PeerLinks}.
  */
 @NullMarked

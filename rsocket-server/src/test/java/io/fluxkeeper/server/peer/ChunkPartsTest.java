@@ -71,7 +71,7 @@ class ChunkPartsTest {
         assertThat(incoming.add(parts.get(1))).isNull();
         assertThatThrownBy(() -> incoming.add(parts.get(2)))
                 .isInstanceOf(MalformedBytesException.class)
-                .hasMessage("a chunk of the state is larger than " + (2 * PART + 5) + " bytes");
+                .hasMessage("a snapshot chunk is larger than " + (2 * PART + 5) + " bytes");
     }
 
     @Test

@@ -41,7 +41,7 @@ class LongMessagesTest {
         incoming.messagesOf(framesOf(new byte[3 << 20]).get(0));
 
         assertThatThrownBy(() -> incoming.messagesOf(framesOf(new byte[4 << 20]).get(0)))
-                .hasMessageContaining("no further part");
+                .hasMessageContaining("does not fit a message of");
         assertThatThrownBy(() -> incoming.messagesOf(new BinaryReader(new byte[9])))
                 .hasMessageContaining("cut short");
     }

@@ -68,9 +68,9 @@ class PeerRefusalTest {
     @Test
     void whoIsNotInTheEnsembleIsRefused() {
         assertRefused(
-                new Introduction(9, 2, 7, "zab", 1), "peer 9 is not one of the ensemble [1, 2, 3] that peer 2 knows");
+                new Introduction(9, 2, 7, "zab", 1), "peer 9 is not a member of the ensemble [1, 2, 3] known to peer 2");
         assertRefused(
-                new Introduction(0, 2, 7, "zab", 1), "peer 0 is not one of the ensemble [1, 2, 3] that peer 2 knows");
+                new Introduction(0, 2, 7, "zab", 1), "peer 0 is not a member of the ensemble [1, 2, 3] known to peer 2");
     }
 
     @Test
@@ -106,7 +106,7 @@ class PeerRefusalTest {
     @Test
     void anUnknownCallerWithoutAnEnsembleClaimsNothing() {
         assertRefused(
-                new Introduction(9, 2, 0, "zab", 1), "peer 9 is not one of the ensemble [1, 2, 3] that peer 2 knows");
+                new Introduction(9, 2, 0, "zab", 1), "peer 9 is not a member of the ensemble [1, 2, 3] known to peer 2");
     }
 
     @Test
@@ -115,8 +115,8 @@ class PeerRefusalTest {
         other[7] = 9;
         assertRefused(other, "the peer speaks version 9 of the peer protocol, this one version 1");
         assertRefused(
-                "hello".getBytes(StandardCharsets.UTF_8), "this is the port for peers, but the caller is not one");
-        assertRefused(new byte[1_000], "the introduction is longer than 256 bytes");
+                "hello".getBytes(StandardCharsets.UTF_8), "this is the peer port, but the caller is not a peer");
+        assertRefused(new byte[1_000], "the peer handshake is longer than 256 bytes");
     }
 
     @Test

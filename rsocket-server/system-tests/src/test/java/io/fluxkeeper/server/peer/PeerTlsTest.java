@@ -109,10 +109,10 @@ class PeerTlsTest {
             TcpClient plain = TcpClient.create().remoteAddress(() -> addresses.get(1));
             TcpClient asAnother = plain.secure(spec -> spec.sslContext(stranger));
 
-            assertRefused(plain, "peers of this ensemble speak TLS: set tls.peers there too");
+            assertRefused(plain, "this ensemble requires TLS between peers: set tls.peers on the calling peer too");
             assertRefused(
                     asAnother,
-                    "the certificate of CN=elsewhere is not for 127.0.0.1, where this peer's ensemble has the caller");
+                    "the certificate of CN=elsewhere is not for 127.0.0.1, the caller's host in this peer's configuration");
         }
     }
 

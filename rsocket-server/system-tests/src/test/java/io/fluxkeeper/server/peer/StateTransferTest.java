@@ -150,7 +150,7 @@ class StateTransferTest {
         one.transfer(new Effect.ReleaseState(5));
         held.countDown();
         await().until(() -> two.mailbox.of(Input.StateFetchFailed.class).size() == 1);
-        assertThat(two.mailbox.of(Input.StateFetchFailed.class).get(0).reason()).contains("given up");
+        assertThat(two.mailbox.of(Input.StateFetchFailed.class).get(0).reason()).contains("was cancelled");
         assertThat(one.mailbox.of(Input.StateReleased.class)).hasSize(1);
         assertThat(two.stores.files).isEmpty();
     }
@@ -215,7 +215,7 @@ class StateTransferTest {
         assertThat(two.mailbox.of(Input.StateFetchFailed.class))
                 .extracting(Input.StateFetchFailed::reason)
                 .containsExactly(
-                        "transfer 8 is not offered by this link", "transfer 5 is of the state at 3:20000, not 3:1");
+                        "transfer 8 was not offered on this link", "transfer 5 is a snapshot at 3:20000, not 3:1");
         assertThat(two.stores.files).isEmpty();
     }
 
