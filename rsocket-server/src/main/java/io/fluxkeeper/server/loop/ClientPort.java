@@ -6,8 +6,8 @@ import io.fluxkeeper.core.watch.EventBatch;
 import java.util.List;
 
 /**
- * The output to clients of all protocols; replies are delivered by their handles. Called on the replica thread; never
- * blocks, never throws.
+ * The replica's output to clients of all protocols, except responses, which go through their reply handles. Called on
+ * the replica thread; must not block or throw.
  */
 public interface ClientPort {
     void emit(long connection, long subscription, List<WatchItem> items);
@@ -19,6 +19,6 @@ public interface ClientPort {
 
     void close(long connection, String reason);
 
-    /** The effects of one drain are all out: flush what was grouped by event loop. */
+    /** Called after the last effect of a batch, to flush the output collected for each event loop. */
     void endOfDrain();
 }

@@ -2,7 +2,10 @@ package io.fluxkeeper.server.loop;
 
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Identifies one connection to the mailbox. Its inputs keep their order, and take turns with those of other connections. */
+/**
+ * Identifies one connection to the mailbox. Its inputs stay in order, and are served round-robin with those of other
+ * connections.
+ */
 public final class ClientSource {
     // Each counter has one writer, which saves two atomic operations per request.
     private int added;
@@ -18,7 +21,7 @@ public final class ClientSource {
         taken.lazySet(taken.getPlain() + 1);
     }
 
-    /** Its inputs in the mailbox. On the connection's event loop. */
+    /** The number of this connection's inputs in the mailbox. Call on the connection's event loop. */
     int waiting() {
         return added - taken.get();
     }

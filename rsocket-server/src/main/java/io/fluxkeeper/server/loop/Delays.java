@@ -1,10 +1,10 @@
 package io.fluxkeeper.server.loop;
 
 /**
- * What held up requests at this peer.
+ * Recent stalls that may have delayed requests on this peer.
  *
- * @param turns of the replica, each from when it was due
- * @param appends to the journal, with their fsync
+ * @param turns slow iterations of the replica loop, each measured from when it was scheduled
+ * @param appends slow journal appends, including their fsync
  */
 public record Delays(LongSpans turns, LongSpans appends) {
     public Delays() {

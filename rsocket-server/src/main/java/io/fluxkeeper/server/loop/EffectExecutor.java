@@ -5,7 +5,7 @@ import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Performs a replica's effects in order, on the replica's thread. Passes everything on and never waits. */
+/** Performs a replica's effects in order, on the replica thread. It only delegates, and never blocks. */
 public final class EffectExecutor implements Consumer<List<ReplicaEffect>> {
     private final PeerPort peers;
     private final ClientPort clients;

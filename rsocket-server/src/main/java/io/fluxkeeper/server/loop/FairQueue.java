@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A queue in which sources take turns, and the items of each source keep their order. Not thread-safe. */
+/** A queue that serves its sources round-robin, and keeps the items of each source in order. Not thread-safe. */
 final class FairQueue<S, T> {
     private record Backlog<S, T>(S source, ArrayDeque<T> items) {}
 
@@ -36,7 +36,7 @@ final class FairQueue<S, T> {
         return item;
     }
 
-    /** The number of sources with items: so many polls give each of them a turn. */
+    /** The number of sources with queued items. That many polls serve each source once. */
     int sources() {
         return turns.size();
     }

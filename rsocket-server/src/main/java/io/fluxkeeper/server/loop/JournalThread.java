@@ -23,20 +23,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes batches durable, all that wait with one fsync, and says so once for all of them: group commit needs no timer,
- * since batches gather while the disk is busy. Any failure of the journal ends this thread, and with it the peer.
+ * Appends batches to the journal with group commit: all queued batches share one fsync and one notification. No timer
+ * is needed, because batches accumulate while the disk is busy. Any journal failure ends this thread and stops the
+ * peer.
  *
- * <p>Its queue has no bound of its own: a leader proposes no more while so many bytes are not delivered, and delivered
- * is only what is durable here; a follower is sent a window beyond what it has acknowledged as durable, and before that
- * a synchronisation of bounded size. So neither the clients' requests nor a slow disk can fill it further.
+ * <p>The queue is bounded indirectly. A leader stops proposing while too many bytes are undelivered, and an entry is
+ * delivered only once it is durable here. A follower receives a bounded synchronization, and then at most one window
+ * beyond what it has acknowledged as durable. So neither client load nor a slow disk can grow the queue further.
  */
 public final class JournalThread implements PlainThread.Work {
     private static final Logger LOG = LoggerFactory.getLogger(JournalThread.class);
 
-    /** With less than this above the floor, fast writers could use up the room for deletes between two checks of free space. */
+    /**
+     * Within this distance of the free space minimum, fast writers could use up the space reserved for deletes between
+     * two checks.
+     */
     private static final long NEAR_FLOOR_BYTES = 1L << 30;
 
-    /** There, free space is checked this many times as often while the journal is written to. */
+    /** Near the minimum, free space is checked this many times as often while the journal is being written. */
     private static final int NEAR_FLOOR_CHECKS = 20;
 
     private final Journal journal;
@@ -48,22 +52,24 @@ public final class JournalThread implements PlainThread.Work {
     private final PlainThread thread;
     private final LongSpans longAppends = new LongSpans();
 
-    /** Put by the replica's thread, taken by this one. */
+    /** Filled by the replica thread and drained by this thread. */
     private final ConcurrentLinkedQueue<JournalBatch> queue = new ConcurrentLinkedQueue<>();
 
     private final AtomicInteger waiting = new AtomicInteger();
-    /** Where to trim next; a newer wish replaces an older one. Put by the replica's thread, taken by this one. */
+    /**
+     * The next trim position; a newer request replaces an older one. Set by the replica thread, consumed by this one.
+     */
     private final AtomicReference<@Nullable Zxid> trim = new AtomicReference<>();
-    /** The last transaction known committed. Written by the replica's thread. */
+    /** The last transaction known to be committed. Written by the replica thread. */
     private volatile Zxid committed;
-    /** The ensemble's id, once this peer has made it durable; 0 before. Written by this thread, read by anyone. */
+    /** The ensemble id once it is durable on this peer, or else 0. Written by this thread, read by any. */
     private volatile long ensembleId;
-    /** Written by this thread, read for metrics; -1 before the first look. */
+    /** Written by this thread and read for metrics; -1 before the first check. */
     private final AtomicLong freeBytes;
-    /** Whether what waits when it stops is to be thrown away, as by a crash. Written by whoever kills the peer. */
+    /** Whether to discard queued batches on stop, as a crash would. Written by the thread that kills the peer. */
     private volatile boolean killed;
 
-    /** Where the state was found wrong; null for nowhere. Written by the replica's thread. */
+    /** The zxid at which the state was found to have diverged, or null. Written by the replica thread. */
     private volatile @Nullable Zxid divergedAt;
 
     private boolean failed;
@@ -76,8 +82,8 @@ public final class JournalThread implements PlainThread.Work {
     private long spaceCheckAtNanos = System.nanoTime();
 
     /**
-     * @param committed the last transaction known committed when the peer started
-     * @param ensembleId what the journal knew then; 0 for none
+     * @param committed the last transaction known to be committed at startup
+     * @param ensembleId the ensemble id in the journal at startup, or 0 if there was none
      */
     public JournalThread(
             Journal journal,
@@ -92,12 +98,12 @@ public final class JournalThread implements PlainThread.Work {
         this.committed = committed;
         this.ensembleId = ensembleId;
         this.settings = settings;
-        this.fsyncs = meters.timer("fluxkeeper.journal.append", "Write and fsync of the batches that waited");
+        this.fsyncs = meters.timer("fluxkeeper.journal.append", "Time to write and fsync the queued batches");
         this.appends = meters.journalAppends();
         this.freeBytes = meters.diskFreeBytes();
         this.batchesAnFsync = meters.summary("fluxkeeper.journal.batches", "Batches made durable by one fsync");
         meters.gauge("fluxkeeper.journal.waiting", "Batches waiting for the journal thread", waiting::get);
-        meters.gauge("fluxkeeper.disk.free.bytes", "Free space where the journal lives", freeBytes::get);
+        meters.gauge("fluxkeeper.disk.free.bytes", "Free space on the journal's file system", freeBytes::get);
         thread = new PlainThread("fluxkeeper-journal", this, failure);
     }
 
@@ -111,38 +117,41 @@ public final class JournalThread implements PlainThread.Work {
         thread.wake();
     }
 
-    /** Writes with their fsync. */
+    /** Recent slow appends, including their fsync. */
     public LongSpans longAppends() {
         return longAppends;
     }
 
-    /** Segments that hold nothing after {@code zxid} may go. */
+    /** Allows the deletion of segments that hold nothing after {@code zxid}. */
     public void trim(Zxid zxid) {
         trim.set(zxid);
         thread.wake();
     }
 
-    /** Everything up to {@code zxid} is applied; written down when the journal is idle, so nobody is woken for it. */
+    /**
+     * Notes that everything up to {@code zxid} is applied. This is persisted when the journal is idle, so it does not
+     * wake the thread.
+     */
     public void committed(Zxid zxid) {
         committed = zxid;
     }
 
     /**
-     * The state at {@code zxid} is not the one that a quorum has: notes that durably, and then fails with
-     * {@link StateDivergedException}, which ends the peer.
+     * Durably records that the state at {@code zxid} differs from the quorum's, and then fails with
+     * {@link StateDivergedException}, which stops the peer.
      */
     public void distrustState(Zxid zxid) {
         divergedAt = zxid;
         thread.wake();
     }
 
-    /** Appends what waits, writes the committed position and closes the journal. */
+    /** Appends the queued batches, writes the committed position and closes the journal. */
     public CompletableFuture<Void> stop() {
         thread.stop();
         return thread.ended();
     }
 
-    /** Closes the journal; what waits is lost, as it would be in a crash. */
+    /** Closes the journal and discards the queued batches, as a crash would. */
     public CompletableFuture<Void> kill() {
         killed = true;
         return stop();
@@ -228,7 +237,7 @@ public final class JournalThread implements PlainThread.Work {
         }
     }
 
-    /** The ensemble's id as far as this peer knows it, durably; 0 before. */
+    /** The ensemble id once it is durable on this peer, or else 0. */
     public long ensembleId() {
         return ensembleId;
     }
@@ -253,19 +262,19 @@ public final class JournalThread implements PlainThread.Work {
             case LOW ->
                 LOG.warn(
                         "{} bytes are free in the data directory, less than journal.freeBytesMin ({}): this peer accepts no"
-                                + " writes except deletes until there is a quarter more than that",
+                                + " writes except deletes until free space is 25% above that minimum",
                         free,
                         floor);
             case NONE ->
                 LOG.warn(
                         "{} bytes are free in the data directory, less than half of journal.freeBytesMin ({}): this peer does"
-                                + " not follow a leader that has anything to write, until there is room",
+                                + " not accept log entries from the leader until disk space is freed",
                         free,
                         floor);
         }
     }
 
-    /** A peer at a bound must not flap: it has more room again only a quarter above the bound. */
+    /** Applies hysteresis to avoid flapping: a level is left only when free space is 25% above its threshold. */
     private DiskRoom roomIn(long free) {
         long floor = settings.freeBytesMin();
         long half = floor / 2;
@@ -290,10 +299,10 @@ public final class JournalThread implements PlainThread.Work {
     }
 
     /**
-     * @param idleAfter quiet time after which the committed position is written down
-     * @param spaceCheckInterval how often free space is looked at
-     * @param freeBytesMin the floor of free space: below it writes other than deletes are refused, and below half of
-     *     it nothing is taken from a leader either; 0 for no floor
+     * @param idleAfter the idle time after which the committed position is persisted
+     * @param spaceCheckInterval how often free space is checked
+     * @param freeBytesMin the minimum free space, or 0 for none. Below it, all writes except deletes are rejected;
+     *     below half of it, entries from the leader are not accepted either
      */
     public record Settings(Duration idleAfter, Duration spaceCheckInterval, long freeBytesMin) {
         public static final Settings DEFAULT = new Settings(Duration.ofMillis(100), Duration.ofSeconds(1), 256L << 20);

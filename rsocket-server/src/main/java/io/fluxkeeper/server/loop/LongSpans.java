@@ -4,23 +4,23 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * When something took long lately: so it can be said afterwards what a request waited for, and requests need not be timed at
- * each step. One thread adds, any thread asks; an entry that is just being replaced may be missed. Times are those of {@link
- * System#nanoTime}.
+ * Records recent stalls, so that a slow request can be explained afterwards without timing every step of every request.
+ * One thread adds and any thread reads; a reader may miss an entry that is being replaced. Times come from
+ * {@link System#nanoTime}.
  */
 public final class LongSpans {
-    /** At least ten seconds of them. */
+    /** Enough to cover at least ten seconds. */
     private static final int KEPT = 1_024;
 
     private static final long NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(10);
 
-    /** From, until, from, until. */
+    /** A ring buffer of (start, end) pairs. */
     private final AtomicLongArray times = new AtomicLongArray(2 * KEPT);
 
-    /** Used by the thread that adds. */
+    /** Used only by the adding thread. */
     private int next;
 
-    /** Something took from then until then. */
+    /** Records the interval if it is long enough to count as a stall. */
     void add(long from, long until) {
         if (until - from >= NANOS_MIN) {
             times.lazySet(next, from);
@@ -29,7 +29,7 @@ public final class LongSpans {
         }
     }
 
-    /** How many nanoseconds of that time it took. */
+    /** Returns how many nanoseconds of the given interval were spent in stalls. */
     public long within(long from, long until) {
         long sum = 0;
         for (int i = 0; i < times.length(); i += 2) {

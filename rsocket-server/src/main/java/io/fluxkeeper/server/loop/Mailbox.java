@@ -3,38 +3,46 @@ package io.fluxkeeper.server.loop;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 
 /**
- * The input of the replica, from any thread; never blocks. It has lanes with limits of their own, served in this order
- * with a quota each: internal, live, log, clients. Inputs of one lane are processed in order; in the clients' lane, those of
- * one connection.
+ * The replica's input queue. Thread-safe and non-blocking. It has four lanes with separate limits, served in this order
+ * with a quota each: internal, live, log, clients. Inputs are processed in order within a lane, or within a connection
+ * for the clients' lane.
  */
 public interface Mailbox {
-    /** Ticks, completions of journal and store, links going up and down, connections closing: never refused. */
+    /** Queues a tick, a journal or store completion, a link event or a connection close. Never rejected. */
     void internal(ReplicaInput input);
 
-    /** A message of a peer's live lane. @return false when the lane is full: close that link */
+    /**
+     * Queues a message from a peer's live lane.
+     *
+     * @return false if the lane is full; the caller must then close the link
+     */
     boolean live(ReplicaInput input);
 
     /**
-     * A frame of a peer's log lane, with its messages in order. Never refused: the link reads no more than it has
-     * requested.
+     * Queues the messages of one frame from a peer's log lane, in order. Never rejected, because the link's credit
+     * bounds the frames.
      *
-     * @param handled called on the replica thread at the end of the drain that has handled the last of them: request the
-     *     next frame
+     * @param handled called on the replica thread after the batch that handled the last message, so that the link can
+     *     request the next frame
      */
     void log(Iterable<? extends ReplicaInput> inputs, Runnable handled);
 
-    /** A client's request. @return false when the lane is full: answer {@code TOO_BUSY}, nothing was taken */
+    /**
+     * Queues a client request.
+     *
+     * @return false if the lane is full and the request was not queued; respond with {@code TOO_BUSY}
+     */
     boolean client(ReplicaInput input);
 
     /**
-     * A request of a connection. Under load, connections take turns, and a full lane still takes a few requests of each. The
-     * default is for a mailbox that does not queue.
+     * Queues a request from a connection. Under load, connections are served round-robin, and a full lane still accepts
+     * a few requests from each. The default implementation suits a mailbox that does not queue.
      */
     default boolean client(ClientSource source, ReplicaInput input) {
         return client(input);
     }
 
-    /** Runs the task once the replica has handled all inputs of that source so far. Never refused. */
+    /** Runs the task once the replica has handled all earlier inputs of the source. Never rejected. */
     default void afterClientInputs(ClientSource source, Runnable task) {
         task.run();
     }

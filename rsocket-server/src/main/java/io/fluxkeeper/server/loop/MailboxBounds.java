@@ -1,14 +1,14 @@
 package io.fluxkeeper.server.loop;
 
 /**
- * Room and turns of the mailbox's lanes; each bound with what happens there. The internal lane has no bound, since
- * completions may not be lost: what is under way in journal and store bounds it. The log lane has none of its own: a
- * link reads no more than it has asked for.
+ * The capacities and quotas of the mailbox's lanes. The internal lane is unbounded because completions must not be
+ * lost; the work in flight in the journal and the store limits it. The log lane is limited by the credit of the links.
  *
- * @param liveInputsMax messages of the live lane that may wait; beyond, the link they came by is closed
- * @param clientInputsMax clients' requests that may wait; beyond, {@code TOO_BUSY}
- * @param drainInputsMax inputs handled before effects leave, unless a tick needs more (see ReplicaMailbox)
- * @param laneQuota inputs of one lane handled before the next lane gets its turn
+ * @param liveInputsMax the capacity of the live lane; on overflow, the sending link is closed
+ * @param clientInputsMax the capacity of the clients' lane; on overflow, requests get {@code TOO_BUSY}
+ * @param drainInputsMax the inputs handled per batch before its effects are performed, unless a tick needs more (see
+ *     ReplicaMailbox)
+ * @param laneQuota the inputs handled from one lane before the next lane is served
  */
 public record MailboxBounds(int liveInputsMax, int clientInputsMax, int drainInputsMax, int laneQuota) {
     public static final MailboxBounds DEFAULT = new MailboxBounds(10_000, 10_000, 4_096, 256);
@@ -22,7 +22,7 @@ public record MailboxBounds(int liveInputsMax, int clientInputsMax, int drainInp
 
     private static void requirePositive(int value, String name) {
         if (value < 1) {
-            throw new IllegalArgumentException(name + " is 1 or more, not " + value);
+            throw new IllegalArgumentException(name + " must be at least 1, not " + value);
         }
     }
 }

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs the replica's warning about its members whenever it changes. Used on the replica's thread. */
+/** Logs the replica's membership warning whenever it changes. Used on the replica thread. */
 final class MembershipWarning {
     private static final Logger LOG = LoggerFactory.getLogger(MembershipWarning.class);
 

@@ -6,18 +6,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Measures how much of the time the whole process is paused, by how late a sleeping thread wakes up. The operating system schedules such
- * a thread promptly even when the other threads are busy, so unlike lost ticks this tells a stopped or throttled process from one under
- * full load.
+ * Measures how much of the time the whole process is paused, by how late a sleeping thread wakes up. The operating
+ * system schedules such a thread promptly even when the other threads are busy, so unlike lost ticks this tells a
+ * stopped or throttled process from one under full load.
  */
 public final class PauseMonitor implements PlainThread.Work {
 
-    /** Waking up 50 times a second costs a busy peer one percent of its CPU time, so this is used only after a late wake-up. */
+    /**
+     * Waking up 50 times a second costs a busy peer one percent of its CPU time, so this is used only after a late
+     * wake-up.
+     */
     private static final long SHORT_SLEEP_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private static final long LONG_SLEEP_NANOS = TimeUnit.MILLISECONDS.toNanos(330);
 
-    /** Waking up less late than this is ordinary scheduling delay. */
+    /** A smaller wake-up delay is ordinary scheduling latency. */
     private static final long LATE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(20);
 
     private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -50,7 +53,7 @@ public final class PauseMonitor implements PlainThread.Work {
         long elapsed = now - lastWakeUp;
         lastWakeUp = now;
         if (elapsed >= sleepNanos + LATE_NANOS_MIN) {
-            // On average, a pause begins in the middle of a short sleep. Of a long one, only the delay is certain.
+            // On average, a pause starts halfway through a short sleep. After a long sleep, count only the overrun.
             pausedNanos += elapsed - (sleepNanos == SHORT_SLEEP_NANOS ? sleepNanos / 2 : sleepNanos);
             sleepNanos = SHORT_SLEEP_NANOS;
         }

@@ -4,9 +4,9 @@ package io.fluxkeeper.server.loop;
 @FunctionalInterface
 public interface PeerFailure {
     /**
-     * Called on the thread that failed, perhaps more than once, perhaps by several threads.
+     * Called on the thread that failed. May be called more than once, and by several threads.
      *
-     * @param part the thread's name, for the operator
+     * @param part the thread's name, shown to the operator
      */
     void failed(String part, Throwable cause);
 }

@@ -14,16 +14,16 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
- * The meters of one peer, all with the tag {@code peer}. Closing it takes them out of the registry again, so that a
- * peer that is started anew in the same process is measured, and not the one before it; what is made later is measured by
- * nobody. Thread-safe.
+ * The meters of one peer, all tagged with {@code peer}. Closing removes them from the registry, so that a peer
+ * restarted in the same process is measured instead of its predecessor. Meters created after closing are removed
+ * immediately. Thread-safe.
  */
 public final class PeerMeters implements AutoCloseable {
     private final MeterRegistry registry;
     private final Tags tags;
     /** Guarded by this object, as are the next two. */
     private final List<Meter> meters = new ArrayList<>();
-    /** What counters ask: the registry itself holds it by a weak reference only. */
+    /** Keeps the suppliers of function counters alive, because the registry references them only weakly. */
     private final List<Supplier<Number>> asked = new ArrayList<>();
 
     private boolean closed;
@@ -40,22 +40,24 @@ public final class PeerMeters implements AutoCloseable {
         this.tags = tags;
     }
 
-    /** Of the same peer, for whatever may end before it; its owner closes them. */
+    /** Creates a separate set of meters for a component that may end before the peer does. The caller must close it. */
     public PeerMeters part() {
         return new PeerMeters(registry, tags);
     }
 
-    /** For whoever asks this peer, whatever its registry keeps. */
+    /** Recent journal append times, available for status queries regardless of the registry in use. */
     public RecentTimes journalAppends() {
         return journalAppends;
     }
 
-    /** Likewise; -1 until the journal has looked. */
+    /**
+     * Free disk space, available for status queries regardless of the registry; -1 until the journal has checked it.
+     */
     public AtomicLong diskFreeBytes() {
         return diskFreeBytes;
     }
 
-    /** With its median and its 99th percentile. */
+    /** Creates a timer that publishes its median and 99th percentile. */
     public Timer timer(String name, String description) {
         return keep(Timer.builder(name)
                 .description(description)
@@ -64,7 +66,7 @@ public final class PeerMeters implements AutoCloseable {
                 .register(registry));
     }
 
-    /** Of requests, one for each route and outcome: without percentiles, which cost memory. */
+    /** Creates a timer without percentiles. There is one per route and outcome, and percentiles cost memory. */
     public Timer requestTimer(String name, String description, String... moreTags) {
         return keep(Timer.builder(name)
                 .description(description)
@@ -87,7 +89,7 @@ public final class PeerMeters implements AutoCloseable {
                 .register(registry));
     }
 
-    /** Counts elsewhere. */
+    /** Registers a counter whose value comes from the supplier. */
     public synchronized void counter(String name, String description, Supplier<Number> value, String... moreTags) {
         asked.add(value);
         keep(FunctionCounter.builder(name, value, v -> v.get().doubleValue())
@@ -96,7 +98,7 @@ public final class PeerMeters implements AutoCloseable {
                 .register(registry));
     }
 
-    /** To be counted up. */
+    /** Creates a counter that the caller increments. */
     public Counter counter(String name, String description, String... moreTags) {
         return keep(Counter.builder(name)
                 .description(description)

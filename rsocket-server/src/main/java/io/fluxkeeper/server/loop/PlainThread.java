@@ -5,12 +5,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A thread that works in turns, rests when there is nothing to do, and is never interrupted, since an interrupt would
- * close the file channel it writes to. It parks rather than spins: on few cores, spinning takes time from the threads
- * it waits for.
+ * A thread that runs its work in a loop and parks when idle. It is never interrupted, because an interrupt would close
+ * the file channel that it writes to. It does not spin: on few cores, spinning takes CPU time from the threads that it
+ * is waiting for.
  */
 public final class PlainThread {
-    /** Returned by a turn that wants to rest until woken. */
+    /** Returned by an iteration to park the thread until it is woken. */
     public static final long UNTIL_WOKEN = Long.MAX_VALUE;
 
     private static final int RUNNING = 0;
@@ -20,11 +20,11 @@ public final class PlainThread {
     private final Thread thread;
     private final Work work;
     private final PeerFailure failure;
-    /** Written by the thread (RUNNING, RESTING) and by whoever wakes it (WOKEN). */
+    /** Written by this thread (running, parked) and by the threads that wake it (woken). */
     private final AtomicInteger state = new AtomicInteger(RUNNING);
 
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
-    /** Set once, by whoever stops it. */
+    /** Set once, by {@link #stop}. */
     private volatile boolean stopping;
 
     public PlainThread(String name, Work work, PeerFailure failure) {
@@ -38,20 +38,20 @@ public final class PlainThread {
         thread.start();
     }
 
-    /** From any thread: there is work to do. Cheap while the thread is awake. */
+    /** Signals that there is work to do. Thread-safe, and cheap while the thread is awake. */
     public void wake() {
         if (state.get() != WOKEN && state.getAndSet(WOKEN) == RESTING) {
             LockSupport.unpark(thread);
         }
     }
 
-    /** Asks it to end: after at least one more turn, the work's last act runs on it. */
+    /** Asks the thread to stop. It runs at least one more iteration, and then {@link Work#end}. */
     public void stop() {
         stopping = true;
         wake();
     }
 
-    /** Completes, always normally, when the thread has done its last act, or failed. */
+    /** Completes when the thread has finished or failed. Never completes exceptionally. */
     public CompletableFuture<Void> ended() {
         return ended;
     }
@@ -60,14 +60,14 @@ public final class PlainThread {
         try {
             boolean last;
             do {
-                state.set(RUNNING); // first, or it could wipe out the wake-up of a stop that was not seen
+                state.set(RUNNING); // must come first, or it could erase the wake-up of an unseen stop
                 last = stopping;
                 long restNanos = work.turn();
                 if (!last && restNanos > 0) {
                     rest(restNanos);
                 }
             } while (!last);
-        } catch (Throwable broken) { // whatever it was, this part of the peer is gone
+        } catch (Throwable broken) { // any failure is fatal to this part of the peer
             failure.failed(thread.getName(), broken);
         } finally {
             try {
@@ -92,12 +92,16 @@ public final class PlainThread {
         }
     }
 
-    /** What a plain thread does. All of it runs on that thread. */
+    /** The thread's work. Both methods run on that thread. */
     public interface Work {
-        /** Does what is waiting. @return how many nanoseconds to rest unless woken; 0 for not at all */
+        /**
+         * Does the pending work.
+         *
+         * @return the nanoseconds to park unless woken, or 0 to run again immediately
+         */
         long turn() throws Exception;
 
-        /** The last act, also after a turn has failed. */
+        /** Cleans up when the thread ends, even after a failure. */
         default void end() throws Exception {}
     }
 }

@@ -4,15 +4,19 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/** How long something took, the last times. One thread adds; any may ask. */
+/** The most recent durations of an operation. One thread adds, and any thread may read. */
 public final class RecentTimes {
-    /** How many times are kept. */
+    /** The number of samples kept. */
     static final int MAX = 256;
 
     private final AtomicLongArray nanos = new AtomicLongArray(MAX);
     private final AtomicLong count = new AtomicLong();
 
-    /** @param times how many there are @param medianNanos 0 if there are none @param longestNanos likewise */
+    /**
+     * @param times the number of samples
+     * @param medianNanos 0 if there are no samples
+     * @param longestNanos 0 if there are no samples
+     */
     public record Summary(int times, long medianNanos, long longestNanos) {}
 
     void add(long tookNanos) {

@@ -5,19 +5,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * Runs a {@link ReplicaLoop}: one task at a time, each seeing the effects of those before it. It is also the loop's
- * clock, because waking another thread is most of what a tick costs an idle peer.
+ * Runs a {@link ReplicaLoop} one task at a time, with each task seeing the effects of earlier ones. It also generates
+ * the loop's ticks, because waking a separate timer thread would be most of an idle peer's cost per tick.
  */
 public interface ReplicaExecutor extends Executor {
-    /** Before the first task. */
+    /** Must be called before the first task. */
     void start();
 
-    /** Calls {@code tick} between two tasks, once each tick time; what is missed in a pause is missed. Called once. */
+    /**
+     * Calls {@code tick} between tasks, once per tick time. Ticks missed during a pause are skipped. Call only once.
+     */
     void startTicks(Duration tickTime, Runnable tick);
 
-    /** One tick that is due may still come. */
+    /** Stops the ticks. One that is already due may still fire. */
     void stopTicks();
 
-    /** @return completes when no task is running any more; one that is due may still run */
+    /** @return completes when no task is running; a task that is already scheduled may still run */
     CompletableFuture<Void> stop();
 }

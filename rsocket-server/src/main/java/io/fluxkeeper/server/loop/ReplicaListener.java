@@ -7,41 +7,45 @@ import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Members;
 import java.util.List;
 
-/** Events of the replica for its host. Called on the replica's thread; never blocks, never throws. */
+/** Notifies the host of the replica's events. Called on the replica thread; must not block or throw. */
 public interface ReplicaListener {
     void statusChanged(Effect.Status status);
 
-    /** It has taken over its leader's history. */
+    /** This peer has synchronized its history with the leader's. */
     void synchronizedWithLeader(Effect.Synchronized how);
 
-    /** Majorities of other peers decide from now on, or are about to. */
+    /** The set of voters has changed or is about to change. */
     void membersChanged(Members members);
 
     /** Everything up to {@code zxid} has been applied here. */
     void applied(Zxid zxid);
 
-    /** The states of those peers differ from this leader's, and no quorum shows which one is right. */
+    /** The states of these peers differ from this leader's, and no quorum agrees on the correct one. */
     void statesDiffer(Zxid zxid, List<PeerId> peers);
 
     /**
-     * A client was given what access control lists would refuse it, were they enforced.
+     * A request was allowed that the ACLs would have rejected if they were enforced.
      *
-     * @param first whether the same was not said before
+     * @param first whether this is the first report of this violation
      */
     void wouldRefuse(String who, String what, boolean first);
 
-    /** There is as much at and below a path as its quota allows, or more. @param what it does about that */
+    /**
+     * The subtree at {@code path} has reached or exceeded its quota.
+     *
+     * @param what describes the limit and its consequence
+     */
     void quotaReached(String path, String what);
 
     /** This peer rejects requests because a budget of the replicated state is full. */
     void limitReached(String message);
 
-    /** This peer, as the leader, has ended a session that was silent for too long. */
+    /** This peer, as the leader, has expired a session. */
     void sessionExpired(SessionId session, Zxid zxid);
 
-    /** A transaction hit a bug and was refused by all peers. */
+    /** A transaction hit a bug and was rejected by all peers. */
     void defect(Zxid zxid, RuntimeException defect);
 
-    /** After {@code ShutDown}: nothing is left to hand over. */
+    /** Follows {@code ShutDown} once any leader transfer has finished, so the peer can stop. */
     void readyToStop();
 }

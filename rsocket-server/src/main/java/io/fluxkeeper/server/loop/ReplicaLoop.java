@@ -12,11 +12,11 @@ import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * Runs a replica: drains the mailbox, gives the replica its end-of-drain step, performs the effects in their order,
- * and goes again while there is work. Never blocks.
+ * Runs a replica. Each iteration takes a batch of inputs from the mailbox, runs the replica's end-of-batch step, and
+ * performs the effects in order. It repeats while there is work, and never blocks.
  *
- * <p>It lives on an {@link Executor} that runs one task at a time, each seeing what the one before it did: a
- * {@link ReplicaThread}, or an event loop ({@link SharedThread}). It has at most one task there at any time.
+ * <p>It runs on a serial {@link Executor}: a {@link ReplicaThread} or an event loop ({@link SharedThread}). At most one
+ * of its tasks is scheduled at any time.
  */
 public final class ReplicaLoop {
     private final ReplicaSteps replica;
@@ -27,26 +27,32 @@ public final class ReplicaLoop {
     private final PeerFailure failure;
     private final List<ReplicaEffect> effects = new ArrayList<>();
 
-    /** Whether a turn is due or running: whoever sets it hands the turn to the executor. Set until the loop starts. */
+    /**
+     * Whether an iteration is scheduled or running. The thread that sets it submits the task. True until the loop
+     * starts.
+     */
     private final AtomicBoolean scheduled = new AtomicBoolean(true);
-    /** Written once, before the first turn is handed to the executor. */
+    /** Written once, before the first iteration is submitted. */
     private Consumer<List<ReplicaEffect>> effectExecutor = List::clear;
-    /** Set by whoever stops the peer, or by a turn that failed; no turn begins afterwards. */
+    /** Set when the peer stops or an iteration fails. No iteration starts afterwards. */
     private volatile boolean stopped;
-    /** When the last turn ended, by {@link System#nanoTime}. Written by the replica's thread, read by any. */
+    /** When the last iteration ended, by {@link System#nanoTime}. Written by the replica thread, read by any. */
     private final AtomicLong lastTurnNanos = new AtomicLong(System.nanoTime());
 
     private final LongSpans longTurns = new LongSpans();
 
-    /** Since when the replica has had work, as far as that is not noted yet. Written by whoever hands a turn to the executor. */
+    /**
+     * The start of the busy period that is not recorded in the stall history yet. Also written by the thread that
+     * schedules an iteration.
+     */
     private long dueNanos;
-    /** Milliseconds of the drain under way. Used by the replica's thread alone. */
+    /** The wall clock time of the current batch. Confined to the replica thread. */
     private long nowMillis;
 
     /**
      * @param executor runs one task at a time, in order
-     * @param clockMillis wall clock; read once a drain
-     * @param drainSizes told how many inputs each drain had that had some, for metrics
+     * @param clockMillis the wall clock, read once per batch
+     * @param drainSizes receives the size of each non-empty batch, for metrics
      */
     public ReplicaLoop(
             ReplicaSteps replica,
@@ -63,12 +69,15 @@ public final class ReplicaLoop {
         this.failure = failure;
     }
 
-    /** When it last finished a turn, by {@link System#nanoTime}: with each tick, if nothing holds it up. Any thread. */
+    /**
+     * When the last iteration ended, by {@link System#nanoTime}. Advances with every tick unless the loop is stalled.
+     * Thread-safe.
+     */
     public long lastTurnNanos() {
         return lastTurnNanos.get();
     }
 
-    /** Each from when it was due. */
+    /** Recent slow iterations, each measured from when it was scheduled. */
     public LongSpans longTurns() {
         return longTurns;
     }
@@ -78,9 +87,9 @@ public final class ReplicaLoop {
     }
 
     /**
-     * Handles what has gathered in the mailbox, and goes on from there. Called once.
+     * Starts the loop, beginning with the inputs already in the mailbox. Call only once.
      *
-     * @param effectExecutor performs the effects of a drain, in order, and must not keep the list
+     * @param effectExecutor performs the effects of a batch in order; must not keep the list
      */
     public void start(Consumer<List<ReplicaEffect>> effectExecutor) {
         this.effectExecutor = effectExecutor;
@@ -88,7 +97,7 @@ public final class ReplicaLoop {
         executor.execute(this::turn);
     }
 
-    /** No turn begins after this; one that is running ends. What waits in the mailbox stays there. */
+    /** Stops the loop after the current iteration. Queued inputs stay in the mailbox. */
     public void stop() {
         stopped = true;
     }
@@ -107,7 +116,7 @@ public final class ReplicaLoop {
         boolean moreToDo;
         try {
             moreToDo = drainOnce();
-        } catch (Throwable broken) { // a replica in an unknown state must not go on
+        } catch (Throwable broken) { // a replica in an unknown state must not continue
             stopped = true;
             failure.failed("fluxkeeper-replica", broken);
             return;
@@ -117,7 +126,7 @@ public final class ReplicaLoop {
             return;
         }
         scheduled.set(false);
-        if (!mailbox.isEmpty()) { // put in after we looked, by someone who saw us scheduled
+        if (!mailbox.isEmpty()) { // a producer added an input after our check and skipped the wake-up
             wakeUp();
         }
     }
@@ -126,7 +135,7 @@ public final class ReplicaLoop {
         nowMillis = clockMillis.getAsLong();
         int inputs = mailbox.drain(this::handle);
         replica.endOfDrain(effects);
-        noteTime(); // before the answers: whoever gets a late one asks what it has waited for
+        noteTime(); // before the responses, so that the slow request log sees this stall
         effectExecutor.accept(effects);
         effects.clear();
         mailbox.releaseFrames();

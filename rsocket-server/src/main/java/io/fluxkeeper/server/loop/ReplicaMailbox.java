@@ -15,25 +15,25 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replica's mailbox: many threads put in, the replica's thread drains. Each round of a drain gives every lane its
- * quota, so that none starves another.
+ * The replica's mailbox. Many threads add inputs, and the replica thread processes them in batches. Each round of a
+ * batch gives every lane its quota, so that no lane starves.
  *
- * <p>A drain that handles a tick ends no sooner than everything that was waiting with the tick has been handled, so that the
- * end-of-drain step may trust that a session which has let its deadline pass was really silent.
+ * <p>A batch that handles a tick also handles every input that was queued at that time. Session expiry at the end of
+ * the batch can therefore trust that a session past its deadline really was silent.
  *
- * <p>If a drain outlasts its time slice, clients have more work waiting than the replica can do promptly. Their connections then
- * take turns until the backlog is gone, and a drain with a tick owes each of them one turn only. So a flood of costly requests
- * delays neither other clients nor the ticks.
+ * <p>If a batch exceeds its time slice, clients have queued more work than the replica can do promptly. Connections are
+ * then served round-robin until the backlog is gone, and a batch with a tick needs to serve each connection only once.
+ * So a flood of expensive requests delays neither other clients nor the ticks.
  */
 public final class ReplicaMailbox implements Mailbox {
     private static final ReplicaInput TICK = new ReplicaInput.Consensus(new Input.Tick());
 
     static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
-    /** What a connection may have waiting although the clients' lane is full. */
+    /** The number of inputs that a connection may queue even when the clients' lane is full. */
     static final int INPUTS_ALWAYS_TAKEN = 2;
 
-    /** Client inputs between two looks at the clock. */
+    /** The number of client inputs handled between clock reads. */
     private static final int INPUTS_PER_CLOCK_READ = 16;
 
     private final LongSupplier nanoTime;
@@ -47,10 +47,12 @@ public final class ReplicaMailbox implements Mailbox {
     private final ClientSource unattached = new ClientSource();
 
     private final Lane[] lanes;
-    /** Set by the timer, cleared by the drain: the missed ticks of a paused replica count as one. */
+    /**
+     * Set by the timer and cleared when the tick is handled, so the ticks that a paused replica missed count as one.
+     */
     private final AtomicBoolean tickWaits = new AtomicBoolean();
 
-    /** @param wakeUp called, from any thread, after something was put in; cheap, never blocks */
+    /** @param wakeUp called on any thread after an input is added; must be cheap and must not block */
     public ReplicaMailbox(MailboxBounds bounds, Runnable wakeUp) {
         this(bounds, wakeUp, System::nanoTime);
     }
@@ -64,7 +66,7 @@ public final class ReplicaMailbox implements Mailbox {
         lanes = new Lane[] {internal, live, log, clients};
     }
 
-    /** One unit of time has passed. */
+    /** Signals that one tick time has passed. */
     public void tick() {
         if (tickWaits.compareAndSet(false, true)) {
             wakeUp.run();
@@ -118,7 +120,11 @@ public final class ReplicaMailbox implements Mailbox {
         return taken;
     }
 
-    /** On the replica's thread. @return how many inputs the handler got */
+    /**
+     * Passes one batch of inputs to the handler, on the replica thread.
+     *
+     * @return the number of inputs handled
+     */
     int drain(Consumer<ReplicaInput> handler) {
         int handled = 0;
         boolean moved;
@@ -142,8 +148,8 @@ public final class ReplicaMailbox implements Mailbox {
     }
 
     /**
-     * On the replica's thread, behind a drain's effects: tells the links whose frames the drain has handled. They ask
-     * for more on their event loops, which the effects have woken anyway; a wake-up each would be a system call each.
+     * Notifies the links whose log frames this batch has handled. Runs on the replica thread after the batch's effects,
+     * which have already woken the links' event loops; separate wake-ups would cost a system call each.
      */
     void releaseFrames() {
         log.handled.forEach(Runnable::run);
@@ -171,12 +177,12 @@ public final class ReplicaMailbox implements Mailbox {
         return true;
     }
 
-    /** Inputs that wait, for metrics; the log lane counts frames. */
+    /** The number of queued inputs, for metrics. The log lane counts frames. */
     public int waiting(LaneName lane) {
         return lanes[lane.ordinal()].size();
     }
 
-    /** How often the lane was full and refused. */
+    /** The number of inputs rejected because the lane was full. */
     public long refused(LaneName lane) {
         return lanes[lane.ordinal()].refused.get();
     }
@@ -189,11 +195,11 @@ public final class ReplicaMailbox implements Mailbox {
         CLIENTS
     }
 
-    /** One lane. Its size is counted beside the queue: ConcurrentLinkedQueue counts by walking. */
+    /** One lane. Its size is tracked separately, because ConcurrentLinkedQueue.size() takes linear time. */
     private abstract static class Lane {
         final AtomicInteger size = new AtomicInteger();
         final AtomicLong refused = new AtomicLong();
-        /** Inputs still to be handled before this drain may end. Used by the replica's thread alone. */
+        /** Inputs that must be handled before this batch may end. Confined to the replica thread. */
         int owed;
 
         int size() {
@@ -211,7 +217,11 @@ public final class ReplicaMailbox implements Mailbox {
             }
         }
 
-        /** Hands up to {@code quota} inputs to the handler. @return how many */
+        /**
+         * Passes up to {@code quota} inputs to the handler.
+         *
+         * @return the number of inputs handled
+         */
         abstract int serve(int quota, Consumer<ReplicaInput> handler);
     }
 
@@ -240,7 +250,7 @@ public final class ReplicaMailbox implements Mailbox {
             while (count < quota) {
                 ReplicaInput input = queue.poll();
                 if (input == null) {
-                    break; // a producer that has counted itself and not yet put in will wake us
+                    break; // a producer that has counted its input but not yet added it will wake us
                 }
                 tookOne();
                 handler.accept(input);
@@ -250,14 +260,14 @@ public final class ReplicaMailbox implements Mailbox {
         }
     }
 
-    /** @param item a {@link ReplicaInput}, or a {@link Runnable} that keeps its place among the inputs of its source */
+    /** @param item a {@link ReplicaInput}, or a {@link Runnable} to run in order with the inputs of its source */
     private record ClientInput(ClientSource source, Object item) {}
 
     private final class ClientLane extends Lane {
         private final ConcurrentLinkedQueue<ClientInput> arrived = new ConcurrentLinkedQueue<>();
         private final int max;
 
-        // Used by the replica's thread alone.
+        // Confined to the replica thread.
         private final FairQueue<ClientSource, ClientInput> backlog = new FairQueue<>();
         private long sliceStartNanos;
         private int served;
@@ -307,7 +317,7 @@ public final class ReplicaMailbox implements Mailbox {
             while (count < quota && (!sliceIsOver || owed > 0)) {
                 ClientInput input = backlog.sources() > 0 ? backlog.poll() : arrived.poll();
                 if (input == null) {
-                    break; // a producer that has counted itself and not yet put in will wake us
+                    break; // a producer that has counted its input but not yet added it will wake us
                 }
                 tookOne();
                 input.source.taken();
@@ -335,12 +345,12 @@ public final class ReplicaMailbox implements Mailbox {
 
     private record LogFrame(Iterator<? extends ReplicaInput> inputs, Runnable handled) {}
 
-    /** Frames of several inputs; a large one is served over several rounds. */
+    /** Queues frames, which hold several inputs each. A large frame is served over several rounds. */
     private static final class LogLane extends Lane {
         private final ConcurrentLinkedQueue<LogFrame> queue = new ConcurrentLinkedQueue<>();
-        /** The frame being served; null between frames. Used by the replica's thread alone. */
+        /** The frame being served, or null between frames. Confined to the replica thread. */
         private @Nullable LogFrame current;
-        /** Of the frames that this drain has handled: as many at most as the links had asked for. */
+        /** The callbacks of the frames handled in this batch. Bounded by the links' credit. */
         private final List<Runnable> handled = new ArrayList<>();
 
         void put(LogFrame frame) {

@@ -5,7 +5,7 @@ import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import java.util.List;
 
-/** What the loop runs: a {@link Replica}, or in a test a script in its place. Called on the replica thread alone. */
+/** The steps that the loop runs: a {@link Replica}, or a stub in tests. Called only on the replica thread. */
 public interface ReplicaSteps {
     void handle(ReplicaInput input, long nowMillis, List<ReplicaEffect> effects);
 
@@ -13,7 +13,7 @@ public interface ReplicaSteps {
 
     boolean hasMoreToDo();
 
-    /** @param size is told of the tree, now and after each drain */
+    /** @param size updated now and after each batch */
     static ReplicaSteps of(Replica replica, StateSize size) {
         size.publish(replica);
         SecurityWarning warning = new SecurityWarning();

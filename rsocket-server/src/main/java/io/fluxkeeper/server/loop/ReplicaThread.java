@@ -5,9 +5,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** A separate thread for the replica, as the executor of its one {@link ReplicaLoop}. */
+/** A dedicated thread that runs one {@link ReplicaLoop}. */
 public final class ReplicaThread implements ReplicaExecutor {
-    /** The loop's next turn; it never has two waiting. Put by whoever wakes the loop, taken by the thread. */
+    /** The loop's next iteration; at most one is pending. Set by the thread that wakes the loop. */
     private final AtomicReference<@Nullable Runnable> next = new AtomicReference<>();
 
     private final PlainThread thread;

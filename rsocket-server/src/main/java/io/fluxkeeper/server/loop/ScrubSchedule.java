@@ -17,14 +17,14 @@ import org.slf4j.LoggerFactory;
 public final class ScrubSchedule {
     private static final Logger LOG = LoggerFactory.getLogger(ScrubSchedule.class);
 
-    /** The scrubber rests for at least this many times as long as it has worked. */
+    /** The scrubber pauses for at least this many times as long as it has worked. */
     static final int REST_PER_WORK = 100;
 
     private static final long FILE_CHECK_NANOS = Duration.ofSeconds(5).toNanos();
 
     /**
-     * @param interval from the start of the peer or the end of a pass to the next pass; zero for no scrubbing
-     * @param bytesPerSecond read at most
+     * @param interval the delay from startup, or from the end of a pass, to the next pass; zero disables scrubbing
+     * @param bytesPerSecond the maximum read rate
      */
     public record Settings(Duration interval, long bytesPerSecond) {
         public static final Settings DEFAULT = new Settings(Duration.ofMinutes(10), 8 << 20);
@@ -40,7 +40,7 @@ public final class ScrubSchedule {
     private long stepAtNanos;
     private long fileCheckAtNanos;
 
-    /** Whether a file has vanished, or a transfer has met damage, since the last pass began. */
+    /** Whether a file has vanished, or a transfer has found damage, since the last pass began. */
     private boolean passDue;
 
     public ScrubSchedule(StoreTasks store, ValueFiles values, Settings settings, PeerMeters meters) {
@@ -60,7 +60,7 @@ public final class ScrubSchedule {
                         .count());
     }
 
-    /** From any thread. */
+    /** Thread-safe. */
     public boolean isStateDamaged() {
         return scrubber.isStateDamaged();
     }
@@ -68,7 +68,7 @@ public final class ScrubSchedule {
     public void start() {
         if (!settings.interval().isZero()) {
             fileCheckAtNanos = System.nanoTime() + FILE_CHECK_NANOS;
-            stepAtNanos = System.nanoTime() + settings.interval().toNanos(); // the start has just read everything
+            stepAtNanos = System.nanoTime() + settings.interval().toNanos(); // startup has just read everything
             scheduleTurn();
         }
     }

@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the replica on a thread that it shares, an event loop. On few cores this saves a context switch on every way in
- * and out; in return, a long turn of the replica delays that loop's connections.
+ * Runs the replica on an event loop that it shares with connections. On few cores this saves a context switch for every
+ * input and output, but a long replica iteration delays that loop's connections.
  */
 public final class SharedThread implements ReplicaExecutor {
     private final ScheduledExecutorService thread;
@@ -22,7 +22,7 @@ public final class SharedThread implements ReplicaExecutor {
 
     @Override
     public void start() {
-        // it runs already
+        // The shared thread is already running.
     }
 
     @Override

@@ -8,7 +8,7 @@ public final class StateDivergedException extends RuntimeException {
 
     StateDivergedException(Zxid zxid) {
         super("its state at " + zxid
-                + " differs from that of a quorum; start it again, and it copies the state from the"
+                + " differs from that of a quorum; restart this peer to fetch a snapshot from the"
                 + " others. Please report this");
     }
 }

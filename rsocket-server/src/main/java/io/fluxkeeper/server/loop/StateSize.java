@@ -3,7 +3,7 @@ package io.fluxkeeper.server.loop;
 import io.fluxkeeper.core.replica.Replica;
 import org.jspecify.annotations.Nullable;
 
-/** The size of the state, for meters: written by the replica's thread at the end of each drain, read by any. */
+/** The size of the state, for metrics. Written by the replica thread after each batch, and read by any thread. */
 public final class StateSize {
     private volatile long znodes;
     private volatile long treeBytes;
@@ -27,7 +27,7 @@ public final class StateSize {
         return znodes;
     }
 
-    /** How much heap they take, estimated. */
+    /** The estimated heap size of the tree. */
     public long treeBytes() {
         return treeBytes;
     }
@@ -36,12 +36,12 @@ public final class StateSize {
         return sessions;
     }
 
-    /** Since the peer started. */
+    /** The number of sessions expired since the peer started. */
     public long sessionsExpired() {
         return sessionsExpired;
     }
 
-    /** Paths with more than a soft limit allows. */
+    /** The number of paths that exceed a soft quota. */
     public int quotasExceeded() {
         return quotasExceeded;
     }

@@ -4,28 +4,30 @@ import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.core.store.StateStores;
 import java.io.IOException;
 
-/** Runs tasks that need the state store on the store thread. From any thread; never blocks. */
+/** Runs tasks that need the state store on the store thread. Thread-safe and non-blocking. */
 public interface StoreTasks {
     /**
-     * Runs the task after everything handed to the store thread before it; keep it short (a chunk, not a transfer),
-     * for commits wait meanwhile. Once the store thread has ended it is dropped in silence.
+     * Runs the task after all work submitted before it. Keep it short (one chunk, not a whole transfer), because it
+     * delays checkpoints. The task is silently dropped if the store thread has ended.
      */
     void execute(StoreTask task);
 
     /**
-     * In its turn: opens that file as the store in use, then closes and deletes the one used so far.
+     * Queues a task that opens the file as the current store, and then closes and deletes the previous one.
      *
-     * @param keepOld whether that one is kept instead, under another name: it may hold what nobody else has
+     * @param keepOld whether to keep the previous file under another name, because it may hold data that no other peer
+     *     has
      */
     void install(String fileName, boolean keepOld);
 
-    /** One piece of work. */
+    /** A task for the store thread. */
     @FunctionalInterface
     interface StoreTask {
         /**
-         * @param inUse the store in use now; its pins belong to the task that took them
-         * @param files all state files of the data directory
-         * @throws IOException if the store in use failed: the peer stops. What a task can answer for, it catches
+         * @param inUse the current store; a task owns the pins that it takes
+         * @param files all state files in the data directory
+         * @throws IOException if the current store has failed, which stops the peer; a task must catch any failure that
+         *     it can handle itself
          */
         void run(StateStore inUse, StateStores files) throws IOException;
     }

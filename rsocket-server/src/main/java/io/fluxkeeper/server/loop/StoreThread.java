@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies delivered changes to the state store in the background, commits them from time to time, and runs everything
- * else that needs the store. If the store fails, this thread ends, and with it the peer.
+ * Applies delivered changes to the state store in the background, commits them periodically as a checkpoint, and runs
+ * all other tasks that need the store. A store failure ends this thread and stops the peer.
  */
 public final class StoreThread implements StoreTasks, PlainThread.Work {
     private static final Logger LOG = LoggerFactory.getLogger(StoreThread.class);
@@ -34,39 +34,39 @@ public final class StoreThread implements StoreTasks, PlainThread.Work {
     private final Timer commits;
     private final PlainThread thread;
 
-    /** By its interval alone, a commit comes no sooner than after this many times what the last one took. */
+    /** The checkpoint interval is at least this many times the duration of the last checkpoint. */
     private static final int COMMIT_SHARE = 50;
-    /** Yet at most this many times the interval set. */
+    /** The checkpoint interval is at most this many times the configured interval. */
     private static final int INTERVAL_STRETCH_MAX = 10;
 
-    /** The cleaner looks for large values that nobody needs at least so often, however little is written. */
+    /** Compaction looks for unreferenced blobs at least this often, however little is written. */
     private static final Duration CLEAN_INTERVAL = Duration.ofMinutes(1);
 
-    /** On a full disk it looks this soon after each commit, by when the journal has been trimmed. */
+    /** On a full disk, compaction runs this soon after each checkpoint, by which time the journal has been trimmed. */
     private static final Duration CLEAN_AFTER_COMMIT = Duration.ofMillis(300);
 
     private volatile BooleanSupplier diskLow = () -> false;
 
-    /** Deltas and tasks, in the order they came. */
+    /** Deltas and tasks, in arrival order. */
     private final ConcurrentLinkedQueue<Work> queue = new ConcurrentLinkedQueue<>();
-    /** Changes waiting to be folded; counted up by the replica's thread and down by this one. */
+    /** The number of queued changes. Incremented by the replica thread and decremented by this one. */
     private final AtomicInteger waitingChanges = new AtomicInteger();
-    /** Bytes of their values; counted likewise. */
+    /** The size of the queued changes. Incremented by the replica thread and decremented by this one. */
     private final AtomicLong waitingBytes = new AtomicLong();
-    /** Whether the replica has been told to hold back. Set by the replica's thread, cleared by this one. */
+    /** Whether back-pressure has been signalled to the replica. Set by the replica thread, cleared by this one. */
     private volatile boolean behind;
-    /** Whether what waits when it stops is to be thrown away, as by a crash. Written by whoever kills the peer. */
+    /** Whether to discard queued work on stop, as a crash would. Written by the thread that kills the peer. */
     private volatile boolean killed;
 
     private StateStore store;
     private boolean failed;
-    /** Whether there is something to commit: changes, or the room that a further commit gives back. */
+    /** Whether a checkpoint is needed, either for new changes or because another commit would reclaim space. */
     private boolean uncommitted;
 
     private long commitAtNanos;
     private long lastCommitNanos;
 
-    /** What the transactions since the last commit take in the journal. */
+    /** The journal size of the transactions since the last checkpoint. */
     private long loggedBytes;
 
     private long cleanAtNanos = System.nanoTime();
@@ -82,11 +82,11 @@ public final class StoreThread implements StoreTasks, PlainThread.Work {
         this.files = files;
         this.mailbox = mailbox;
         this.settings = settings;
-        this.uncommitted = store.uncommittedBytes() > 0; // recovery has executed what the journal knew committed
+        this.uncommitted = store.uncommittedBytes() > 0; // recovery has replayed the committed entries
         this.commitAtNanos = System.nanoTime();
-        this.commits = meters.timer("fluxkeeper.store.commit", "Commit of the folded changes, with its fsync");
-        meters.gauge("fluxkeeper.store.waiting", "Changes waiting to be folded into the store", waitingChanges::get);
-        meters.gauge("fluxkeeper.store.waiting.bytes", "Bytes of the values in those changes", waitingBytes::get);
+        this.commits = meters.timer("fluxkeeper.store.commit", "Time to write and fsync a checkpoint");
+        meters.gauge("fluxkeeper.store.waiting", "Changes waiting to be applied to the store", waitingChanges::get);
+        meters.gauge("fluxkeeper.store.waiting.bytes", "Bytes of the changes waiting to be applied to the store", waitingBytes::get);
         thread = new PlainThread("fluxkeeper-store", this, failure);
     }
 
@@ -94,19 +94,22 @@ public final class StoreThread implements StoreTasks, PlainThread.Work {
         thread.start();
     }
 
-    /** While the condition holds, writers are waiting for space, so the cleaner does not wait for its interval. */
+    /** While the condition holds, writers are waiting for disk space, so compaction runs after every checkpoint. */
     public void cleanAfterCommitsWhile(BooleanSupplier condition) {
         diskLow = condition;
     }
 
-    /** Called on the replica's thread; never blocks. At either bound it tells the replica to hold back. */
+    /**
+     * Queues a delta, and signals back-pressure to the replica at either queue limit. Called on the replica thread;
+     * never blocks.
+     */
     public void fold(StateDelta delta) {
         Fold fold = Fold.of(delta);
         int changes = waitingChanges.addAndGet(fold.changes());
         long bytes = waitingBytes.addAndGet(fold.bytes());
         queue.add(fold);
         if ((changes >= settings.changesMax() || bytes >= settings.bytesMax()) && !behind) {
-            // Said before the flag is set, as it is unsaid before the flag is cleared: the replica hears both in order.
+            // Both threads send their signal before changing the flag, so the replica receives the signals in order.
             mailbox.internal(new ReplicaInput.StoreBehind(true));
             behind = true;
         }
@@ -124,13 +127,13 @@ public final class StoreThread implements StoreTasks, PlainThread.Work {
         execute((inUse, ignored) -> replaceBy(fileName, keepOld));
     }
 
-    /** Reads rows of the change log for the replica, as it asked. */
+    /** Reads the change log rows that the replica has requested. */
     public void readChanges(ReplicaEffect.ReadChanges asked) {
         execute((inUse, ignored) -> mailbox.internal(
                 ReplicaInput.ChangesRead.of(inUse.read(StateTable.CHANGES, asked.fromKey(), asked.bytesMax()))));
     }
 
-    /** What the old store had not committed is void, if the new state contains it. */
+    /** Switches to a new state file. Uncommitted changes of the old store are discarded unless that store is kept. */
     private void replaceBy(String fileName, boolean keepOld) throws IOException {
         StateStore old = store;
         if (keepOld) {
@@ -142,8 +145,8 @@ public final class StoreThread implements StoreTasks, PlainThread.Work {
         if (keepOld) {
             String kept = files.keep(old.fileName());
             LOG.warn(
-                    "the state before this one is kept as {}: the leader's does not say any more whether it has all of that;"
-                            + " delete the file when you miss nothing",
+                    "the previous state is kept as {}, because it may hold changes that the leader's snapshot lacks;"
+                            + " delete the file once you have checked that no data is missing",
                     kept);
         } else {
             files.delete(old.fileName());
@@ -151,13 +154,13 @@ public final class StoreThread implements StoreTasks, PlainThread.Work {
         files.deleteDamaged();
     }
 
-    /** Folds what waits, commits and closes the store. */
+    /** Applies the queued changes, writes a checkpoint and closes the store. */
     public CompletableFuture<Void> stop() {
         thread.stop();
         return thread.ended();
     }
 
-    /** Closes the store; what waits is lost, as it would be in a crash. */
+    /** Closes the store and discards the queued changes, as a crash would. */
     public CompletableFuture<Void> kill() {
         killed = true;
         return stop();
@@ -173,7 +176,7 @@ public final class StoreThread implements StoreTasks, PlainThread.Work {
                 }
                 perform(work);
                 commitIfDue();
-                clean(); // also while there is always more to fold
+                clean(); // compaction must progress even if the queue never empties
             }
             goOnIfDrained();
             return killed ? PlainThread.UNTIL_WOKEN : restNanos();
@@ -193,7 +196,7 @@ public final class StoreThread implements StoreTasks, PlainThread.Work {
 
     private void fold(Fold fold) throws IOException {
         if (uncommitted && store.uncommittedBytes() + fold.bytes() > settings.commitBytes()) {
-            commit(); // what is committed at once goes through one buffer, and that has a bound
+            commit(); // a commit goes through a single buffer of limited size
         }
         store.fold(fold.delta());
         loggedBytes += fold.delta().loggedBytes();
@@ -212,8 +215,8 @@ public final class StoreThread implements StoreTasks, PlainThread.Work {
     }
 
     /**
-     * Also when the queue is empty: it may have been drained between the replica's counting and its setting the flag,
-     * and a replica that holds back folds nothing more that would get here.
+     * Releases back-pressure once the queue is at most half full. Must also be called on an empty queue: it may have
+     * drained just before the replica set the flag, and a throttled replica sends no further deltas.
      */
     private void goOnIfDrained() {
         if (behind
@@ -225,8 +228,8 @@ public final class StoreThread implements StoreTasks, PlainThread.Work {
     }
 
     /**
-     * A commit of many scattered znodes rewrites most pages, whatever came between two of them: where it takes long it
-     * is made less often, so that it takes a fiftieth of this thread's time, as far as the stretch and the bytes allow.
+     * A checkpoint of many scattered znodes rewrites most pages, however many changes it covers. Slow checkpoints are
+     * therefore spaced out to use about 2% of this thread's time, within the limits on interval and uncommitted bytes.
      */
     private long intervalNanos() {
         long least = settings.commitInterval().toNanos();
@@ -266,7 +269,11 @@ public final class StoreThread implements StoreTasks, PlainThread.Work {
         return Math.max(1, Math.min(cleanAtNanos - now, uncommitted ? commitAtNanos - now : Long.MAX_VALUE));
     }
 
-    /** One step of the cleaner. @return whether there is another */
+    /**
+     * Runs one compaction step.
+     *
+     * @return whether more steps remain
+     */
     private boolean clean() throws IOException {
         boolean anyway = System.nanoTime() - cleanAtNanos >= 0;
         if (anyway) {
@@ -295,7 +302,7 @@ public final class StoreThread implements StoreTasks, PlainThread.Work {
             for (StateChange change : delta.changes()) {
                 bytes += change.key().length() + change.bytes();
             }
-            int changes = Math.max(1, delta.changes().size()); // one without any still takes a place in the queue
+            int changes = Math.max(1, delta.changes().size()); // an empty delta still takes a queue slot
             return new Fold(delta, changes, bytes);
         }
     }
@@ -303,12 +310,13 @@ public final class StoreThread implements StoreTasks, PlainThread.Work {
     private record Task(StoreTask task) implements Work {}
 
     /**
-     * @param commitBytes folded bytes after which a commit is made, and beyond which nothing is folded before it; the
-     *     default is a share of the heap, in which they are until then
-     * @param commitInterval time after the first folded change after which a commit is made; up to ten times as long
-     *     where commits take long
-     * @param changesMax changes that may wait to be folded; there the replica is told to hold back
-     * @param bytesMax bytes of their values, likewise; the default is a share of the heap
+     * @param commitBytes the limit on uncommitted bytes, which triggers a checkpoint; they are held on the heap, so the
+     *     default is a share of it
+     * @param commitInterval the time from the first uncommitted change to a checkpoint; up to ten times longer if
+     *     checkpoints are slow
+     * @param changesMax the number of queued changes at which back-pressure is signalled to the replica
+     * @param bytesMax the size of queued changes at which back-pressure is signalled; the default is a share of the
+     *     heap
      */
     public record Settings(
             long commitBytes, Duration commitInterval, int changesMax, long bytesMax, ScrubSchedule.Settings scrub) {

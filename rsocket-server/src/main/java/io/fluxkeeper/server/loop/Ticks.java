@@ -2,15 +2,15 @@ package io.fluxkeeper.server.loop;
 
 import java.util.function.LongSupplier;
 
-/** When the next tick is due. Ticks missed during a pause are skipped. Used by one thread. */
+/** Tracks when the next tick is due. Ticks missed during a pause are skipped. Not thread-safe. */
 final class Ticks {
     private final long tickNanos;
     private final Runnable tick;
     private final LongSupplier nanoTime;
-    /** By {@code nanoTime}. */
+    /** On the {@code nanoTime} clock. */
     private long dueNanos;
 
-    /** @param nanoTime as System.nanoTime */
+    /** @param nanoTime a monotonic clock, such as System.nanoTime */
     Ticks(long tickNanos, Runnable tick, LongSupplier nanoTime) {
         this.tickNanos = tickNanos;
         this.tick = tick;
@@ -18,7 +18,11 @@ final class Ticks {
         dueNanos = nanoTime.getAsLong() + tickNanos;
     }
 
-    /** @return nanoseconds until the next one, 1 at least */
+    /**
+     * Fires the tick if it is due.
+     *
+     * @return the nanoseconds until the next tick, at least 1
+     */
     long tickWhenDue() {
         long now = nanoTime.getAsLong();
         if (now - dueNanos >= 0) {

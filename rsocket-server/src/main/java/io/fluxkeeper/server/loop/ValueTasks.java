@@ -6,7 +6,10 @@ import java.io.IOException;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** The files of large values, for repairs between peers. Any thread may submit a task; only tasks may call the other methods. */
+/**
+ * Access to the blob files, for repairs between peers. Any thread may submit a task; only tasks may call the other
+ * methods.
+ */
 public interface ValueTasks extends Executor {
     /** Null if this peer has no intact copy. */
     byte @Nullable [] readForPeer(ValueName name) throws IOException;

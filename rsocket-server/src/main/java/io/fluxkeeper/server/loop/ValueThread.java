@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads large values from the disk for the replica and for other peers, and stores repaired ones. */
+/** Reads blobs from disk for the replica and for other peers, and stores repaired blobs. */
 public final class ValueThread implements ValueTasks, PlainThread.Work {
     private static final Logger LOG = LoggerFactory.getLogger(ValueThread.class);
 
@@ -34,7 +34,7 @@ public final class ValueThread implements ValueTasks, PlainThread.Work {
         this.reads = meters.timer("fluxkeeper.values.read", "Reading a large value that was not in the cache");
         meters.gauge(
                 "fluxkeeper.values.bytes",
-                "What the files of large values take beside the journal",
+                "Disk space used by files of large values, in addition to the journal",
                 values::retiredBytes);
         DamagedValues damage = values.damage();
         meters.gauge(
@@ -95,7 +95,7 @@ public final class ValueThread implements ValueTasks, PlainThread.Work {
         return values.writer();
     }
 
-    /** What waits is not read any more. */
+    /** Stops the thread. Pending reads are dropped. */
     public CompletableFuture<Void> stop() {
         thread.stop();
         return thread.ended();

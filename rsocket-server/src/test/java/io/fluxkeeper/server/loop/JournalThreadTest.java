@@ -145,8 +145,8 @@ class JournalThreadTest {
 
         assertThat(journal.calls).contains("distrust").noneMatch(call -> call.startsWith("append"));
         assertThat(failures)
-                .containsExactly("fluxkeeper-journal: its state at 1:128 differs from that of a quorum; start it again,"
-                        + " and it copies the state from the others. Please report this");
+                .containsExactly("fluxkeeper-journal: its state at 1:128 differs from that of a quorum; restart this peer"
+                        + " to fetch a snapshot from the others. Please report this");
     }
 
     @Test
