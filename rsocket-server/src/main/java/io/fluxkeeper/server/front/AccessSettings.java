@@ -5,14 +5,15 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Whom this peer lets in, and as whom.
+ * This peer's authentication and authorization settings.
  *
- * @param operators whom no access control list holds back
- * @param plain whether users may prove who they are from other machines without encryption
- * @param required schemes of which a client has to prove one before it may do anything; empty for none
+ * @param operators the identities that bypass all ACLs
+ * @param plain whether users may authenticate from other machines over unencrypted connections
+ * @param required a client must authenticate with one of these schemes before any request; empty to allow anonymous
+ *     clients
  */
 public record AccessSettings(Set<Identity> operators, boolean plain, Set<String> required) {
-    /** What a peer does by default. */
+    /** The default settings. */
     public static final AccessSettings DEFAULT = new AccessSettings(Set.of(), false, Set.of());
 
     public AccessSettings {
@@ -20,7 +21,7 @@ public record AccessSettings(Set<Identity> operators, boolean plain, Set<String>
         required = Set.copyOf(required);
     }
 
-    /** Whether a client that has proved to be all that may do anything here. */
+    /** Whether a client with these identities meets the authentication requirement. */
     public boolean letsIn(List<Identity> proved) {
         return required.isEmpty()
                 || proved.stream()

@@ -9,23 +9,25 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits handshakes and connections, by number and by the memory they take. Addresses share the handshakes and the memory
- * by {@link FairShare}. Used by all event loops, when a connection begins, authenticates or ends.
+ * Limits handshakes and connections, by number and by the memory they take. Addresses share the handshakes and the
+ * memory by {@link FairShare}. Used by all event loops, when a connection begins, authenticates or ends.
  */
 public final class Admission {
-    /** The heap of an idle connection with a session, as measured, and its {@link UnansweredBytes#ALLOWANCE_BYTES}. */
+    /**
+     * The measured heap size of an idle connection with a session, plus its {@link UnansweredBytes#ALLOWANCE_BYTES}.
+     */
     public static final int RSOCKET_CONNECTION_BYTES = 14 << 10;
 
-    /** The same at ZooKeeper's port. */
+    /** The corresponding size of a connection on the ZooKeeper port. */
     public static final int ZOOKEEPER_CONNECTION_BYTES = 6 << 10;
 
-    /** What TLS adds to a connection. */
+    /** The extra memory of a TLS connection. */
     private static final int TLS_BYTES = 8 << 10;
 
-    /** The objects of an identity, without its characters. */
+    /** The object overhead of an identity, excluding its characters. */
     private static final int IDENTITY_OVERHEAD_BYTES = 64;
 
-    /** The sizes of connections include the identities of an ordinary client. */
+    /** The connection sizes above already include this much for identities, enough for an ordinary client. */
     private static final int INCLUDED_IDENTITY_BYTES = 512;
 
     private static final class Usage {
@@ -48,7 +50,7 @@ public final class Admission {
         this.bytesMax = bytesMax;
     }
 
-    /** @return false if too many have not completed their SETUP; then it is not counted */
+    /** @return false, without counting the handshake, if too many handshakes are in progress */
     public synchronized boolean beginHandshake(InetAddress address) {
         boolean admitted = FairShare.admits(limits.handshakesMax(), total.handshakes, usageOf(address).handshakes, 1);
         if (admitted) {
@@ -61,7 +63,7 @@ public final class Admission {
         add(address, -1, 0, 0);
     }
 
-    /** For one connection, which counts from {@link Ticket#enter} to {@link Ticket#leave}. */
+    /** Creates the ticket for one connection, which counts from {@link Ticket#enter} to {@link Ticket#leave}. */
     public Ticket ticket(InetAddress address) {
         return new Ticket(address);
     }
@@ -74,7 +76,7 @@ public final class Admission {
         return total.handshakes;
     }
 
-    /** The memory that connections are charged. */
+    /** The memory currently charged to connections. */
     public synchronized long bytes() {
         return total.bytes;
     }
@@ -96,7 +98,7 @@ public final class Admission {
         }
     }
 
-    /** @return the reason for refusing, in which case nothing is counted; null otherwise */
+    /** @return null on success, or the reason for the rejection, in which case nothing is charged */
     private synchronized @Nullable String take(InetAddress address, int connections, long bytes) {
         Usage own = usageOf(address);
         int max = limits.connectionsMax();
@@ -115,7 +117,10 @@ public final class Admission {
         return null;
     }
 
-    /** What one connection is charged. Used on its event loop. Each charge returns why it is refused, or null. */
+    /**
+     * The memory charged to one connection. Confined to its event loop. Each charging method returns null on success,
+     * or the reason for the rejection.
+     */
     public final class Ticket {
         private final InetAddress address;
         private boolean entered;
@@ -169,7 +174,7 @@ public final class Admission {
 
         private @Nullable String grow(long more) {
             if (!entered) {
-                return null; // closed already
+                return null; // already closed
             }
             String refused = take(address, 0, more);
             bytes += refused == null ? more : 0;

@@ -7,24 +7,25 @@ import io.netty.util.internal.PlatformDependent;
 import java.time.Duration;
 
 /**
- * Bounds of what clients may take; {@code docs/limits.md} says what happens at each. Whoever changes a default here
- * changes it there: a test compares them.
+ * Limits on the resources that clients may use. {@code docs/limits.md} describes what happens at each limit. A test
+ * checks that the defaults here match that page.
  *
- * @param requestBytesMax bytes of one request, metadata and data; the default is 1 MiB of data as base64, and room
- * @param connectionsMax connections in all; 0 for no limit
+ * @param requestBytesMax the size of one request, metadata and data; the default fits 1 MiB of data in base64, plus
+ *     overhead
+ * @param connectionsMax the total number of connections; 0 for no limit
  * @param connectionsPerAddressMax connections from one IP address; 0 for no limit
  * @param handshakesMax connections that have not finished their SETUP
- * @param setupTimeout from accepting a connection to its complete SETUP
- * @param requestsMax requests of one connection that are not answered yet, given up or not
- * @param unansweredBytesMax memory of such requests, of all connections; the default is a share of the heap
- * @param unfinishedBytesMax bytes held by frames that have not come whole yet, of all connections; the default is a share
- *     of the direct memory, which they are in
- * @param watchBytesMax bytes that the watches of all connections take of the heap, about; the default is a share of it
- * @param keepAliveIntervalMin what counts instead of a shorter keep-alive interval
- * @param keepAliveIntervalMax what counts instead of a longer keep-alive interval
- * @param keepAliveLifetimeMax what counts instead of a longer keep-alive lifetime
- * @param streamBytesHigh unsent bytes of a connection above which its streams rest
- * @param unsentBytesHigh unsent bytes of a connection above which its requests are refused
+ * @param setupTimeout the time from accepting a connection to receiving its complete SETUP
+ * @param requestsMax pending requests per connection, including cancelled ones
+ * @param unansweredBytesMax the memory of the pending requests of all connections; the default is a share of the heap
+ * @param unfinishedBytesMax the memory of the partly received frames of all connections; the default is a share of
+ *     direct memory, which holds them
+ * @param watchBytesMax the approximate heap size of the watches of all connections; the default is a share of the heap
+ * @param keepAliveIntervalMin a shorter keep-alive interval is raised to this
+ * @param keepAliveIntervalMax a longer keep-alive interval is lowered to this
+ * @param keepAliveLifetimeMax a longer keep-alive lifetime is lowered to this
+ * @param streamBytesHigh unsent bytes of a connection above which its streams are paused
+ * @param unsentBytesHigh unsent bytes of a connection above which its requests are rejected
  * @param unsentBytesMax unsent bytes of a connection above which it is closed
  */
 public record ClientLimits(
@@ -43,7 +44,7 @@ public record ClientLimits(
         int streamBytesHigh,
         int unsentBytesHigh,
         int unsentBytesMax) {
-    /** Of the direct memory, for {@code unfinishedBytesMax}: what is sent, and other peers, need it too. */
+    /** {@code unfinishedBytesMax} defaults to an eighth of direct memory, which responses and peer links also need. */
     private static final int DIRECT_MEMORY_SHARE = 8;
 
     public static final ClientLimits DEFAULT = new ClientLimits(
@@ -82,7 +83,10 @@ public record ClientLimits(
                 unsentBytesMax);
     }
 
-    /** @param all of them @param perAddress of those, from one IP address */
+    /**
+     * @param all the total limit
+     * @param perAddress the limit for one IP address
+     */
     public ClientLimits withConnectionsMax(int all, int perAddress) {
         return new ClientLimits(
                 requestBytesMax,
@@ -137,17 +141,18 @@ public record ClientLimits(
         positive("keepAliveIntervalMin", keepAliveIntervalMin);
         if (keepAliveIntervalMax.compareTo(keepAliveIntervalMin) < 0) {
             throw new IllegalArgumentException("keepAliveIntervalMax (" + keepAliveIntervalMax
-                    + ") is not below keepAliveIntervalMin (" + keepAliveIntervalMin + ")");
+                    + ") must not be below keepAliveIntervalMin (" + keepAliveIntervalMin + ")");
         }
         if (keepAliveLifetimeMax.compareTo(keepAliveIntervalMin) < 0) {
             throw new IllegalArgumentException("keepAliveLifetimeMax (" + keepAliveLifetimeMax
-                    + ") is not below keepAliveIntervalMin (" + keepAliveIntervalMin + ")");
+                    + ") must not be below keepAliveIntervalMin (" + keepAliveIntervalMin + ")");
         }
     }
 
     /**
-     * How this peer watches over a connection whose SETUP says that. The lifetime there is how long the client waits for
-     * this peer, which is the client's business: ordinary ones say 5 minutes, 10, or for ever.
+     * Returns the keep-alive settings that this peer applies, given those in a client's SETUP. The lifetime there is
+     * how long the client waits for this peer, typically 5 minutes, 10 minutes or unlimited, so it is capped instead of
+     * rejected.
      */
     public KeepAlive keepAlive(KeepAlive wished) {
         Duration interval = shorter(keepAliveIntervalMax, longer(keepAliveIntervalMin, wished.interval()));
@@ -163,8 +168,8 @@ public record ClientLimits(
     }
 
     /**
-     * The memory for open connections. An operator who sets {@code connectionsMax} has sized the heap for that many, so the
-     * budget grows to hold them.
+     * The memory for open connections. An operator who sets {@code connectionsMax} has sized the heap for that many, so
+     * the budget grows to hold them.
      */
     public long connectionBytesMax() {
         long share = MemoryBudgets.ofThisJvm().connections();
@@ -173,20 +178,23 @@ public record ClientLimits(
                 : Math.max(share, 2L * connectionsMax * Admission.RSOCKET_CONNECTION_BYTES);
     }
 
-    /** The most bytes that so many unanswered requests take: the budget, one oversized request, and the allowances. */
+    /**
+     * An upper bound on the memory of this many pending requests: the budget, one oversized request, and the
+     * allowances.
+     */
     public long unansweredBytesMaxOf(int requests) {
         return unansweredBytesMax + requestBytesMax + (long) requests * UnansweredBytes.ALLOWANCE_BYTES;
     }
 
     private static void within(String name, long value, long min, long max) {
         if (value < min || value > max) {
-            throw new IllegalArgumentException(name + " is " + min + ".." + max + ", not " + value);
+            throw new IllegalArgumentException(name + " must be in " + min + ".." + max + ", not " + value);
         }
     }
 
     private static void positive(String name, Duration value) {
         if (value.isNegative() || value.isZero()) {
-            throw new IllegalArgumentException(name + " is above 0, not " + value);
+            throw new IllegalArgumentException(name + " must be positive, not " + value);
         }
     }
 }

@@ -6,11 +6,12 @@ import io.fluxkeeper.core.znode.Users;
 import org.jspecify.annotations.Nullable;
 
 /**
- * By what a client has proved to be a user: it ends with that.
+ * The credential with which a client authenticated as a user. Revoking it closes the connection.
  *
- * @param created when that user was created: a later one of the same name is somebody else
- * @param token as the account has it; null for the password, which may change meanwhile
- * @param judgedAt the state in which it was valid
+ * @param created the zxid that created the user; a later user with the same name is a different user
+ * @param token the token's hash as stored in the account; null for a password, which may change without revoking the
+ *     credential
+ * @param judgedAt the zxid of the state in which the credential was verified
  */
 record Credential(String user, Zxid created, @Nullable String token, Zxid judgedAt) {
     Identity identity() {

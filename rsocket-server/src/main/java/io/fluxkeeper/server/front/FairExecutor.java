@@ -18,14 +18,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs authentication work on one thread, so that a backlog of one client does not delay the others. Addresses take turns, and
- * so do the user names of one address. Within an address, a new name and a new attempt go first: the client with the right
- * password is then not behind the guesses that are already waiting. Thread-safe.
+ * Runs authentication work on one thread, so that one client's backlog does not delay the others. Addresses are served
+ * round-robin, and so are the user names of one address. Within an address, new names and new attempts go first, so
+ * that a client with the right password does not wait behind queued guesses. Thread-safe.
  */
 public final class FairExecutor {
     private static final Logger LOG = LoggerFactory.getLogger(FairExecutor.class);
 
-    /** What a waiting task holds besides its credential. */
+    /** The memory of a queued task, excluding its credential. */
     static final int TASK_OVERHEAD_BYTES = 512;
 
     /** One machine can use every address of an IPv6 /64. */
@@ -35,15 +35,18 @@ public final class FairExecutor {
 
     private final long bytesMax;
 
-    /** Event loops hand over to it, and must never wait for a lock, as the usual queue has. */
+    /** Uses a lock-free queue instead of the default one, because event loops submit to it and must not block. */
     private final ThreadPoolExecutor thread;
 
-    // Guarded by this object, which is never held while a task runs.
+    // Guarded by this object's lock, which is never held while a task runs.
     private final Map<ByteBuffer, Source> sources = new LinkedHashMap<>();
     private long bytes;
     private boolean draining;
 
-    /** @param bytesMax of waiting tasks; beyond it, the address that holds most loses its oldest */
+    /**
+     * @param bytesMax the memory limit for queued tasks; beyond it, the address that holds the most loses its oldest
+     *     task
+     */
     public FairExecutor(String threadName, long bytesMax) {
         this.bytesMax = bytesMax;
         thread = new ThreadPoolExecutor(1, 1, 1, TimeUnit.SECONDS, new LinkedTransferQueue<>(), work -> {
@@ -85,7 +88,7 @@ public final class FairExecutor {
             try {
                 task.work.run();
             } catch (RuntimeException bug) { // the other clients still need their answers
-                LOG.error("authenticating a client failed", bug);
+                LOG.error("unexpected error while authenticating a client", bug);
                 task.rejected.run();
             }
         }

@@ -6,45 +6,49 @@ import io.fluxkeeper.core.znode.Identity;
 import io.netty.channel.Channel;
 import java.util.List;
 
-/** A client's connection, of any protocol. Used on its event loop. */
+/** A client connection of any protocol. Confined to its event loop. */
 public interface FrontConnection {
     /** Identifies the connection to the replica; never reused. */
     long number();
 
     Channel channel();
 
-    /** What its client speaks: {@code fluxkeeper} or {@code zookeeper}. Any thread, as the next three. */
+    /**
+     * The client's protocol: {@code fluxkeeper} or {@code zookeeper}. This and the next three methods are thread-safe.
+     */
     String protocol();
 
-    /** When it was opened, in milliseconds since 1970. */
+    /** When the connection was opened, in epoch milliseconds. */
     long sinceMillis();
 
-    /** Requests that its client has sent. */
+    /** The number of requests that the client has sent. */
     default long requests() {
         return 0;
     }
 
-    /** Everything that its client has proved to be. */
+    /** All identities that the client has authenticated as. */
     default List<Identity> who() {
         return identities().known();
     }
 
-    /** Who its client is. */
+    /** The client's authentication state. */
     Identities identities();
 
-    /** Collects the replica's messages for it. */
+    /** Collects the replica's output for this connection. */
     Outbox outbox();
 
-    /** On the event loop: these items of a cancelled stream will not be sent. Only for the native protocol. */
+    /**
+     * Reports that these items of a cancelled stream will not be sent. Native protocol only; runs on the event loop.
+     */
     default void dropped(List<WatchItem> items) {
         throw new IllegalStateException("connection " + number() + " has no streams");
     }
 
-    /** On the event loop: sends the events of its watches. Only for ZooKeeper's protocol. */
+    /** Sends watch events. ZooKeeper protocol only; runs on the event loop. */
     default void send(EventBatch.Selection events) {
-        throw new IllegalStateException("connection " + number() + " has watches of its own, not registrations");
+        throw new IllegalStateException("connection " + number() + " uses watch streams, not ZooKeeper watches");
     }
 
-    /** On the event loop: closes it, with the reason if the protocol can express one. */
+    /** Closes the connection, and sends the reason if the protocol allows it. Runs on the event loop. */
     void close(String reason);
 }

@@ -25,7 +25,7 @@ import reactor.core.publisher.Mono;
  * methods of {@link ClientPort} run on the replica thread and collect the output for each event loop.
  */
 public final class FrontPort implements ClientPort {
-    /** How long a client may take to read why its connection is closed. */
+    /** How long a client has to read the close reason before its connection is aborted. */
     public static final Duration GOODBYE = Duration.ofSeconds(2);
 
     private final ConcurrentHashMap<Long, FrontConnection> connections = new ConcurrentHashMap<>();
@@ -33,7 +33,7 @@ public final class FrontPort implements ClientPort {
     private final ConcurrentHashMap<EventLoop, Outbox> outboxes = new ConcurrentHashMap<>();
     private final AtomicLong numbers = new AtomicLong();
 
-    /** Those that are not empty; on the replica thread only. */
+    /** The non-empty outboxes. Confined to the replica thread. */
     private final List<Outbox> filled = new ArrayList<>();
 
     @Override
@@ -43,7 +43,7 @@ public final class FrontPort implements ClientPort {
             stream.emit(items);
             return;
         }
-        FrontConnection owner = connections.get(connection); // the stream was cancelled while these were made
+        FrontConnection owner = connections.get(connection); // the stream was cancelled in the meantime
         if (owner != null) {
             owner.outbox().gather(() -> owner.dropped(items));
         }
@@ -83,7 +83,7 @@ public final class FrontPort implements ClientPort {
         return outboxes.computeIfAbsent(loop, any -> new Outbox(any, filled::add));
     }
 
-    /** A number for a connection or subscription; never reused. */
+    /** Allocates an id for a connection or subscription. Ids are never reused. */
     public long nextNumber() {
         return numbers.incrementAndGet();
     }
@@ -106,12 +106,15 @@ public final class FrontPort implements ClientPort {
         return streams.remove(stream.number()) != null;
     }
 
-    /** All open connections, as they are now. */
+    /** A copy of the set of open connections. */
     public Collection<FrontConnection> open() {
         return List.copyOf(connections.values());
     }
 
-    /** Those with higher numbers than {@code after}, the oldest first, and one more than {@code limit} if there are more. */
+    /**
+     * Lists the connections numbered above {@code after}, oldest first. Returns up to {@code limit + 1}, so that the
+     * caller can tell whether there are more.
+     */
     public List<FrontConnection> page(long after, int limit) {
         return connections.values().stream()
                 .filter(connection -> connection.number() > after)
@@ -130,8 +133,8 @@ public final class FrontPort implements ClientPort {
     }
 
     /**
-     * Tells every client that the peer is closing; completes when all connections are closed. Clients that do not read
-     * it are cut off.
+     * Tells every client that the peer is stopping, and completes when all connections are closed. Connections whose
+     * clients do not read the message are aborted.
      */
     public Mono<Void> closeAll(String reason) {
         return Flux.fromIterable(connections.values())
@@ -145,7 +148,7 @@ public final class FrontPort implements ClientPort {
                 .then();
     }
 
-    /** The channel is to close when its last message has been sent; a client that does not take that is cut off. */
+    /** Aborts a closing channel if its client has not read the last message within the grace period. */
     public static void cutOffLater(Channel channel, Duration grace) {
         Future<?> cut = channel.eventLoop().schedule(() -> abort(channel), grace.toNanos(), TimeUnit.NANOSECONDS);
         ChannelFuture unused = channel.closeFuture().addListener(closed -> cut.cancel(false));

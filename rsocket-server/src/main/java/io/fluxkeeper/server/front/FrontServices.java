@@ -5,10 +5,10 @@ import io.fluxkeeper.server.loop.Mailbox;
 import io.fluxkeeper.server.tls.PortTls;
 
 /**
- * What all connections of a peer share, in every protocol.
+ * The services that all client connections of a peer share, in every protocol.
  *
- * @param mailbox leads to the replica
- * @param port leads back from it
+ * @param mailbox carries requests to the replica
+ * @param port carries the replica's output back to clients
  */
 public record FrontServices(
         Mailbox mailbox,
@@ -24,7 +24,7 @@ public record FrontServices(
         AccessSettings access,
         UserProofs users,
         Oversight oversight) {
-    /** Without TLS, and as by default. */
+    /** Creates services without TLS and with the default access settings. */
     public static FrontServices of(Mailbox mailbox, FrontPort port, ClientLimits limits, Operators operators) {
         return of(mailbox, port, limits, operators, AccessSettings.DEFAULT, PortTls.OFF, Oversight.NONE);
     }

@@ -4,7 +4,7 @@ import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WatchItem;
 import java.util.List;
 
-/** A client's subscription. Its methods run on the replica thread; they hand over and never wait. */
+/** A client's subscription. Its methods run on the replica thread, and must not block. */
 public interface FrontStream {
     /** Identifies the subscription to the replica; never reused. */
     long number();

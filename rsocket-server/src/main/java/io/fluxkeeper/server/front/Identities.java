@@ -13,12 +13,18 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Who the client of a connection is: its address, and whoever it has proved to be since. Used on its event loop. */
+/**
+ * The identities of a connection's client: its address, and everything that it has authenticated as. Confined to the
+ * connection's event loop.
+ */
 public final class Identities {
-    /** More than anybody has; each is kept as long as the connection, and goes with each of its writes. */
+    /**
+     * Far more than any real client needs. Each identity is kept for the life of the connection and sent with each
+     * write.
+     */
     static final int MAX = 100;
 
-    /** Times that a connection may prove to be a user. */
+    /** How many times a connection may authenticate as a user. */
     static final int USERS_MAX = 10;
 
     private static final String DIGEST = "digest";
@@ -28,30 +34,30 @@ public final class Identities {
     private final Set<Identity> proved = new LinkedHashSet<>();
     private final List<Credential> credentials = new ArrayList<>();
 
-    /** Written on the event loop, read by anyone. */
+    /** Written on the event loop, read by any thread. */
     private volatile List<Identity> known;
 
-    /** @param address of the other end of the socket; no header counts */
+    /** @param address the socket's remote address; forwarding headers are ignored */
     public Identities(InetAddress address, Operators operators) {
         this.operators = operators;
         proved.add(new Identity(IP, address.getHostAddress()));
         known = List.copyOf(proved);
     }
 
-    /** All of them; the list stays as it is. */
+    /** An immutable list of all identities. */
     public List<Identity> known() {
         return known;
     }
 
     /**
-     * Takes a proof.
+     * Authenticates the client with a credential.
      *
-     * @param proof of {@code digest}, {@code NAME:PASSWORD}; of {@code super}, the token of this peer
-     * @return false if there is no such scheme, or it proves nothing
+     * @param proof {@code NAME:PASSWORD} for the scheme {@code digest}; this peer's operator token for {@code super}
+     * @return false if the scheme is unknown or the credential is invalid
      */
     public boolean prove(String scheme, byte[] proof) {
         boolean valid = switch (scheme) {
-            case IP -> true; // known from the start
+            case IP -> true; // added by the constructor
             case DIGEST -> proveDigest(new String(proof, StandardCharsets.UTF_8));
             case "super" -> operators.isToken(proof) && keep(Identity.SUPER);
             default -> false;
@@ -60,21 +66,29 @@ public final class Identities {
         return valid;
     }
 
-    /** Takes whom the client has proved to be by the protocol's own means. @return false if it is too many already */
+    /**
+     * Adds an identity that the protocol has authenticated itself, for example by SASL.
+     *
+     * @return false if the connection has too many identities
+     */
     public boolean add(Identity identity) {
         boolean added = addWithRights(identity);
         known = List.copyOf(proved);
         return added;
     }
 
-    /** @param subject of the certificate that the client has shown; null for none */
+    /** @param subject the subject of the client's certificate, or null if it presented none */
     public void certified(@Nullable String subject) {
         if (subject != null) {
-            boolean unused = add(new Identity("x509", subject)); // one that is too long for any ACL counts for nothing
+            boolean unused = add(new Identity("x509", subject)); // a subject too long for any ACL is ignored
         }
     }
 
-    /** Takes whom {@link UserProofs} has found the client to be. @return false if it is too many already */
+    /**
+     * Adds a user that {@link UserProofs} has authenticated.
+     *
+     * @return false if the connection has too many identities
+     */
     boolean add(Credential credential) {
         boolean added = credentials.size() < USERS_MAX && add(credential.identity());
         if (added) {
@@ -83,7 +97,7 @@ public final class Identities {
         return added;
     }
 
-    /** Whether a user, or a token, by which the client has proved to be one, has been removed since. */
+    /** Whether a user or token that the client authenticated with has since been removed. */
     boolean isOver(KnownAccounts accounts) {
         return credentials.stream().anyMatch(accounts::isOver);
     }
@@ -95,7 +109,7 @@ public final class Identities {
 
     private boolean addWithRights(Identity identity) {
         if (identity.scheme().length() + identity.id().length() > Operation.ACL_CHARACTERS_MAX) {
-            return false; // no list could name it, and it would go with each write
+            return false; // no ACL could name it, yet it would be sent with each write
         }
         return keep(identity) && (!operators.include(identity) || keep(Identity.SUPER));
     }
@@ -104,7 +118,7 @@ public final class Identities {
         return proved.contains(identity) || proved.size() < MAX && proved.add(identity);
     }
 
-    /** ZooKeeper's, with SHA-1: clients compute it too. */
+    /** ZooKeeper's digest. It must be SHA-1, because clients compute it too. */
     private static String digest(String userAndPassword) {
         try {
             byte[] hash = MessageDigest.getInstance("SHA-1").digest(userAndPassword.getBytes(StandardCharsets.UTF_8));

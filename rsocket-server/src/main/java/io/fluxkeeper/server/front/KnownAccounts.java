@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows the accounts of the ensemble, so that connections end with the user or token by which they were proved. It watches
- * them from the first user on that comes to this peer.
+ * Watches the ensemble's accounts, and closes connections whose user or token is removed. The watch starts when the
+ * first user authenticates on this peer.
  */
 final class KnownAccounts implements FrontStream {
     private static final Logger LOG = LoggerFactory.getLogger(KnownAccounts.class);
@@ -50,13 +50,13 @@ final class KnownAccounts implements FrontStream {
     private final AtomicBoolean following = new AtomicBoolean();
     private volatile long number;
 
-    /** Connections to review that the port does not know. */
+    /** Further connections to check, which are not registered with the port. */
     private final Set<FrontConnection> registered = ConcurrentHashMap.newKeySet();
 
     /** Written on the replica's thread, read by event loops. */
     private final Map<String, Known> byName = new ConcurrentHashMap<>();
 
-    /** The state that {@link #byName} shows at least; null while it is being shown. */
+    /** {@link #byName} is current at least up to this zxid. Null while the accounts are being loaded. */
     private volatile @Nullable Zxid shownAt;
 
     KnownAccounts(Mailbox mailbox, FrontPort port) {
@@ -64,7 +64,7 @@ final class KnownAccounts implements FrontStream {
         this.port = port;
     }
 
-    /** Begins with the first call. On any thread. */
+    /** Starts the watch unless it is running. Thread-safe. */
     void follow() {
         if (!following.compareAndSet(false, true)) {
             return;
@@ -76,7 +76,7 @@ final class KnownAccounts implements FrontStream {
         mailbox.internal(new ReplicaInput.Demanded(number, Long.MAX_VALUE));
     }
 
-    /** @return undoes it */
+    /** @return an action that unregisters the connection */
     Runnable register(FrontConnection connection) {
         registered.add(connection);
         return () -> registered.remove(connection);
@@ -86,11 +86,11 @@ final class KnownAccounts implements FrontStream {
         return Stream.concat(port.open().stream(), registered.stream());
     }
 
-    /** Whether the user or its token has been removed since. */
+    /** Whether the credential's user or token has been removed since it was verified. */
     boolean isOver(Credential credential) {
         Zxid at = shownAt;
         if (at == null || credential.judgedAt().isAfter(at)) {
-            return false; // what comes later is told later
+            return false; // the watch is behind, and will report any later removal
         }
         Known known = byName.get(credential.user());
         return known == null || !known.has(credential);
@@ -116,7 +116,7 @@ final class KnownAccounts implements FrontStream {
                         : put(changed.path(), changed.stat(), changed.data());
             } else if (item instanceof WatchItem.Exact exact) {
                 shownAt = exact.zxid();
-                removed = true; // perhaps, while nobody looked
+                removed = true; // a removal may have been missed before the watch started
             }
         }
         if (shownAt != null) {
@@ -127,7 +127,7 @@ final class KnownAccounts implements FrontStream {
         }
     }
 
-    /** @return whether something is not valid any more */
+    /** @return whether the update may have revoked a credential */
     private boolean put(ZnodePath path, @Nullable Stat stat, byte @Nullable [] data) {
         if (stat == null || path.equals(USERS)) {
             return false;
@@ -136,7 +136,7 @@ final class KnownAccounts implements FrontStream {
         try {
             account = Account.of(data);
         } catch (IllegalArgumentException unreadable) {
-            LOG.warn("{} is no account: {}", path, unreadable.getMessage());
+            LOG.warn("{} is not a valid account: {}", path, unreadable.getMessage());
             account = new Account(null, new TreeMap<>());
         }
         Known before = byName.put(path.name(), new Known(stat.czxid(), account));
@@ -149,14 +149,14 @@ final class KnownAccounts implements FrontStream {
 
     private void review(FrontConnection connection) {
         if (connection.identities().isOver(this)) {
-            connection.close("the user or token that this client had proved to be has been removed");
+            connection.close("the user or token that this client authenticated with has been removed");
         }
     }
 
     /** Subscribes again while there are connections, since they would otherwise outlive their users. */
     @Override
     public void end(ServerReply.Refused why) {
-        LOG.debug("the accounts are not followed any more: {}", why.message());
+        LOG.debug("the watch on the accounts has ended: {}", why.message());
         shownAt = null;
         port.remove(this);
         following.set(false);

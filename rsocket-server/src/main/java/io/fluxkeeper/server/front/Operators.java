@@ -15,14 +15,14 @@ import java.util.HexFormat;
 import java.util.Set;
 
 /**
- * Whom no access control list holds back at this peer: whoever knows the token in its data directory, since whoever may read
- * that has all data anyway, and the identities that its configuration names.
+ * The clients that bypass all ACLs on this peer: those with a configured operator identity, and those that know the
+ * token in the data directory. Anyone who can read that token can read all the data anyway.
  */
 public final class Operators {
-    /** In the data directory; readable for the user that runs the peer. */
+    /** The token's file in the data directory, readable only by the user that runs the peer. */
     public static final String TOKEN_FILE = "operator.token";
 
-    /** Nobody. */
+    /** No operators. */
     public static final Operators NONE = new Operators(new byte[0], Set.of());
 
     private static final int TOKEN_BYTES = 32;
@@ -35,10 +35,10 @@ public final class Operators {
         this.named = named;
     }
 
-    /** Makes the token when there is none yet, or a power loss has left its file empty. Blocks. */
+    /** Loads the token, and creates it if the file is missing or was left empty by a power loss. Blocks. */
     public static Operators of(Path data, Set<Identity> named) throws IOException {
         Path file = data.resolve(TOKEN_FILE);
-        if (!Files.exists(file) || Files.readString(file).trim().isEmpty()) { // zeros too
+        if (!Files.exists(file) || Files.readString(file).trim().isEmpty()) { // trim() also removes zero bytes
             create(file);
         }
         return new Operators(Files.readString(file).strip().getBytes(StandardCharsets.UTF_8), Set.copyOf(named));
@@ -56,14 +56,14 @@ public final class Operators {
         Files.writeString(
                 whole, HexFormat.of().formatHex(random) + "\n", StandardOpenOption.CREATE, StandardOpenOption.SYNC);
         Files.move(whole, file, StandardCopyOption.ATOMIC_MOVE);
-        if (posix) { // elsewhere a directory cannot be opened
+        if (posix) { // other systems cannot open a directory
             try (FileChannel directory = FileChannel.open(file.toAbsolutePath().resolveSibling(""))) {
                 directory.force(true);
             }
         }
     }
 
-    /** For what this peer asks of itself as a client; never leaves the process but to its own port. */
+    /** The token for this peer's requests to itself. It is sent only to this peer's own port. */
     public String token() {
         return new String(token, StandardCharsets.UTF_8);
     }

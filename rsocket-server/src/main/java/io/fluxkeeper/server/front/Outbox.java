@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The output of a drain for the connections of one event loop, in order. As waking a loop costs a system call, there is
- * one hand-over per drain, and messages are encoded on the event loop.
+ * Collects one batch's output for the connections of one event loop, in order. Waking a loop costs a system call, so
+ * the output is submitted once per batch. Messages are encoded on the event loop.
  */
 public final class Outbox {
     private static final Logger LOG = LoggerFactory.getLogger(Outbox.class);
@@ -18,13 +18,13 @@ public final class Outbox {
     private final EventLoop loop;
     private final Consumer<Outbox> filled;
 
-    /** On the replica thread only. */
+    /** Confined to the replica thread. */
     private List<Runnable> gathered = new ArrayList<>();
 
-    /** Those with something to do at the end of the drain; on the event loop only. */
+    /** Flushes to run at the end of the batch. Confined to the event loop. */
     private final List<Runnable> unflushed = new ArrayList<>();
 
-    /** @param filled called on the replica thread for the first output of a drain */
+    /** @param filled called on the replica thread for the first output of a batch */
     Outbox(EventLoop loop, Consumer<Outbox> filled) {
         this.loop = loop;
         this.filled = filled;
@@ -34,7 +34,7 @@ public final class Outbox {
         return loop;
     }
 
-    /** On the replica thread: runs the task on the event loop when the drain is over. */
+    /** Queues a task to run on the event loop when the batch ends. Call on the replica thread. */
     public void gather(Runnable output) {
         if (gathered.isEmpty()) {
             filled.accept(this);
@@ -42,18 +42,18 @@ public final class Outbox {
         gathered.add(output);
     }
 
-    /** On the replica thread. */
+    /** Submits the collected output to the event loop. Call on the replica thread. */
     void handOver() {
         List<Runnable> batch = gathered;
         gathered = new ArrayList<>(Math.max(10, batch.size()));
         try {
             loop.execute(() -> runAll(batch));
         } catch (RejectedExecutionException stopped) {
-            LOG.debug("an event loop has stopped; what was for its connections goes with them");
+            LOG.debug("an event loop has stopped; dropping the output for its connections");
         }
     }
 
-    /** On the event loop, during an output: runs the task once, after all outputs of the drain. */
+    /** Runs the task after all output of the current batch. Call on the event loop, from an output task. */
     public void flushLater(Runnable flush) {
         unflushed.add(flush);
     }
@@ -67,8 +67,8 @@ public final class Outbox {
     private static void run(Runnable output) {
         try {
             output.run();
-        } catch (RuntimeException defect) { // must not take the answers of others with it
-            LOG.error("an answer could not be sent", defect);
+        } catch (RuntimeException defect) { // must not prevent the responses to other clients
+            LOG.error("could not send a response", defect);
         }
     }
 }

@@ -15,24 +15,23 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks passwords on a thread of its own, since each takes a while on purpose. What came of them is remembered:
- * when thousands of clients come back at once, most of them share a few users, and a program with a wrong password tries it
- * again and again.
+ * Verifies passwords on a dedicated thread, because the hash is deliberately slow. Results are cached: when thousands
+ * of clients reconnect at once, most of them share a few users, and a client with a wrong password keeps retrying it.
  */
 final class PasswordChecks {
-    /** Then all are forgotten, and checked again. */
+    /** The cache is cleared when it reaches this size. */
     static final int REMEMBERED_MAX = 10_000;
 
     private static final int KEY_BYTES = 32;
 
-    /** Checked where there is none, so that the time does not tell who is a user. */
+    /** Hashed when there is no real hash, so that timing does not reveal which users exist. */
     private static final PasswordHash NOBODYS =
             new PasswordHash(PasswordHash.ITERATIONS, new byte[PasswordHash.SALT_BYTES], new byte[KEY_BYTES]);
 
-    /** Makes what is remembered worthless to whoever finds it in a dump of the heap. */
+    /** A random key that is mixed into the cache's fingerprints, so that they are not plain hashes of passwords. */
     private final byte[] key = new byte[KEY_BYTES];
 
-    /** Whether each was right. */
+    /** Whether the password was correct, by fingerprint of the attempt. */
     private final Map<ByteBuffer, Boolean> known = new ConcurrentHashMap<>();
 
     private final FairExecutor executor =
@@ -49,9 +48,9 @@ final class PasswordChecks {
     /**
      * Checks a password.
      *
-     * @param wanted whether anybody still waits for it
-     * @param checked told whether it is right, on any thread
-     * @param rejected called instead, on any thread, if too many passwords are waiting
+     * @param wanted whether the result is still needed
+     * @param checked receives whether the password is correct, on any thread
+     * @param rejected called instead, on any thread, if too many checks are queued
      */
     void check(Attempt attempt, BooleanSupplier wanted, Consumer<Boolean> checked, Runnable rejected) {
         ByteBuffer fingerprint = fingerprint(attempt);
@@ -74,7 +73,7 @@ final class PasswordChecks {
         executor.execute(attempt.address, attempt.user, Character.BYTES * attempt.password.length(), work, rejected);
     }
 
-    /** A refusal costs at least the default number of iterations, also for an account that has fewer. */
+    /** A failed check costs at least the default number of iterations, even for an account that uses fewer. */
     private static boolean isRight(@Nullable PasswordHash hash, String password) {
         if (hash != null && hash.matches(password)) {
             return true;
@@ -87,8 +86,8 @@ final class PasswordChecks {
     }
 
     /**
-     * Covers the stored hash, so that a result is forgotten with the password. Covers the name, or all unknown users would share
-     * their results, and a quick refusal would reveal that a name is unknown.
+     * Includes the stored hash, so that a password change invalidates the result. Includes the name, because otherwise
+     * all unknown users would share cache entries, and a fast rejection would reveal that a name is unknown.
      */
     private ByteBuffer fingerprint(Attempt attempt) {
         PasswordHash hash = attempt.hash == null ? NOBODYS : attempt.hash;

@@ -15,9 +15,9 @@ public final class Passwords {
         try {
             random = SecureRandom.getInstance("DRBG");
         } catch (NoSuchAlgorithmException everyJavaHasIt) {
-            throw new IllegalStateException("this Java has no DRBG", everyJavaHasIt);
+            throw new IllegalStateException("this JVM does not provide the DRBG SecureRandom algorithm", everyJavaHasIt);
         }
-        random.nextBytes(new byte[1]); // seeds it
+        random.nextBytes(new byte[1]); // forces seeding now
     }
 
     public byte[] next() {

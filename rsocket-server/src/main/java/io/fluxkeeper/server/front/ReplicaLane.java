@@ -9,20 +9,20 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The messages of one connection to the replica, in order, so that its end never overtakes its requests. Requests may
- * find no room. Whatever must get through (demand, cancellations, the end) is held here until there is room. Used on
- * the connection's event loop.
+ * Sends one connection's inputs to the replica in order, so that its close never overtakes its requests. A full mailbox
+ * may reject requests. Inputs that must not be lost (demand, cancellations, the close) are held here and retried.
+ * Confined to the connection's event loop.
  */
 public final class ReplicaLane {
     /** How long to wait before trying the mailbox again, which processes thousands of inputs in that time. */
     private static final long RETRY_MILLIS = 2;
 
-    /** A message that waits for room, and may change meanwhile. */
+    /** A held input, which may still change until the mailbox accepts it. */
     public interface Waiting {
-        /** As it stands now. */
+        /** The input's current value. */
         ReplicaInput input();
 
-        /** The replica has it. */
+        /** Called when the mailbox has accepted the input. */
         void told();
     }
 
@@ -32,24 +32,24 @@ public final class ReplicaLane {
     private final ClientSource source = new ClientSource();
     private final ArrayDeque<Waiting> held = new ArrayDeque<>();
 
-    /** @param free called when nothing is held any more */
+    /** @param free called when the last held input has been accepted */
     public ReplicaLane(EventLoop loop, Mailbox mailbox, Runnable free) {
         this.loop = loop;
         this.mailbox = mailbox;
         this.free = free;
     }
 
-    /** Whether something is waiting; until then, offers are refused. */
+    /** Whether any input is held. Offers are rejected while this is true. */
     public boolean isHeld() {
         return !held.isEmpty();
     }
 
-    /** @return false if there was no room, and it was not accepted */
+    /** @return false if the input was rejected for lack of room */
     public boolean offer(ReplicaInput input) {
         return held.isEmpty() && mailbox.client(source, input);
     }
 
-    /** Always accepts it. */
+    /** Sends the input, or holds it until there is room. */
     public void tell(ReplicaInput input) {
         if (!offer(input)) {
             hold(new Fixed(input));
@@ -57,9 +57,9 @@ public final class ReplicaLane {
     }
 
     /**
-     * Reports the end of the connection, behind everything that it asked.
+     * Reports the close of the connection, after all of its requests.
      *
-     * @param dropped run when the replica has dropped the connection's requests
+     * @param dropped runs when the replica has dropped the connection's requests
      */
     public void close(long connection, Runnable dropped) {
         Waiting end = new Closed(
@@ -71,7 +71,7 @@ public final class ReplicaLane {
         }
     }
 
-    /** Like {@link #tell}, for a request that found no room. */
+    /** Like {@link #tell}, for an input that the mailbox has just rejected. */
     public void hold(Waiting waiting) {
         held.add(waiting);
         if (held.size() == 1) {

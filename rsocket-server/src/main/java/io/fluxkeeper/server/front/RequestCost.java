@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Estimates the memory that an unanswered request holds. Its bytes on the wire are only a part: a list decodes to about
- * ten times its bytes, and each write is logged with all identities of its client.
+ * Estimates the memory that a pending request holds. Its wire size is only part of that: a list decodes to about ten
+ * times its size, and each write is logged with all identities of its client.
  */
 public final class RequestCost {
     /** The objects that carry any request to the replica and back. */
@@ -21,7 +21,7 @@ public final class RequestCost {
 
     private static final int STRING_BYTES = 48;
 
-    /** A page of clients is made at once, however slowly it is read. */
+    /** A page of the client list is built all at once, however slowly the client reads it. */
     private static final int CLIENT_PAGE_BYTES = 256 << 10;
 
     private RequestCost() {}
@@ -31,7 +31,11 @@ public final class RequestCost {
         return REQUEST_BYTES + wireBytes + identityBytes;
     }
 
-    /** What the decoded request adds to {@link #base}. @param request null if it could not be decoded */
+    /**
+     * The memory that decoding adds to {@link #base}.
+     *
+     * @param request null if it could not be decoded
+     */
     public static int decoded(@Nullable ClientRequest request, int identityBytes) {
         if (request instanceof ClientRequest.GetData || request instanceof ClientRequest.SetData) {
             return 0;
@@ -52,9 +56,9 @@ public final class RequestCost {
     }
 
     /**
-     * The same for ZooKeeper's protocol.
+     * The memory that decoding a ZooKeeper request adds to {@link #base}.
      *
-     * @param entries of a multi, which are kept for its reply even if it is refused
+     * @param entries the number of operations in a multi, which are kept for its response even if it is rejected
      */
     public static long decoded(LineRequest request, int entries) {
         long bytes = (long) entries * ENTRY_BYTES;

@@ -10,17 +10,17 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Times the requests of clients of all protocols, by route and outcome, on all event loops. The timers are kept in an array,
- * since looking one up by its tags costs more than the rest of a request here.
+ * Times the requests of clients of all protocols, by route and outcome, on all event loops. The timers are kept in an
+ * array, since looking one up by its tags costs more than the rest of a request here.
  */
 public final class RequestTimers {
-    /** Instead of the place in {@link Routes#ALL}: the request could not be read. */
+    /** A route index beyond {@link Routes#ALL}, for requests that could not be parsed. */
     public static final int UNKNOWN = Routes.ALL.size();
 
-    /** Likewise: what clients of ZooKeeper ask, and the API has no route for. */
+    /** A route index for ZooKeeper requests that have no route in the native API. */
     public static final int ZOOKEEPER_ONLY = UNKNOWN + 1;
 
-    private static final int OUTCOMES = ErrorCode.values().length + 1; // a code, or none for an answer
+    private static final int OUTCOMES = ErrorCode.values().length + 1; // each error code, plus success
 
     private final PeerMeters meters;
     private final AtomicReferenceArray<@Nullable Timer> timers =
@@ -30,23 +30,26 @@ public final class RequestTimers {
         this.meters = meters;
     }
 
-    /** Null if it is an answer. */
+    /** The reply's error code, or null on success. */
     public static @Nullable ErrorCode refusal(ServerReply reply) {
         return reply instanceof ServerReply.Refused refused ? refused.code() : null;
     }
 
-    /** @param route its place in {@link Routes#ALL}, or one of the above @param refused null for an answer */
+    /**
+     * @param route an index into {@link Routes#ALL}, or one of the constants above
+     * @param refused the error code, or null on success
+     */
     public void record(int route, @Nullable ErrorCode refused, long nanos) {
         int place = route * OUTCOMES + (refused == null ? OUTCOMES - 1 : refused.ordinal());
         Timer timer = timers.get(place);
         if (timer == null) {
             timer = timer(name(route), refused == null ? "OK" : refused.name());
-            timers.set(place, timer); // twice does no harm: the registry gives the same one
+            timers.set(place, timer); // a race is harmless: the registry returns the same timer
         }
         timer.record(nanos, TimeUnit.NANOSECONDS);
     }
 
-    /** What metrics and logs call it. */
+    /** The route's name in metrics and logs. */
     public static String name(int route) {
         return route == UNKNOWN
                 ? "unknown"
@@ -58,7 +61,7 @@ public final class RequestTimers {
     private Timer timer(String route, String outcome) {
         return meters.requestTimer(
                 "fluxkeeper.client.requests",
-                "Requests from their arrival to their answer; a watch until it is refused or ends",
+                "Time from a request's arrival to its response, or until a watch is rejected or ends",
                 "route",
                 route,
                 "outcome",

@@ -11,8 +11,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Limits how long an event loop reads from one connection before it turns to the next. Netty limits only the bytes, and a
- * megabyte of tiny malformed requests takes seconds to refuse. So each read is sized by the cost per byte of the last one.
+ * Limits how long an event loop reads from one connection before it turns to the next. Netty limits only the bytes, and
+ * a megabyte of tiny malformed requests takes seconds to refuse. So each read is sized by the cost per byte of the last
+ * one.
  */
 public final class TimeSlicedReads extends AdaptiveRecvByteBufAllocator {
     @SuppressWarnings("deprecation") // Netty 4.1, which Spring Boot 3 brings, has only this name
@@ -78,7 +79,7 @@ public final class TimeSlicedReads extends AdaptiveRecvByteBufAllocator {
             return hasTimeLeft() && adaptive.continueReading(maybeMoreData);
         }
 
-        /** Netty asks when the pipeline has handled the last read. */
+        /** Netty calls this after the pipeline has handled the last read. */
         private boolean hasTimeLeft() {
             long now = nanoTime.getAsLong();
             long affordable = lastBytesRead() * SLICE_NANOS / Math.max(1, now - readStartNanos);

@@ -12,17 +12,18 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * The budget for unanswered requests of all connections, measured by {@link RequestCost}. Used by all event loops.
+ * The memory budget for the pending requests of all connections, measured by {@link RequestCost}. Used by all event
+ * loops.
  *
- * <p>Each connection has a small allowance of its own, which {@link Admission} charges with the connection. So a client
- * that sends one small request at a time is never refused, and never touches shared state. Beyond that, a connection
- * borrows from the budget: by {@link FairShare}, and no more than it leaves free for others.
+ * <p>Each connection has a small private allowance, which {@link Admission} charges with the connection. So a client
+ * that sends one small request at a time is never rejected, and never touches shared state. Beyond that, a connection
+ * borrows from the budget according to {@link FairShare}, and never more than it leaves free for others.
  */
 public final class UnansweredBytes {
     /** Enough for one request of 1 KiB. */
     public static final int ALLOWANCE_BYTES = 1_536;
 
-    /** A connection that has borrowed and reads nothing for so long, while others are refused, is closed. */
+    /** A borrowing connection is closed if its client reads nothing for this long while others are being rejected. */
     static final Duration STALL = Duration.ofSeconds(20);
 
     /** While the budget is ample, connections borrow this much ahead, to save an atomic operation per request. */
@@ -59,8 +60,9 @@ public final class UnansweredBytes {
     }
 
     /**
-     * A request may be larger than the budget. It is charged five eighths at most, and so is admitted only while a
-     * quarter at most is in use: there is one such request at a time, and it leaves the reserve alone.
+     * Caps the charge for a request, which may be larger than the whole budget, at five eighths of the budget. Such a
+     * request is admitted only while at most a quarter is in use, so only one is pending at a time and the reserve
+     * stays free.
      */
     private long capped(long cost) {
         return Math.min(cost, ALLOWANCE_BYTES + max / 8 * 5);
@@ -72,8 +74,8 @@ public final class UnansweredBytes {
     }
 
     /**
-     * Reads that wait for their client to read earlier replies could hold the budget for ever. Runs only while
-     * connections are being refused, at most once a second.
+     * Closes the largest stalled borrower, because reads queued behind unread responses could hold the budget forever.
+     * Runs only while connections are being rejected, at most once a second.
      */
     private void closeStalledBorrower() {
         long now = nanoTime.getAsLong();
@@ -89,12 +91,12 @@ public final class UnansweredBytes {
         }
     }
 
-    /** The account of one connection; used on its event loop. */
+    /** One connection's share of the budget. Confined to its event loop. */
     public final class OfConnection {
         private final Channel channel;
         private final Consumer<String> close;
 
-        /** The cost of its unanswered requests. */
+        /** The cost of the connection's pending requests. */
         private long held;
 
         /** The part of {@link #held} that the replica keeps even if the connection ends. */
@@ -103,7 +105,7 @@ public final class UnansweredBytes {
         /** Borrowed from the budget. Read by the sweep. */
         private volatile long credit;
 
-        /** When the sweep last found it reading, or holding little. */
+        /** When the sweep last saw the client reading, or holding little of the budget. */
         private volatile long healthyNanos = nanoTime.getAsLong();
 
         private boolean closed;
@@ -128,7 +130,10 @@ public final class UnansweredBytes {
             return true;
         }
 
-        /** As {@link #take}, for a client that waits for room: it leaves a quarter to clients that would be refused. */
+        /**
+         * Like {@link #take}, for a connection that can wait. It leaves a quarter of the budget to clients that would
+         * be rejected instead.
+         */
         public boolean takePatiently(long cost) {
             long needed = held + capped(cost) - ALLOWANCE_BYTES;
             if (needed > credit && needed > FairShare.smallHolding(max) && borrowed.get() >= max - max / 4) {
@@ -155,7 +160,7 @@ public final class UnansweredBytes {
             }
         }
 
-        /** An accepted request has been answered, or did not reach the replica. */
+        /** Releases the cost of a request that has been answered or did not reach the replica. */
         public void giveBack(long cost, boolean outlives) {
             if (closed && !outlives) {
                 return; // released by close()
@@ -189,7 +194,7 @@ public final class UnansweredBytes {
             return () -> borrowed.addAndGet(-dropped);
         }
 
-        /** @param continues whether the previous sweep was recent, so that its findings still count */
+        /** @param continues whether the previous sweep was recent enough for its observations to count */
         private boolean isStalled(long now, boolean continues) {
             if (!continues || credit <= FairShare.smallHolding(max) || channel.isWritable()) {
                 healthyNanos = now;

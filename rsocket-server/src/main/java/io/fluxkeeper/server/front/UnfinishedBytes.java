@@ -8,9 +8,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * Limits the memory used by incomplete frames of all connections. Nobody is made to wait for it, since all of it may be
- * held by frames that wait themselves. If there is none left, the connection whose frame has been incomplete for
- * longest is closed. So clients that never finish their frames do not harm those that do. Used by all event loops.
+ * Limits the memory used by the partly received frames of all connections. Waiting for memory could deadlock, because
+ * other incomplete frames may hold all of it. Instead, when it runs out, the connection with the oldest incomplete
+ * frame is closed. So clients that never finish their frames cannot harm those that do. Used by all event loops.
  */
 public final class UnfinishedBytes {
     private final long max;
@@ -39,26 +39,26 @@ public final class UnfinishedBytes {
         }
     }
 
-    /** The part of one connection; on its event loop but where it says otherwise. */
+    /** One connection's share. Confined to its event loop unless noted otherwise. */
     public final class OfConnection {
         private final Channel channel;
         private final Consumer<String> close;
 
-        /** Written on the event loop; read by those who need room. */
+        /** Written on the event loop, and read by other loops that need to free memory. */
         private volatile long held;
 
-        /** Number of the frame under way; 0 for none. */
+        /** The sequence number of the incomplete frame, or 0 if there is none. */
         private long frame;
 
         private boolean over;
 
-        /** @param close closes, and tells the client why */
+        /** @param close closes the connection and sends the client the reason */
         public OfConnection(Channel channel, Consumer<String> close) {
             this.channel = channel;
             this.close = close;
         }
 
-        /** @param now bytes of the buffers that wait for the rest of a frame; 0 for none */
+        /** @param now the bytes buffered for an incomplete frame, or 0 if there is none */
         public void holds(long now) {
             long before = held;
             held = now;
@@ -74,7 +74,7 @@ public final class UnfinishedBytes {
             }
         }
 
-        /** A frame is whole; what is behind it belongs to another one. */
+        /** Marks the current frame as complete. Any further bytes belong to the next frame. */
         public void finished() {
             if (frame != 0) {
                 unfinished.remove(frame);
@@ -82,25 +82,25 @@ public final class UnfinishedBytes {
             }
         }
 
-        /** What still comes is thrown away. */
+        /** Closes the connection. Further input is discarded. */
         public void close(String why) {
             over = true;
             close.accept(why);
         }
 
-        /** Whether it was closed for what it has not finished. */
+        /** Whether the connection was closed because of an incomplete frame. */
         public boolean isOver() {
             return over;
         }
 
-        /** On the event loop of whoever needs it. */
+        /** Evicts this connection. Called on the event loop of the connection that needs the memory. */
         private void makeRoom(long itsFrame) {
             if (channel.eventLoop().inEventLoop()) {
                 giveUp(itsFrame);
                 return;
             }
             long leaving = held;
-            bytes.addAndGet(-leaving); // else others would have to go as well until that loop gets there
+            bytes.addAndGet(-leaving); // release now, or more connections would be evicted before that loop runs
             channel.eventLoop().execute(() -> {
                 giveUp(itsFrame);
                 bytes.addAndGet(leaving);
@@ -108,9 +108,9 @@ public final class UnfinishedBytes {
         }
 
         private void giveUp(long itsFrame) {
-            if (frame == itsFrame) { // else it came whole in the meantime
+            if (frame == itsFrame) { // otherwise the frame has completed in the meantime
                 close("this peer has no room for more unfinished frames; this one has been incomplete for longest");
-                channel.pipeline().fireChannelRead(Unpooled.EMPTY_BUFFER); // lets the decoder throw away what it has
+                channel.pipeline().fireChannelRead(Unpooled.EMPTY_BUFFER); // lets the decoder discard its buffer
             }
         }
     }

@@ -18,18 +18,18 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * The last bound on what clients have not read, over all connections and of every kind. Large answers and watch items are
- * produced only as fast as they are read, and stay well below it. Refusals, small answers and keep-alives cannot wait, so
- * at this bound the connection that has gone longest without reading is closed. Used by all event loops.
+ * The last-resort limit on output that clients have not read, across all connections. Large responses and watch items
+ * are produced only as fast as they are read, and stay well below it. Errors, small responses and keep-alives cannot be
+ * deferred, so at this limit the connection that has gone longest without reading is closed. Used by all event loops.
  */
 public final class UnreadResponses {
     /** Backlogs are charged in whole steps, rounded down: a connection that keeps up never touches shared state. */
     private static final int STEP_BYTES = 4 << 10;
 
-    /** Netty does not report that a socket has taken something, so a connection with a backlog is sampled. */
+    /** Netty does not report write progress on a socket, so a connection with a backlog is sampled. */
     static final long SAMPLE_MILLIS = 100;
 
-    /** The objects and the smallest pooled buffer of a frame that waits. */
+    /** The object overhead and the smallest pooled buffer of a queued frame. */
     private static final int FRAME_OVERHEAD_BYTES = 512;
 
     private final ThrottledLog log = new ThrottledLog(LoggerFactory.getLogger(UnreadResponses.class), Level.WARN);
@@ -45,7 +45,7 @@ public final class UnreadResponses {
         this.max = max;
     }
 
-    /** With a quarter of the direct memory, where responses wait. */
+    /** Uses a quarter of direct memory, which is where responses are queued. */
     static UnreadResponses ofThisJvm() {
         long memory = Math.min(
                 PlatformDependent.maxDirectMemory(), MemoryBudgets.ofThisJvm().heap());
@@ -62,12 +62,12 @@ public final class UnreadResponses {
         return pending == null ? 0 : pending.totalPendingWriteBytes() + (long) pending.size() * FRAME_OVERHEAD_BYTES;
     }
 
-    /** @param backlog the memory of everything that the channel has not sent; called on its event loop */
+    /** @param backlog supplies the memory of all unsent output of the channel; called on its event loop */
     public void monitor(Channel channel, LongSupplier backlog) {
         channel.pipeline().addFirst(new Meter(channel, backlog));
     }
 
-    /** A lone connection has its own limits. */
+    /** Never evicts the last backlogged connection, which is covered by the per-connection limits. */
     private synchronized void makeRoom() {
         while (bytes.get() > max && backlogged.size() > 1) {
             backlogged.stream()
@@ -80,7 +80,7 @@ public final class UnreadResponses {
         private final Channel channel;
         private final LongSupplier backlog;
 
-        /** Changed under the lock of this, since another event loop may evict the connection. */
+        /** Changed under this object's lock, because another event loop may evict the connection. */
         private volatile long charged;
 
         private boolean over;
@@ -103,7 +103,7 @@ public final class UnreadResponses {
             sample();
         }
 
-        /** Refusals are made while reading, and may be queued above Netty without a flush. */
+        /** Errors are produced while reading, and may be queued above Netty without a flush. */
         @Override
         public void channelReadComplete(ChannelHandlerContext context) {
             context.fireChannelReadComplete();
@@ -173,7 +173,7 @@ public final class UnreadResponses {
             over = true;
         }
 
-        /** On any event loop. The reason cannot be sent: it would wait behind what the client does not read. */
+        /** May run on any event loop. No reason is sent, because it would queue behind the unread output. */
         private void evict() {
             log.log("Closing the connection of " + channel.remoteAddress() + ": it has not read " + charged
                     + " bytes, and all unread responses exceed " + max + " bytes");

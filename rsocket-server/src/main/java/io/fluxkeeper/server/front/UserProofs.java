@@ -32,16 +32,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out whether clients are the users that they say, by password or token. It reads their accounts as they are at the
- * moment in the whole ensemble: whoever was removed comes in nowhere any more.
+ * Authenticates users by password or token. Accounts are read with a linearizable read, so a removed user cannot log in
+ * on any peer.
  */
 public final class UserProofs {
     private static final Logger LOG = LoggerFactory.getLogger(UserProofs.class);
 
-    /** Longer ones are refused unread; with them, everybody could make this peer hash a lot. */
+    /** Longer credentials are rejected unparsed, so that anonymous clients cannot make this peer hash large inputs. */
     private static final int PROOF_BYTES_MAX = 1_024;
 
-    /** No refusal is quicker, which hides that reading an account takes longer than finding none. */
+    /** The minimum duration of a rejection. It hides that reading an account takes longer than finding none. */
     private static final long REFUSAL_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(50);
 
     private static final int LOGGED_CHARS_MAX = 100;
@@ -53,7 +53,7 @@ public final class UserProofs {
     private final PasswordChecks passwords = new PasswordChecks();
     private final KnownAccounts accounts;
 
-    /** Whether the ensemble has users; it never loses them again. */
+    /** Whether the ensemble's semantics version supports users. Once true, it stays true. */
     private volatile boolean haveBegun;
 
     /** @param plain whether passwords and tokens may come from other machines without encryption */
@@ -65,25 +65,28 @@ public final class UserProofs {
     }
 
     /**
-     * Judges the proof of a connection, on whose event loop this is called, one at a time.
+     * Authenticates a connection. Call on its event loop, one attempt at a time.
      *
      * @param proof {@code NAME:PASSWORD} or {@code NAME:TOKEN}
-     * @param then told on the event loop why it proves nothing; null if it does, and the client is that user from now on
+     * @param then called on the event loop with the error, or with null once the connection has the user's identity
      */
     public void judge(FrontConnection connection, byte[] proof, Consumer<@Nullable Refused> then) {
         judge(connection, proof, true, then);
     }
 
-    /** The same for {@code NAME:TOKEN} alone, which takes no time to check: for whoever proves it with each request. */
+    /**
+     * Like {@link #judge}, but accepts only {@code NAME:TOKEN}. Tokens are cheap to verify, which suits clients that
+     * authenticate with every request.
+     */
     public void judgeToken(FrontConnection connection, byte[] proof, Consumer<@Nullable Refused> then) {
         judge(connection, proof, false, then);
     }
 
     /**
-     * Closes a connection that is not registered with the {@link FrontPort} when its user or token is removed. Call it before
-     * the connection authenticates, so that no removal is missed.
+     * Closes a connection that is not registered with the {@link FrontPort} when its user or token is removed. Call it
+     * before the connection authenticates, so that no removal is missed.
      *
-     * @return stops that
+     * @return an action that unregisters the connection
      */
     public Runnable closeOnRevocation(FrontConnection connection) {
         return accounts.register(connection);
@@ -95,10 +98,10 @@ public final class UserProofs {
         int colon = text.indexOf(':');
         InetAddress address = ((InetSocketAddress) connection.channel().remoteAddress()).getAddress();
         if (colon < 0 || Users.whatIsWrongWithName(text.substring(0, colon)) != null) {
-            then.accept(Refusals.noAuth("a proof of the scheme user is NAME:PASSWORD or NAME:TOKEN"));
+            then.accept(Refusals.noAuth("a credential of the scheme user must be NAME:PASSWORD or NAME:TOKEN"));
         } else if (!plain && !address.isLoopbackAddress() && !isEncrypted(connection.channel())) {
             then.accept(
-                    Refusals.noAuth("this connection is not encrypted, so users prove who they are from the peer's own"
+                    Refusals.noAuth("this connection is not encrypted, so users can authenticate from the peer's own"
                             + " machine only, unless its configuration sets access.plain"));
         } else {
             accounts.follow();
@@ -110,7 +113,7 @@ public final class UserProofs {
         return channel.pipeline().get(SslHandler.class) != null;
     }
 
-    /** One proof on its way, on the event loop of its connection. */
+    /** One authentication attempt. Confined to its connection's event loop. */
     private final class Judgement {
         private final FrontConnection connection;
         private final String user;
@@ -150,7 +153,7 @@ public final class UserProofs {
 
         private void found(ServerReply reply) {
             if (reply instanceof Refused refused && refused.code() != ErrorCode.NO_NODE) {
-                then.accept(refused); // another peer may know
+                then.accept(refused); // the client may succeed on another peer
             } else if (haveBegun) {
                 check(reply);
             } else {
@@ -158,9 +161,9 @@ public final class UserProofs {
                     haveBegun = settings instanceof ServerReply.Settings known && hasUsers(known);
                     if (haveBegun) {
                         check(reply);
-                    } else { // somebody may have planted that account
-                        then.accept(Refusals.noAuth("there are users from semantics version " + SemanticsVersion.USERS
-                                + " on, which this ensemble does not have yet"));
+                    } else { // before that version, any client could have created the account's znode
+                        then.accept(Refusals.noAuth("users require semantics version " + SemanticsVersion.USERS
+                                + ", which this ensemble does not have yet"));
                     }
                 });
             }
@@ -207,18 +210,18 @@ public final class UserProofs {
             try {
                 connection.channel().eventLoop().execute(task);
             } catch (RejectedExecutionException stopped) {
-                LOG.debug("an event loop has stopped, and its clients with it");
+                LOG.debug("an event loop has stopped; dropping an authentication result");
             }
         }
 
         private void proved(Credential credential) {
-            if (accounts.isOver(credential)) { // since it was read
+            if (accounts.isOver(credential)) { // revoked since the account was read
                 refuse();
             } else if (!connection.identities().add(credential)) {
-                then.accept(Refusals.noAuth("this connection has proved to be as many as it may"));
+                then.accept(Refusals.noAuth("this connection has reached its limit of identities"));
             } else {
                 LOG.info(
-                        "the client at {} has proved to be user:{}",
+                        "the client at {} authenticated as user:{}",
                         connection.channel().remoteAddress(),
                         user);
                 then.accept(null);
@@ -227,7 +230,7 @@ public final class UserProofs {
 
         private void refuse() {
             LOG.warn(
-                    "the client at {} is refused as user:{}: wrong password or token, or no such user",
+                    "the client at {} failed to authenticate as user:{}: wrong password or token, or no such user",
                     connection.channel().remoteAddress(),
                     StrangersText.safe(user, LOGGED_CHARS_MAX));
             Refused refused = Refusals.noAuth("there is no user with this name and password or token");
@@ -243,7 +246,7 @@ public final class UserProofs {
                         setting.name().equals(SemanticsVersion.SETTING) && setting.value() >= SemanticsVersion.USERS);
     }
 
-    /** What a proof comes to that proves nothing. */
+    /** The errors of failed authentication attempts. */
     private static final class Refusals {
         static Refused noAuth(String why) {
             return Refused.of(Zxid.ZERO, ErrorCode.NO_AUTH, why);
@@ -253,7 +256,7 @@ public final class UserProofs {
             return Refused.of(
                     Zxid.ZERO,
                     ErrorCode.TOO_BUSY,
-                    "too many clients prove who they are; try another peer, or again later");
+                    "too many clients are authenticating; retry later or on another peer");
         }
     }
 }

@@ -47,14 +47,14 @@ class LimitsDocumentTest {
     @Test
     void anImpossibleLimitIsRefusedByName() {
         assertThatThrownBy(() -> limits(100, Duration.ofSeconds(5), 1, 1))
-                .hasMessage("requestBytesMax is 1024..15728640, not 100");
-        assertThatThrownBy(() -> limits(2_000, Duration.ZERO, 1, 1)).hasMessage("setupTimeout is above 0, not PT0S");
+                .hasMessage("requestBytesMax must be in 1024..15728640, not 100");
+        assertThatThrownBy(() -> limits(2_000, Duration.ZERO, 1, 1)).hasMessage("setupTimeout must be positive, not PT0S");
         assertThatThrownBy(() -> limits(2_000, Duration.ofSeconds(5), 2, 1))
-                .hasMessage("unsentBytesMax is 2..2147483647, not 1");
+                .hasMessage("unsentBytesMax must be in 2..2147483647, not 1");
         assertThatThrownBy(() -> keepAlive(2, 1, 3))
-                .hasMessage("keepAliveIntervalMax (PT1S) is not below keepAliveIntervalMin (PT2S)");
+                .hasMessage("keepAliveIntervalMax (PT1S) must not be below keepAliveIntervalMin (PT2S)");
         assertThatThrownBy(() -> keepAlive(2, 2, 1))
-                .hasMessage("keepAliveLifetimeMax (PT1S) is not below keepAliveIntervalMin (PT2S)");
+                .hasMessage("keepAliveLifetimeMax (PT1S) must not be below keepAliveIntervalMin (PT2S)");
     }
 
     private static ClientLimits keepAlive(int intervalMin, int intervalMax, int lifetimeMax) {
