@@ -15,32 +15,35 @@ import reactor.netty.http.server.HttpServerRequest;
 import reactor.netty.http.server.HttpServerResponse;
 
 /**
- * The web pages that may connect by WebSocket. Browsers let every page connect to every host, including this machine,
- * and state the page's origin in {@code Origin}. Other programs send none or, like Netty's client, the address they
- * connect to. A page could make its browser send that too, by giving this host a name of its own, so it only counts for
- * programs that are not browsers.
+ * The origins of the web pages that may connect by WebSocket. Browsers let any page connect to any host, including this
+ * machine, and send the page's origin in {@code Origin}. Other programs send no origin or, like Netty's client, the
+ * address they connect to. A page could make its origin match that address by DNS rebinding, so a matching origin is
+ * accepted only from clients that are not browsers.
  */
 public final class AllowedOrigins {
-    /** No pages. */
+    /** Allows no web pages. */
     public static final AllowedOrigins NONE = new AllowedOrigins(Set.of());
 
     private static final Logger LOG = LoggerFactory.getLogger(AllowedOrigins.class);
 
-    /** How each browser's {@code User-Agent} begins. No page can change it. */
+    /** The prefix of every browser's {@code User-Agent}. A page cannot change it. */
     private static final String BROWSER = "Mozilla/";
 
     private static final String EVERY_PAGE = "*";
     private static final String EVERY_PORT = ":*";
     private static final Pattern PORT = Pattern.compile(":\\d+$");
 
-    /** How many refused origins are logged, each once; a page could invent any number. */
+    /** The limit on rejected origins that are logged, once each. A page could invent any number of them. */
     private static final int TOLD_MAX = 16;
 
     private final Set<String> allowed;
     /** Shared by event loops. */
     private final Set<String> told = ConcurrentHashMap.newKeySet();
 
-    /** @param allowed origins as browsers write them; {@code *} for every page, or in the place of a port */
+    /**
+     * @param allowed origins in the form that browsers send; {@code *} alone allows every page, and {@code *} as the
+     *     port allows every port
+     */
     public AllowedOrigins(Set<String> allowed) {
         this.allowed = Set.copyOf(allowed);
     }
@@ -64,13 +67,16 @@ public final class AllowedOrigins {
                 || allowed.contains(PORT.matcher(origin).replaceFirst("") + EVERY_PORT);
     }
 
-    /** Says how to allow the page. Browsers hide this from the page, so it is logged too. */
+    /**
+     * Responds with instructions for allowing the origin. Browsers hide the response from the page, so it is logged
+     * too.
+     */
     Publisher<Void> refuse(HttpServerRequest request, HttpServerResponse response) {
         String origin = request.requestHeaders().get(HttpHeaderNames.ORIGIN);
         String how =
                 "start the peer with --websocket-origins=" + origin + " (or the key webSocketOrigins) to let it in";
         if (told.size() < TOLD_MAX && told.add(origin)) {
-            LOG.warn("refused a web page of {} at the WebSocket port: {}", origin, how);
+            LOG.warn("refused a WebSocket connection from a web page at {}: {}", origin, how);
         }
         return response.status(HttpResponseStatus.FORBIDDEN)
                 .header(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE)

@@ -22,9 +22,9 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * A client's connection after its SETUP. Requests and watches come in two ways, each on an RSocket stream of its own or
- * many on a {@link PipelineResponder}; either way they go to the {@link RequestDesk} and the {@link StreamDesk}. Everything runs
- * on the connection's event loop.
+ * A client's connection after its SETUP. Requests and watches arrive either on separate RSocket streams or multiplexed
+ * on a {@link PipelineResponder}. In both cases they go to the {@link RequestDesk} and the {@link StreamDesk}. Confined
+ * to the connection's event loop.
  */
 final class ClientConnection implements RSocket, FrontConnection {
     private final ConnectionServices connection;
@@ -95,7 +95,7 @@ final class ClientConnection implements RSocket, FrontConnection {
         return reply;
     }
 
-    /** RSocket gives the first payload behind the subscription. */
+    /** RSocket delivers the first payload only after the subscription. */
     @Override
     public Flux<Payload> requestChannel(Publisher<Payload> payloads) {
         PipelineResponder pipeline =
@@ -111,7 +111,7 @@ final class ClientConnection implements RSocket, FrontConnection {
         try {
             route = reader.route(payload);
             route.requireStream("request-stream");
-            // The gate knows its size.
+            // FrameGate has already checked the size.
             return new OwnStreamResponder(
                     connection, streams, route, reader.readStream(route, 0, payload.sliceData()), start);
         } catch (MalformedRequestException wrong) {
@@ -130,7 +130,7 @@ final class ClientConnection implements RSocket, FrontConnection {
         if (!connection.isClosing()) {
             connection.tellAtOnce(new ReplicaInput.ConnectionCongested(connection.number, congested));
         }
-        if (!congested) { // which is said on the event loop
+        if (!congested) { // the end of congestion is always reported on the event loop
             requests.tellTaken();
         }
     }
@@ -140,11 +140,15 @@ final class ClientConnection implements RSocket, FrontConnection {
             connection.listener.metrics().closedForUnsentBytes();
             close("this connection has " + unsentBytes + " unsent bytes, more than "
                     + connection.listener.limits().unsentBytesMax());
-            ChannelFuture unused = connection.channel.close(); // the words would wait behind what it does not read
+            ChannelFuture unused = connection.channel.close(); // the close reason would queue behind the unread output
         }
     }
 
-    /** In its SETUP; later proofs are requests. @param why not; null if it has */
+    /**
+     * Audits the authentication in the SETUP. Later authentications are audited as ordinary requests.
+     *
+     * @param why the error, or null on success
+     */
     void proved(ServerReply.@Nullable Refused why) {
         AuditTrail trail = connection.trail;
         if (trail != null) {
@@ -160,7 +164,7 @@ final class ClientConnection implements RSocket, FrontConnection {
         connection.close(reason);
     }
 
-    /** The channel is closed. RSocket cancels what was open, which may come before this or after. */
+    /** Called when the channel has closed. RSocket cancels the open streams either before or after this call. */
     void closed() {
         Runnable release = requests.close();
         connection.listener.port().remove(this);

@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
 
 /**
- * A connection from its acceptance to its SETUP: enforces the deadline and the rules of a SETUP, then creates the
- * {@link ClientConnection}. Used on the connection's event loop.
+ * Handles a connection until its SETUP: enforces the deadline, validates the SETUP, and then creates the
+ * {@link ClientConnection}. Confined to the connection's event loop.
  */
 final class ClientHandshake implements UnsentBytes.Watermarks {
     private static final Logger LOG = LoggerFactory.getLogger(ClientHandshake.class);
@@ -41,7 +41,7 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
     private boolean handshaking = true;
     private final InetAddress address;
     private final Admission.Ticket ticket;
-    /** Written on the event loop; read by the replica's thread too, which says what it has for a stream. */
+    /** Written on the event loop. Also read by the replica thread when the items it emits congest the connection. */
     private volatile @Nullable ClientConnection connection;
 
     private ClientHandshake(Channel channel, InetAddress address, ClientServices services) {
@@ -54,7 +54,7 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
         channel.closeFuture().addListener(closed -> closed());
     }
 
-    /** When a channel was accepted, before anything is read. */
+    /** Called when a channel is accepted, before anything is read. */
     static void begin(Channel channel, ClientServices services) {
         if (channel.remoteAddress() instanceof InetSocketAddress remote
                 && services.front().admission().beginHandshake(remote.getAddress())) {
@@ -69,12 +69,12 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
         ChannelFuture unused = channel.close();
     }
 
-    /** Null if the channel was refused. */
+    /** Null if the channel was rejected. */
     static @Nullable ClientHandshake of(Channel channel) {
         return channel.attr(KEY).get();
     }
 
-    /** @param framingBytes what the transport puts before each frame */
+    /** @param framingBytes the size of the transport's prefix before each frame */
     Mono<Void> serve(DuplexConnection transport, reactor.netty.Connection netty, int framingBytes) {
         UnsentBytes unsent = new UnsentBytes(channel, framingBytes, services.limits(), this);
         netty.addHandlerLast("fluxkeeper.unsent", unsent);
@@ -84,10 +84,10 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
                 LiveConnection.accepted(gate, channel, services.limits()::keepAlive, new LiveConnection.Listener() {});
         return RSocketServer.create((setup, requester) -> accept(setup, living.wished(), gate, unsent))
                 .payloadDecoder(PayloadDecoder.ZERO_COPY)
-                // The gate keeps requests far smaller and whole. RSocket wants room for a frame here, and allows the
-                // largest for a reply.
+                // FrameGate already limits requests to far less and rejects fragments. RSocket requires this limit to
+                // fit a whole frame, and responses may use the largest frame size.
                 .maxInboundPayloadSize(FrameGate.FRAME_BYTES_MAX)
-                // Longer than our own deadline, which says why and also covers WebSocket's handshake.
+                // Longer than our own deadline, which logs the reason and also covers the WebSocket handshake.
                 .maxTimeToFirstFrame(services.limits().setupTimeout().plusSeconds(1))
                 .asConnectionAcceptor()
                 .apply(living);
@@ -115,14 +115,14 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
                 new ConnectionServices(services, channel, gate, unsent, ApiCodec.of(format), ticket), composite);
         connection = accepted;
         services.port().add(accepted);
-        if (!channel.isActive()) { // closed() has been here already
+        if (!channel.isActive()) { // closed() has already run, before the connection was registered
             closed();
         }
         byte[] proof = composite ? SetupProof.in(setup) : null;
         return proof == null ? Mono.just(accepted) : proved(accepted, proof);
     }
 
-    /** RSocket reads on when this completes, so whatever is behind the SETUP counts as asked by that user. */
+    /** RSocket resumes reading when this completes, so requests that follow the SETUP run as the authenticated user. */
     private Mono<RSocket> proved(ClientConnection client, byte[] proof) {
         return Mono.create(accepted -> services.front().users().judge(client, proof, why -> {
             client.proved(why);
@@ -138,17 +138,17 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
     private @Nullable String whatIsWrongWith(
             ConnectionSetupPayload setup, KeepAlive keepAlive, ApiCodec.@Nullable Format format) {
         if (PortTls.isMissing(channel)) {
-            return "this port is for TLS alone: connect with --tls, or --ca and the file of its authority";
+            return "this port requires TLS: connect with --tls, or with --ca and the CA certificate file";
         }
         if (format == null) {
-            return "the data MIME type is application/json or application/cbor, not " + quoted(setup.dataMimeType());
+            return "the data MIME type must be application/json or application/cbor, not " + quoted(setup.dataMimeType());
         }
         String metadata = setup.metadataMimeType();
         if (!COMPOSITE.equalsIgnoreCase(metadata) && !ROUTING.equalsIgnoreCase(metadata)) {
-            return "the metadata MIME type is " + COMPOSITE + " or " + ROUTING + ", not " + quoted(metadata);
+            return "the metadata MIME type must be " + COMPOSITE + " or " + ROUTING + ", not " + quoted(metadata);
         }
         if (keepAlive.interval().toMillis() <= 0 || keepAlive.lifetime().toMillis() <= 0) {
-            return "the keep-alive interval and lifetime are above 0, not "
+            return "the keep-alive interval and lifetime must be positive, not "
                     + keepAlive.interval().toMillis() + " and "
                     + keepAlive.lifetime().toMillis() + " ms";
         }

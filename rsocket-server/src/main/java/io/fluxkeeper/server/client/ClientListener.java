@@ -30,18 +30,17 @@ import reactor.netty.transport.ServerTransport;
 
 /** Listens for clients: RSocket over TCP, and over WebSocket if enabled. */
 public final class ClientListener {
-    /** Before each RSocket frame on TCP. */
+    /** The length prefix of each RSocket frame on TCP. */
     private static final int TCP_FRAMING_BYTES = 3;
 
     /**
-     * Bytes that the kernel buffers beyond what the client's window lets it send. By default that is megabytes for a
-     * client that does not read, all produced before a stream pauses at {@code streamBytesHigh}. Limiting the send
-     * buffer instead, as is done on systems without this option, also limits what can be on its way to a distant
-     * client.
+     * Limits the unsent bytes that the kernel buffers beyond the client's TCP window. By default it buffers megabytes
+     * for a client that does not read, all produced before a stream pauses at {@code streamBytesHigh}. Systems without
+     * this option limit the send buffer instead, which also limits the data in flight to a distant client.
      */
     private static final long NOT_SENT_BYTES_MAX = 16 << 10;
 
-    /** For systems without that option (Linux doubles it). */
+    /** The send buffer size on systems without TCP_NOTSENT_LOWAT. Linux doubles this value. */
     static final int SEND_BUFFER_BYTES = 128 << 10;
 
     private final ClientServices services;
@@ -49,7 +48,7 @@ public final class ClientListener {
 
     /**
      * @param meters for the metrics {@code fluxkeeper.client.*}
-     * @param loops the event loops to run on; the caller's to dispose of, after {@link Listening#stop}
+     * @param loops the event loops to run on; the caller must dispose of them after {@link Listening#stop}
      */
     public ClientListener(FrontServices front, PeerMeters meters, LoopResources loops) {
         this(front, new WatchBudget(front.limits().watchBytesMax(), new AtomicLong()::addAndGet), meters, loops);
@@ -63,16 +62,16 @@ public final class ClientListener {
     }
 
     /**
-     * Starts to listen.
+     * Starts listening.
      *
-     * @param tcp where to listen for TCP; port 0 for any free one
-     * @param webSocket where to listen for WebSocket; null for not at all
+     * @param tcp the TCP address; port 0 picks a free port
+     * @param webSocket the WebSocket address, or null to disable WebSocket
      */
     public Mono<Listening> start(InetSocketAddress tcp, @Nullable InetSocketAddress webSocket) {
         return start(tcp, webSocket, AllowedOrigins.NONE);
     }
 
-    /** @param origins the web pages that may come by WebSocket */
+    /** @param origins the web pages that may connect by WebSocket */
     public Mono<Listening> start(InetSocketAddress tcp, @Nullable InetSocketAddress webSocket, AllowedOrigins origins) {
         Mono<DisposableServer> tcpServer = tcpServer(tcp);
         if (webSocket == null) {
@@ -86,7 +85,11 @@ public final class ClientListener {
                 }));
     }
 
-    /** Serves a connection that came by no socket, on its event loop. @param frames whole ones, of that channel */
+    /**
+     * Serves an in-process connection that has no socket. Call on its event loop.
+     *
+     * @param frames carries the channel's complete frames
+     */
     public Mono<Void> accept(Channel channel, DuplexConnection frames) {
         begin(channel);
         return serve(frames, Connection.from(channel), 0);
@@ -157,14 +160,14 @@ public final class ClientListener {
 
     private static Mono<Void> serve(DuplexConnection transport, Connection connection, int framingBytes) {
         ClientHandshake handshake = ClientHandshake.of(connection.channel());
-        if (handshake == null) { // not let in, and closed already
+        if (handshake == null) { // not admitted, and already closed
             transport.dispose();
             return Mono.empty();
         }
         return handshake.serve(transport, connection, framingBytes);
     }
 
-    /** What was started. */
+    /** The running listeners. */
     public final class Listening {
         private final DisposableServer tcp;
         private final @Nullable DisposableServer webSocket;
@@ -178,7 +181,7 @@ public final class ClientListener {
             return (InetSocketAddress) tcp.address();
         }
 
-        /** Null when there is none. */
+        /** Null if WebSocket is disabled. */
         public @Nullable InetSocketAddress webSocketAddress() {
             return webSocket == null ? null : (InetSocketAddress) webSocket.address();
         }
@@ -193,8 +196,8 @@ public final class ClientListener {
         }
 
         /**
-         * Accepts no more connections and tells the existing ones that the peer is closing; completes when all are
-         * closed. Clients that do not read it in time are cut off.
+         * Stops accepting connections, and tells existing clients that the peer is stopping. Completes when all
+         * connections are closed. Clients that do not read the message in time are aborted.
          */
         public Mono<Void> stop(String reason) {
             return stopAccepting().then(services.port().closeAll(reason));

@@ -29,35 +29,39 @@ final class ClientMetrics {
         this.meters = meters;
         this.requests = new RequestTimers(meters);
         this.closedBeforeSetup =
-                counter("closed.before.setup", "Connections closed for want of a SETUP in time or room");
-        this.rejectedSetups = counter("rejected.setups", "Connections refused in words at their SETUP");
+                counter("closed.before.setup", "Connections closed before SETUP, by a timeout or the handshake limit");
+        this.rejectedSetups = counter("rejected.setups", "Connections whose SETUP was rejected with an error");
         this.droppedFrames =
-                counter("dropped.frames", "Frames of kinds that get no answer: fire-and-forget, metadata-push");
-        this.closedForUnsentBytes = counter("closed.unsent", "Connections closed for their unsent bytes");
+                counter("dropped.frames", "Dropped frames of unsupported types: fire-and-forget, metadata-push");
+        this.closedForUnsentBytes = counter("closed.unsent", "Connections closed because of too many unsent bytes");
         this.closedForUnfinishedBytes =
-                counter("closed.unfinished", "Connections closed for a frame that did not come whole");
+                counter("closed.unfinished", "Connections closed because of an incomplete frame");
         this.watchItems = counter("watch.items", "Items sent on watches");
         gauge("connections", front.admission()::connections, "Connections that finished their SETUP");
         gauge("handshakes", front.admission()::handshakes, "Connections that have not finished their SETUP");
         gauge("connection.bytes", front.admission()::bytes, "Estimated heap of open connections");
         gauge("unanswered.bytes", front.unanswered()::counted, "Bytes of requests that are not answered yet");
         gauge("unread.bytes", front.unread()::counted, "Memory of responses that clients have not read");
-        gauge("unfinished.bytes", front.unfinished()::counted, "Bytes held by frames that have not come whole yet");
+        gauge("unfinished.bytes", front.unfinished()::counted, "Bytes held by partly received frames");
         gauge("subscriptions", front.port()::subscriptions, "Watches");
-        gauge("watch.bytes", watchBudget::used, "Bytes that watches take of the heap, about");
+        gauge("watch.bytes", watchBudget::used, "Estimated heap size of watches");
     }
 
-    /** How long the journal took of late. */
+    /** The durations of recent journal appends. */
     RecentTimes journalAppends() {
         return meters.journalAppends();
     }
 
-    /** -1 while it is not known. */
+    /** Free disk space, or -1 while it is unknown. */
     long diskFreeBytes() {
         return meters.diskFreeBytes().get();
     }
 
-    /** A request got its last answer. @return how many nanoseconds that took */
+    /**
+     * Records a completed request.
+     *
+     * @return its duration in nanoseconds
+     */
     long answered(RouteTable.Entry route, ServerReply answer, long startNanos) {
         long took = System.nanoTime() - startNanos;
         requests.record(route.index(), RequestTimers.refusal(answer), took);
@@ -65,8 +69,8 @@ final class ClientMetrics {
     }
 
     /**
-     * @param route the place of the route in {@link Routes#ALL}, or -1 when it is not known
-     * @param refused null for an answer
+     * @param route an index into {@link Routes#ALL}, or -1 if the route is unknown
+     * @param refused the error code, or null on success
      */
     void request(int route, @Nullable ErrorCode refused, long nanos) {
         requests.record(route < 0 ? RequestTimers.UNKNOWN : route, refused, nanos);

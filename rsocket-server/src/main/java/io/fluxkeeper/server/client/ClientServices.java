@@ -10,7 +10,7 @@ import io.fluxkeeper.server.front.UnansweredBytes;
 import io.fluxkeeper.server.front.UnfinishedBytes;
 import org.jspecify.annotations.Nullable;
 
-/** What the connections of a listener share. */
+/** The services that the connections of a listener share. */
 record ClientServices(FrontServices front, WatchBudget watchBudget, LoopEncoders encoders, ClientMetrics metrics) {
     FrontPort port() {
         return front.port();
@@ -28,7 +28,12 @@ record ClientServices(FrontServices front, WatchBudget watchBudget, LoopEncoders
         return front.limits();
     }
 
-    /** Counts a request that cannot be read. @param route null if it names none @return what its client is told */
+    /**
+     * Counts a malformed request.
+     *
+     * @param route null if the request names no valid route
+     * @return the error for the client
+     */
     ServerReply.Refused refuse(RouteTable.@Nullable Entry route, MalformedRequestException wrong, long startNanos) {
         metrics.request(route == null ? -1 : route.index(), wrong.code(), System.nanoTime() - startNanos);
         return Refusal.because(wrong.code(), wrong.getMessage());

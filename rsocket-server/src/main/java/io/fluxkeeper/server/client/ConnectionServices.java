@@ -23,11 +23,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the parts of a client's connection share: who the client is, the ways to the replica and to the client, and the
- * connection's end. Used on its event loop.
+ * The state that the parts of a client connection share: the client's identities, the paths to the replica and to the
+ * client, and closing. Confined to the connection's event loop.
  *
- * <p>Whatever the replica must be told even when its mailbox is full waits in the {@link ReplicaLane}, at most two
- * inputs per watch; requests are refused meanwhile.
+ * <p>Inputs that must reach the replica even when its mailbox is full wait in the {@link ReplicaLane}, at most two per
+ * watch. Requests are rejected while any are waiting.
  */
 final class ConnectionServices {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionServices.class);
@@ -85,12 +85,15 @@ final class ConnectionServices {
         this.gate = gate;
     }
 
-    /** Why the client may do nothing here but prove who it is; null when it may. The connection ends behind that. */
+    /**
+     * Returns an error, and schedules the connection's close, if the client does not meet {@code access.required}.
+     * Otherwise returns null.
+     */
     ServerReply.@Nullable Refused whyTurnedAway() {
         if (listener.front().access().letsIn(identities.known())) {
             return null;
         }
-        String why = "this peer lets in only who has proved one of these schemes (access.required): "
+        String why = "clients must authenticate with one of these schemes (access.required): "
                 + new TreeSet<>(listener.front().access().required());
         channel.eventLoop().execute(() -> close(why));
         return Refusal.because(ErrorCode.NO_AUTH, why);
@@ -101,25 +104,28 @@ final class ConnectionServices {
         return !closing && lane.offer(input);
     }
 
-    /** Not in the client lane: it must reach the replica while that is full, and overtaking does no harm. Any thread. */
+    /**
+     * Sends an input through the internal lane, because it must arrive even when the clients' lane is full and may
+     * safely overtake requests. Thread-safe.
+     */
     void tellAtOnce(ReplicaInput input) {
         listener.front().mailbox().internal(input);
     }
 
-    /** The receiver releases it. */
+    /** Encodes a message. The caller must release the payload. */
     Payload encode(Object message) {
         return encoder.encode(message, codec, channel.alloc());
     }
 
-    /** As {@link #encode}, of something that may go to many connections as one object. */
+    /** Like {@link #encode}, for an item instance that may be sent to many connections. */
     Payload encodeShared(WatchItem item) {
         return encoder.encodeShared(item, codec, channel.alloc());
     }
 
-    /** @param flush sends the answers that the pipeline has gathered */
+    /** @param flush sends the responses that the pipeline has buffered */
     void pipelineOpen(Runnable flush) {
         gate.channelOpen();
-        flushPipeline = flush; // the gate lets in one at a time
+        flushPipeline = flush; // FrameGate admits one pipeline at a time
     }
 
     void pipelineOver() {
@@ -127,12 +133,12 @@ final class ConnectionServices {
         gate.channelOver();
     }
 
-    /** The answers that the pipeline has gathered go out before what is sent next beside it. */
+    /** Flushes the pipeline's buffered responses, so that they precede the next message sent outside the pipeline. */
     void flush() {
         flushPipeline.run();
     }
 
-    /** RSocket may cancel on the thread of its keep-alives. */
+    /** Runs the task on the event loop. Needed because RSocket may cancel on its keep-alive thread. */
     void onLoop(Runnable task) {
         if (channel.eventLoop().inEventLoop()) {
             task.run();
@@ -142,14 +148,15 @@ final class ConnectionServices {
     }
 
     /**
-     * The client would wait for it until it times out, or a watcher would miss it. So the connection is closed instead.
+     * Closes the connection after a send failure. Otherwise the client would wait until its timeout, or miss a watch
+     * event.
      */
     void cannotSend(Throwable defect) {
         LOG.error("a message from the replica could not be sent", defect);
         close("a message to this client could not be sent; see this peer's log");
     }
 
-    /** Closes it with the reason. */
+    /** Sends the reason to the client and closes the connection. */
     void close(String reason) {
         if (!closing) {
             closing = true;
@@ -160,7 +167,11 @@ final class ConnectionServices {
         }
     }
 
-    /** The channel is closed. @param dropped run when the replica has dropped the requests of this connection */
+    /**
+     * Called when the channel has closed.
+     *
+     * @param dropped runs when the replica has dropped this connection's requests
+     */
     void closed(Runnable dropped) {
         closing = true;
         lane.close(number, dropped);

@@ -8,8 +8,8 @@ import io.rsocket.frame.FrameLengthCodec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Splits TCP's bytes into RSocket's frames, like RSocket's own decoder, and reports how many bytes wait for the rest of
- * a frame.
+ * Splits the TCP stream into RSocket frames, like RSocket's own decoder, and reports the bytes buffered for an
+ * incomplete frame.
  */
 final class FrameDecoder extends LengthFieldBasedFrameDecoder {
     private final UnfinishedBytes.OfConnection unfinished;

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 
 /**
- * Filters frames before they reach RSocket, so that it keeps no state for anything outside the API: no fragments,
- * nothing too large, one channel at a time. Also counts what is sent.
+ * Filters frames before they reach RSocket, so that RSocket keeps no state for anything outside the API: no fragments,
+ * no oversized frames, and one request-channel at a time. Also counts outgoing bytes.
  */
 final class FrameGate extends FrontedConnection {
     /** RSocket allows no larger frame. */
@@ -31,13 +31,13 @@ final class FrameGate extends FrontedConnection {
     private static final int POSITION_BYTES = 8;
     private static final int ERROR_CODE_BYTES = 4;
 
-    /** Bytes of a channel's frames beside its entries. */
+    /** The allowance for the bytes of a channel frame other than its entries. */
     private static final int CHANNEL_OVERHEAD_BYTES_MAX = 1024;
 
     /** KEEPALIVE data is echoed; this is enough for a timestamp or a trace id. */
     private static final int KEEPALIVE_BYTES_MAX = 256;
 
-    /** By the number on the wire, which has 6 bits; null where there is no such type. */
+    /** Frame types indexed by their 6-bit wire value; null for undefined values. */
     private static final @Nullable FrameType[] TYPES = types();
 
     private final UnsentBytes unsent;
@@ -45,13 +45,16 @@ final class FrameGate extends FrontedConnection {
     private final ClientMetrics metrics;
     private boolean setUp;
 
-    /** Stream id of the channel that RSocket has taken; 0 for none. This and the next two on the event loop only. */
+    /**
+     * The stream id of the request-channel that RSocket has opened, or 0. This field and the next two are confined to
+     * the event loop.
+     */
     private int channel;
 
-    /** Of the last channel that was let in; RSocket need not have taken it. */
+    /** The stream id of the last admitted request-channel, which RSocket may not have opened. */
     private int admittedChannel;
 
-    /** Whether nothing more is to come on the channel. */
+    /** Whether the client has ended its side of the request-channel. */
     private boolean requestsOver;
 
     FrameGate(DuplexConnection source, UnsentBytes unsent, ClientLimits limits, ClientMetrics metrics) {
@@ -61,7 +64,7 @@ final class FrameGate extends FrontedConnection {
         this.metrics = metrics;
     }
 
-    /** The transport releases each frame when its turn is over, let in or not. */
+    /** The transport releases each frame after delivering it, whether or not the frame was admitted. */
     @Override
     public Flux<ByteBuf> receive() {
         return source.receive().filter(this::admits);
@@ -76,24 +79,24 @@ final class FrameGate extends FrontedConnection {
     private boolean admits(ByteBuf frame) {
         int size = frame.readableBytes();
         if (size < HEADER_BYTES) {
-            return close("a frame has at least " + HEADER_BYTES + " bytes, not " + size);
+            return close("a frame must have at least " + HEADER_BYTES + " bytes, not " + size);
         }
         int typeAndFlags = frame.getUnsignedShort(frame.readerIndex() + 4);
         FrameType type = TYPES[typeAndFlags >>> FLAG_BITS];
         if (type == null) {
-            return close("no frame has the type " + (typeAndFlags >>> FLAG_BITS));
+            return close("unknown frame type " + (typeAndFlags >>> FLAG_BITS));
         }
         if (!setUp) {
-            setUp = true; // RSocket itself refuses a first frame that is no SETUP
+            setUp = true; // RSocket itself rejects a first frame that is not a SETUP
             return fits(size, HEADER_BYTES, limits.requestBytesMax(), "SETUP");
         }
         int streamId = frame.getInt(frame.readerIndex());
         if (type.isRequestType() && (streamId <= 0 || (streamId & 1) == 0)) {
-            return close("a client's " + type + " has an odd stream id above 0, not " + streamId);
+            return close("a client's " + type + " must have a positive odd stream id, not " + streamId);
         }
         switch (type) {
             case REQUEST_RESPONSE:
-                // However large: a write is looked at, for its number.
+                // Admit any size: even an oversized write must be parsed for its cxid.
                 return admitsRequest(frame, streamId, typeAndFlags, HEADER_BYTES, FRAME_BYTES_MAX);
             case REQUEST_STREAM:
                 return admitsRequest(
@@ -102,7 +105,7 @@ final class FrameGate extends FrontedConnection {
             case REQUEST_CHANNEL:
                 return admitsChannel(frame, streamId, typeAndFlags);
             case REQUEST_FNF, METADATA_PUSH:
-                metrics.droppedFrame(); // the protocol has no answer to them
+                metrics.droppedFrame(); // RSocket has no way to respond to these
                 return false;
             case REQUEST_N:
                 return fits(size, HEADER_BYTES + REQUEST_N_BYTES, limits.requestBytesMax(), "REQUEST_N");
@@ -113,16 +116,16 @@ final class FrameGate extends FrontedConnection {
             case ERROR:
                 return fits(size, HEADER_BYTES + ERROR_CODE_BYTES, limits.requestBytesMax(), "ERROR")
                         && admitsError(streamId);
-            case PAYLOAD: // of no stream that is open: the rest of a request that was refused as a fragment
+            case PAYLOAD: // outside the open channel, this is the rest of a rejected fragmented request
                 return isChannel(streamId) && !requestsOver && admitsPayload(frame, typeAndFlags);
             case EXT:
-                return false; // it may be passed over
+                return false; // extension frames may be ignored
             default:
-                return close("a client does not send " + type + " after its SETUP");
+                return close("a client must not send " + type + " after its SETUP");
         }
     }
 
-    /** @param before bytes before the length of the metadata */
+    /** @param before the offset of the metadata length in the frame */
     private boolean admitsRequest(ByteBuf frame, int streamId, int flags, int before, int bytesMax) {
         int size = frame.readableBytes();
         if (size > bytesMax) {
@@ -132,11 +135,11 @@ final class FrameGate extends FrontedConnection {
         return wrong == null || refuse(streamId, ErrorCode.MALFORMED, "the request " + wrong);
     }
 
-    /** RSocket would silently ignore the request. */
+    /** Rejects a non-positive initial demand, for which RSocket would silently ignore the request. */
     private boolean admitsFirstDemand(ByteBuf frame, int streamId) {
         int requestN = frame.getInt(frame.readerIndex() + HEADER_BYTES);
         return requestN > 0
-                || refuse(streamId, ErrorCode.MALFORMED, "the initial request n is above 0, not " + requestN);
+                || refuse(streamId, ErrorCode.MALFORMED, "the initial request n must be positive, not " + requestN);
     }
 
     private boolean admitsChannel(ByteBuf frame, int streamId, int flags) {
@@ -148,7 +151,7 @@ final class FrameGate extends FrontedConnection {
             return refuse(
                     streamId,
                     ErrorCode.MALFORMED,
-                    "answers on a request-channel come when they are there: its initial request n is "
+                    "a request-channel has no flow control for responses: its initial request n must be "
                             + Integer.MAX_VALUE + ", not " + requestN);
         }
         if (channel != 0) {
@@ -159,18 +162,21 @@ final class FrameGate extends FrontedConnection {
         return true;
     }
 
-    /** RSocket has the channel: what is wrong with its frames cannot be said on it without confusing the two. */
+    /**
+     * RSocket owns the open channel, and an error injected into it would confuse both ends. So an invalid frame closes
+     * the connection instead.
+     */
     private boolean admitsPayload(ByteBuf frame, int flags) {
         String wrong = (flags & (FrameHeaderCodec.FLAGS_N | FrameHeaderCodec.FLAGS_C)) == 0
-                ? "has neither the flag next nor the flag complete"
+                ? "must have the NEXT or the COMPLETE flag"
                 : whatIsWrongWith(frame, flags, HEADER_BYTES);
         requestsOver = (flags & FrameHeaderCodec.FLAGS_C) != 0;
         return wrong == null
                 ? fits(frame.readableBytes(), HEADER_BYTES, channelBytesMax(), "PAYLOAD")
-                : close("a frame PAYLOAD " + wrong);
+                : close("a PAYLOAD frame " + wrong);
     }
 
-    /** Behind the end of the requests RSocket would write it into the log. */
+    /** Drops an ERROR that arrives after the end of the requests, because RSocket would log it. */
     private boolean admitsError(int streamId) {
         boolean admitted = !(isChannel(streamId) && requestsOver);
         requestsOver |= isChannel(streamId);
@@ -185,12 +191,12 @@ final class FrameGate extends FrontedConnection {
         return Math.max(limits.requestBytesMax(), PipelineFormat.PAYLOAD_BYTES_MAX + CHANNEL_OVERHEAD_BYTES_MAX);
     }
 
-    /** RSocket has taken the channel that was let in last. */
+    /** Called when RSocket has opened the last admitted channel. */
     void channelOpen() {
         channel = admittedChannel;
     }
 
-    /** There may be another one. */
+    /** Called when the channel has ended, so that the client may open another. */
     void channelOver() {
         channel = 0;
     }
@@ -198,7 +204,7 @@ final class FrameGate extends FrontedConnection {
     private static @Nullable String whatIsWrongWith(ByteBuf frame, int flags, int before) {
         int size = frame.readableBytes();
         if ((flags & FrameHeaderCodec.FLAGS_F) != 0) {
-            return "comes in pieces: send it without fragmentation";
+            return "is fragmented: send it without fragmentation";
         }
         boolean metadata = (flags & FrameHeaderCodec.FLAGS_M) != 0;
         int content = before + (metadata ? METADATA_LENGTH_BYTES : 0);
@@ -211,7 +217,7 @@ final class FrameGate extends FrontedConnection {
         return "a request has at most " + max + " bytes, not " + size;
     }
 
-    /** Bytes of the frame that a request-response came in. */
+    /** The size of the frame that carried a request-response. */
     static int requestBytes(Payload request) {
         int content = request.sliceData().readableBytes();
         return request.hasMetadata()
@@ -221,7 +227,7 @@ final class FrameGate extends FrontedConnection {
 
     private boolean fits(int size, int min, int max, String type) {
         return size >= min && size <= max
-                || close("a frame " + type + " has " + min + ".." + max + " bytes, not " + size);
+                || close("a frame of type " + type + " must have " + min + ".." + max + " bytes, not " + size);
     }
 
     private boolean refuse(int streamId, ErrorCode code, String message) {
@@ -239,7 +245,8 @@ final class FrameGate extends FrontedConnection {
         @Nullable FrameType[] types = new @Nullable FrameType[64];
         for (FrameType type : FrameType.values()) {
             boolean onTheWire = type != FrameType.RESERVED && type.getEncodedType() < types.length;
-            if (onTheWire && types[type.getEncodedType()] == null) { // NEXT and its kin share the number of PAYLOAD
+            // NEXT, COMPLETE and NEXT_COMPLETE share PAYLOAD's value.
+            if (onTheWire && types[type.getEncodedType()] == null) {
                 types[type.getEncodedType()] = type;
             }
         }

@@ -3,7 +3,7 @@ package io.fluxkeeper.server.client;
 import io.netty.channel.EventLoop;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** An encoder for each event loop, whose connections share what it keeps between two messages. */
+/** Holds one encoder per event loop, so that the loop's connections share its cache of the last encoded item. */
 final class LoopEncoders {
     private final ConcurrentHashMap<EventLoop, MessageEncoder> encoders = new ConcurrentHashMap<>();
 

@@ -15,17 +15,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Assembles WebSocket's frames into messages, each of which is a frame of RSocket, and reports how many bytes wait for
- * the rest of one. The sender or a proxy may split a message into several frames (RFC 6455, 5.4), which Netty passes on
- * one by one and RSocket would each take for a complete message.
+ * Assembles WebSocket frames into messages, each of which is one RSocket frame, and reports the bytes buffered for an
+ * incomplete message. The sender or a proxy may split a message into several frames (RFC 6455, 5.4). Netty passes these
+ * on separately, and RSocket would treat each as a complete message.
  */
 final class MessageDecoder extends WebSocket13FrameDecoder {
     private final UnfinishedBytes.OfConnection unfinished;
 
-    /** What Netty has decoded; empty between two calls. */
+    /** The frames that Netty has decoded; empty between calls. */
     private final List<Object> decoded = new ArrayList<>(1);
 
-    /** What has come of a message in several frames; null for nothing. */
+    /** The received part of a fragmented message, or null. */
     private @Nullable ByteBuf begun;
 
     MessageDecoder(UnfinishedBytes.OfConnection unfinished) {
@@ -71,7 +71,7 @@ final class MessageDecoder extends WebSocket13FrameDecoder {
         }
     }
 
-    /** @return null when more of the message is to come */
+    /** @return the complete frame or message, or null if more fragments are expected */
     private @Nullable WebSocketFrame whole(ChannelHandlerContext context, WebSocketFrame frame) {
         boolean inOne = frame.isFinalFragment() && !(frame instanceof ContinuationWebSocketFrame);
         if (!inOne && !append(context, frame)) {
@@ -79,21 +79,21 @@ final class MessageDecoder extends WebSocket13FrameDecoder {
         }
         ByteBuf message = begun;
         if (inOne && message != null) {
-            return frame; // a ping or its like, which may come between the frames of a message
+            return frame; // a control frame, which may arrive between the fragments of a message
         }
         unfinished.finished();
         begun = null;
         return message == null ? frame : new BinaryWebSocketFrame(message);
     }
 
-    /** @return whether the message is whole now */
+    /** @return whether the message is now complete */
     private boolean append(ChannelHandlerContext context, WebSocketFrame frame) {
         try {
             ByteBuf content = frame.content();
             ByteBuf message = begun == null ? context.alloc().buffer(content.readableBytes()) : begun;
             begun = message;
             if (message.readableBytes() + content.readableBytes() > FrameGate.FRAME_BYTES_MAX) {
-                unfinished.close("a message has at most " + FrameGate.FRAME_BYTES_MAX + " bytes");
+                unfinished.close("a message must have at most " + FrameGate.FRAME_BYTES_MAX + " bytes");
                 return false;
             }
             message.writeBytes(content);

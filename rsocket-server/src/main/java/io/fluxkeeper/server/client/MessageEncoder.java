@@ -13,26 +13,26 @@ import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes messages to the connections of one event loop, on that loop. A change that concerns many of them arrives as
- * one object for each in turn, and is encoded only once.
+ * Encodes messages for the connections of one event loop, on that loop. A change that many of them watch arrives as the
+ * same object for each connection in turn, and is encoded only once.
  */
 final class MessageEncoder {
-    /** Most replies and items are smaller; a larger one makes its buffer grow. */
+    /** The initial buffer size, which fits most responses and items. */
     private static final int BYTES_TYPICAL = 256;
 
-    /** Larger ones are mostly data, which encoding only copies; they are not kept. */
+    /** Larger items are not cached: they are mostly data, which encoding only copies. */
     static final int KEPT_BYTES_MAX = 16 << 10;
 
     private @Nullable WatchItem last;
     private @Nullable ApiCodec lastCodec;
     private byte[] lastBytes = {};
 
-    /** The receiver releases it. */
+    /** Encodes a message. The caller must release the payload. */
     Payload encode(Object message, ApiCodec codec, ByteBufAllocator allocator) {
         return ByteBufPayload.create(bytes(message, codec, allocator));
     }
 
-    /** Writes it behind what is in the buffer; what a failure leaves there is the caller's. */
+    /** Appends the message to the buffer. After a failure, the caller must discard the partial output. */
     void encodeTo(ByteBuf out, Object message, MessageCodec codec) {
         try {
             codec.write(message, new ByteBufOutputStream(out));
@@ -41,7 +41,7 @@ final class MessageEncoder {
         }
     }
 
-    /** As {@link #encode}; looks whether it is the object that was encoded last. */
+    /** Like {@link #encode}, but reuses the bytes if this same object was encoded last. */
     Payload encodeShared(WatchItem item, ApiCodec codec, ByteBufAllocator allocator) {
         if (item == last && codec == lastCodec) {
             return ByteBufPayload.create(allocator.ioBuffer(lastBytes.length).writeBytes(lastBytes));
@@ -51,7 +51,10 @@ final class MessageEncoder {
         return ByteBufPayload.create(data);
     }
 
-    /** As {@link #encodeShared}, behind what is in the buffer; what a failure leaves there is the caller's. */
+    /**
+     * Like {@link #encodeShared}, but appends to the buffer. After a failure, the caller must discard the partial
+     * output.
+     */
     void encodeSharedTo(ByteBuf out, WatchItem item, ApiCodec codec) {
         if (item == last && codec == lastCodec) {
             out.writeBytes(lastBytes);

@@ -10,9 +10,9 @@ import reactor.core.CoreSubscriber;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Operators;
 
-/** The items of a watch with an RSocket stream of its own, which carries its demand; as a publisher for RSocket. */
+/** Publishes the items of a watch on a dedicated RSocket stream, which also carries the watch's demand. */
 final class OwnStreamResponder extends Flux<Payload> implements Subscription, WatchStream.Watcher {
-    /** What RSocket keeps of a stream. */
+    /** The heap that RSocket uses per stream. */
     private static final int STREAM_BYTES = 400;
 
     private final ConnectionServices connection;
@@ -29,11 +29,14 @@ final class OwnStreamResponder extends Flux<Payload> implements Subscription, Wa
         this.watch = new WatchStream(desk, route, request, startNanos, this, 0);
     }
 
-    /** RSocket subscribes once. The replica is told first: RSocket's first demand comes in before this returns. */
+    /**
+     * RSocket subscribes once. The watch is started first, because RSocket's initial demand arrives before this
+     * returns.
+     */
     @Override
     public void subscribe(CoreSubscriber<? super Payload> actual) {
         if (subscriber != null) {
-            Operators.error(actual, new IllegalStateException("a watch is started once"));
+            Operators.error(actual, new IllegalStateException("a watch must be subscribed to only once"));
             return;
         }
         subscriber = actual;
@@ -60,7 +63,7 @@ final class OwnStreamResponder extends Flux<Payload> implements Subscription, Wa
     public void next(int number, WatchItem item) {
         CoreSubscriber<? super Payload> actual = subscriber;
         if (actual != null) {
-            connection.flush(); // what was answered before goes before
+            connection.flush(); // earlier responses must go out first
             actual.onNext(connection.encodeShared(item));
         }
     }
@@ -79,7 +82,7 @@ final class OwnStreamResponder extends Flux<Payload> implements Subscription, Wa
         return STREAM_BYTES;
     }
 
-    /** Each is a frame. */
+    /** Each item is sent as a separate frame. */
     @Override
     public int itemBytes() {
         return UnsentBytes.FRAME_OVERHEAD_BYTES;

@@ -13,14 +13,16 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Adds to the replica's answers about this peer what only its host knows. On event loops. */
+/** Completes the replica's responses about this peer with data that only the host has. Runs on event loops. */
 final class PeerAnswers {
-    /** Characters of identities in a page, which ends there: a connection may have a hundred long ones. */
+    /**
+     * A page ends once its identities exceed this many characters, because a connection may have a hundred long ones.
+     */
     private static final int CHARACTERS_MAX = 1 << 20;
 
     private PeerAnswers() {}
 
-    /** @param request null if it could not be read */
+    /** @param request null if it could not be decoded */
     static ServerReply complete(ServerReply answer, @Nullable ClientRequest request, ClientServices listener) {
         if (answer instanceof ServerReply.Clients clients && request instanceof ClientRequest.ListClients page) {
             return complete(clients, page, listener);
@@ -39,8 +41,8 @@ final class PeerAnswers {
     }
 
     /**
-     * All connections of the page. The replica has named as many of those that have sessions or watches, so it has named all of
-     * them here.
+     * Builds a page of all connections. The replica's page has the same limit but lists only connections with sessions
+     * or watches, so it covers every such connection on this page.
      */
     private static ServerReply complete(
             ServerReply.Clients known, ClientRequest.ListClients page, ClientServices listener) {

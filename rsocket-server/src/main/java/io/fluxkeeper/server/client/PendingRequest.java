@@ -12,24 +12,24 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request with the place for its answer: the handle that the replica answers, and the task that the event loop then
- * runs. Everything happens on the connection's event loop except {@link #deliver}.
+ * A request in flight. It is both the handle that the replica replies to, and the task that then sends the response on
+ * the event loop. Confined to the connection's event loop, except for {@link #deliver}.
  */
 final class PendingRequest implements ReplyHandle, Runnable {
     final RouteTable.Entry route;
 
-    /** Null when {@link #invalid} is there. */
+    /** Null if {@link #invalid} is set. */
     final @Nullable ClientRequest request;
 
-    /** Of everything that belongs to the request. */
+    /** The request's total size on the wire. */
     final int bytes;
 
-    /** What it is charged while the replica has it. */
+    /** The memory charged for the request while the replica has it. */
     long cost;
 
     final long startNanos;
 
-    /** Null if it belongs to no trace. */
+    /** Null if the request is not traced. */
     final @Nullable String traceParent;
 
     private final RequestDesk desk;
@@ -40,15 +40,15 @@ final class PendingRequest implements ReplyHandle, Runnable {
     /** Written by the replica thread before it hands this object to the event loop. */
     private @Nullable ServerReply reply;
 
-    /** A numbered write that cannot be carried out: the replica refuses it under its number. */
+    /** A malformed write that carries a cxid. The replica rejects it under that cxid. */
     record Invalid(WriteStamp stamp, ErrorCode code, String message) {}
 
-    /** Where answers go. */
+    /** The destination of responses. */
     interface Asker {
-        /** Whether they are no longer wanted. */
+        /** Whether responses are no longer wanted. */
         boolean isGone();
 
-        /** @param number of the request, as the asker gave it */
+        /** @param number the request number that was supplied with the request */
         void answered(int number, ServerReply answer);
     }
 
@@ -97,19 +97,22 @@ final class PendingRequest implements ReplyHandle, Runnable {
         this.traceParent = traceParent;
     }
 
-    /** A write that the replica carries on when its connection is closed, and then answers all the same. */
+    /**
+     * Whether this is a write with a cxid, which the replica completes and answers even after its connection has
+     * closed.
+     */
     boolean isNumbered() {
         return invalid != null || request instanceof ClientRequest.WriteRequest write && write.stamp() != null;
     }
 
-    /** Whether it waits for the disks of several peers. */
+    /** Whether the request waits for a quorum to persist it. */
     boolean isWrite() {
         return invalid != null
                 || request instanceof ClientRequest.WriteRequest
                 || request instanceof ClientRequest.OpenSession;
     }
 
-    /** The znode that it is about, the first of several; empty for none. */
+    /** The path of the request's first znode, or empty if it has none. */
     String path() {
         if (request instanceof ClientRequest.TreeWrite write) {
             return write.operations().get(0).target();
@@ -118,12 +121,12 @@ final class PendingRequest implements ReplyHandle, Runnable {
         return subject == null ? "" : subject.value();
     }
 
-    /** Of one that cannot be carried out. */
+    /** The stamp of an invalid write, or null for any other request. */
     @Nullable WriteStamp stamp() {
         return invalid == null ? null : invalid.stamp();
     }
 
-    /** What the replica is told. */
+    /** Builds the replica's input for this request. */
     ReplicaInput input(byte[] freshPassword) {
         ConnectionServices connection = desk.connection;
         ClientRequest asked = request;
@@ -141,7 +144,7 @@ final class PendingRequest implements ReplyHandle, Runnable {
         desk.connection.outbox.gather(this);
     }
 
-    /** The replica knows sessions; how many connections there are is known here. */
+    /** Fills in the connection count, which the replica does not know. */
     private ServerReply.Status withConnections(ServerReply.Status status) {
         return new ServerReply.Status(
                 status.zxid(),
@@ -159,7 +162,7 @@ final class PendingRequest implements ReplyHandle, Runnable {
                 status.note());
     }
 
-    /** On the event loop, once the replica has answered. */
+    /** Runs on the event loop once the replica has replied. */
     @Override
     public void run() {
         ServerReply answer = reply;
@@ -167,9 +170,9 @@ final class PendingRequest implements ReplyHandle, Runnable {
             return;
         }
         answer = PeerAnswers.complete(answer, request, desk.connection.listener);
-        reply = null; // a second answer is none
+        reply = null; // ignore a duplicate run
         desk.answered(this, answer);
-        if (asker.isGone() || desk.connection.isClosing()) { // a large answer is not worth encoding then
+        if (asker.isGone() || desk.connection.isClosing()) { // skip encoding a response that will not be read
             desk.unwanted(answer);
         } else {
             answer(answer);
@@ -185,7 +188,7 @@ final class PendingRequest implements ReplyHandle, Runnable {
         }
     }
 
-    /** On the event loop: it was accepted, and the replica does not get it after all. */
+    /** Rejects an accepted request that will not reach the replica after all. Runs on the event loop. */
     void refused(ServerReply.Refused refused) {
         desk.over(this, refused);
         if (!asker.isGone()) {

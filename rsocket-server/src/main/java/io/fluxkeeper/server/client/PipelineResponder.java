@@ -19,12 +19,12 @@ import reactor.core.CoreSubscriber;
 import reactor.core.publisher.Flux;
 
 /**
- * Many requests and many answers per payload ({@link PipelineFormat}). The answers of a drain are sent together. The
- * client's demand is unlimited, as the gate ensures; the limit on requests limits the answers. Everything happens on
- * the connection's event loop.
+ * Carries many requests and many responses per payload ({@link PipelineFormat}). The responses of one batch are sent
+ * together. {@link FrameGate} ensures that the client's demand is unlimited, so responses are bounded by the limit on
+ * pending requests. Confined to the connection's event loop.
  */
 final class PipelineResponder extends Flux<Payload> implements Subscription, PendingRequest.Asker {
-    /** Of the buffer that answers are gathered in; it grows when needed. */
+    /** The initial size of the response buffer. */
     private static final int BYTES_TYPICAL = 4 << 10;
 
     private static final int ENTRY_BYTES_MIN = PipelineFormat.NUMBER_BYTES + 1;
@@ -37,21 +37,21 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
     private final boolean compositeMetadata;
     private @Nullable CoreSubscriber<? super Payload> subscriber;
 
-    /** Answers that have not gone out. */
+    /** Responses that have not been sent yet. */
     private @Nullable ByteBuf gathered;
 
     private int unanswered;
 
-    /** Null before the first payload has said which form the data have. */
+    /** Null until the first payload has selected the encoding. */
     private @Nullable RequestReader form;
 
-    /** Whether a payload is being read, at whose end there is a flush anyway. */
+    /** Whether a payload is being read. A flush follows at its end, so none needs to be scheduled. */
     private boolean reading;
 
     private boolean complete;
     private boolean over;
 
-    /** @param reader for the connection's own form, which streams have in any case */
+    /** @param reader reads the connection's own encoding, which streams always use */
     PipelineResponder(
             ConnectionServices connection,
             RequestReader reader,
@@ -67,7 +67,7 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
         this.streams = new SharedStreamsResponder(connection.listener, reader, streams, this);
     }
 
-    /** RSocket subscribes once, at once; its first payload comes before this method returns. */
+    /** RSocket subscribes once, immediately. The first payload arrives before this method returns. */
     @Override
     public void subscribe(CoreSubscriber<? super Payload> actual) {
         subscriber = actual;
@@ -75,7 +75,7 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
         payloads.subscribe(new Requests());
     }
 
-    /** What comes in. */
+    /** Receives the client's payloads. */
     private final class Requests implements CoreSubscriber<Payload> {
         @Override
         public void onSubscribe(Subscription subscription) {
@@ -97,13 +97,15 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
             flush();
         }
 
-        /** The client's error, or the end of the channel or the connection: RSocket also cancels the answers. */
+        /**
+         * Called on a client error, or when the channel or connection ends. RSocket then also cancels the responses.
+         */
         @Override
         public void onError(Throwable error) {
-            // that cancel says it
+            // cancel() does the cleanup.
         }
 
-        /** No more requests; the channel ends with the last answer. */
+        /** The client sends no more requests. The channel ends after the last response. */
         @Override
         public void onComplete() {
             complete = true;
@@ -124,7 +126,7 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
             if (SharedStreamsResponder.concerns(entry)) {
                 streams.take(number, entry, length, startNanos);
             } else {
-                streams.tell(); // a write behind a watch is seen by it
+                streams.tell(); // subscribe first, so that a watch sees the writes that follow it
                 String trace = traces == null ? null : TraceMetadata.next(traces, number);
                 ask(reader, number, entry, length, startNanos, trace);
             }
@@ -132,13 +134,16 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
         streams.tell();
     }
 
-    /** Before the first request of a payload is carried out: it is whole, or none of it is. */
+    /**
+     * Validates the framing of a whole payload before its first request is executed, so that a malformed payload has no
+     * effect.
+     */
     private static void requireWhole(ByteBuf entries) throws MalformedRequestException {
         int size = entries.readableBytes();
         if (size > PipelineFormat.PAYLOAD_BYTES_MAX) {
             throw new MalformedRequestException(
                     ErrorCode.TOO_LARGE,
-                    "a payload of the pipeline has at most " + PipelineFormat.PAYLOAD_BYTES_MAX + " bytes, not "
+                    "a pipeline payload must have at most " + PipelineFormat.PAYLOAD_BYTES_MAX + " bytes, not "
                             + size);
         }
         int end = entries.writerIndex();
@@ -148,7 +153,7 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
             if (length < ENTRY_BYTES_MIN || at > end) {
                 throw new MalformedRequestException(
                         ErrorCode.MALFORMED,
-                        "a payload of the pipeline is a list of entries: length (3 bytes), number (4), tag, data");
+                        "a pipeline payload must be a list of entries: length (3 bytes), number (4), tag, data");
             }
         }
     }
@@ -177,14 +182,18 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
         append(number, answer);
     }
 
-    /** One more item of a stream. */
+    /** Appends an item of a stream. */
     void item(int number, WatchItem item) {
         if (!over) {
             append(number, item);
         }
     }
 
-    /** Nothing more comes under the number of a stream. @param why null when its client wanted no more */
+    /**
+     * Ends the stream with this number.
+     *
+     * @param why the error, or null if the client cancelled the stream
+     */
     void ended(int number, ServerReply.@Nullable Refused why) {
         if (!over) {
             append(number, why);
@@ -201,7 +210,7 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
             written = true;
         } finally {
             if (!written) {
-                out.writerIndex(start); // the others are whole
+                out.writerIndex(start); // drop the partial entry and keep the earlier ones
             }
         }
         out.setMedium(start, out.writerIndex() - start - PipelineFormat.LENGTH_BYTES);
@@ -219,7 +228,7 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
         return begun;
     }
 
-    /** @param message null for an answer without data */
+    /** @param message null for a response without data */
     private void write(@Nullable Object message, ByteBuf out) {
         if (message instanceof ServerReply.Refused refused) {
             out.writeInt(refused.code().wireCode());
@@ -235,7 +244,7 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
         }
     }
 
-    /** The last answer does not fit behind the others: it goes in a payload of its own. */
+    /** Sends the last response as a separate payload, because it does not fit after the others. */
     private void cutAt(int start, ByteBuf out) {
         gathered = null;
         if (start > 0) {
@@ -244,7 +253,7 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
         emit(out);
     }
 
-    /** Sends what was gathered. */
+    /** Sends the buffered responses. */
     void flush() {
         ByteBuf out = gathered;
         gathered = null;
@@ -267,7 +276,7 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
         }
     }
 
-    /** An invalid payload ends the channel, since nobody can say which requests it contained. */
+    /** An invalid payload ends the channel, because there is no way to tell which requests it contained. */
     private void fail(ServerReply.Refused why) {
         CoreSubscriber<? super Payload> actual = subscriber;
         if (!over && actual != null) {
@@ -288,10 +297,10 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
 
     @Override
     public void request(long n) {
-        // without bound from the beginning
+        // Demand is unlimited from the start.
     }
 
-    /** Drops the answers; the requests are still executed, and count until answered. */
+    /** Drops the responses. The requests are still executed, and count as pending until the replica replies. */
     @Override
     public void cancel() {
         connection.onLoop(() -> {

@@ -6,9 +6,7 @@ import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.rsocket.exceptions.CustomRSocketException;
 
-/**
- * A refusal for RSocket, which turns it into an ERROR frame. It only lives for a microsecond, so it has no stack trace.
- */
+/** A rejection that RSocket turns into an ERROR frame. It is never logged, so it has no stack trace. */
 final class Refusal extends CustomRSocketException {
     private static final long serialVersionUID = 1L;
 
@@ -20,17 +18,20 @@ final class Refusal extends CustomRSocketException {
         return new Refusal(refused);
     }
 
-    /** For what is refused before it reaches the replica; zxid 0, since here nobody knows which is applied. */
+    /**
+     * Creates an error for a request that never reached the replica. Its zxid is 0, because the applied zxid is unknown
+     * here.
+     */
     static ServerReply.Refused because(ErrorCode code, String message) {
         return ServerReply.Refused.of(Zxid.ZERO, code, message);
     }
 
     static ServerReply.Refused mailboxFull() {
-        return because(ErrorCode.TOO_BUSY, "the queue of this peer is full; try again later");
+        return because(ErrorCode.TOO_BUSY, "the request queue of this peer is full; try again later");
     }
 
     @Override
-    @SuppressWarnings("UnsynchronizedOverridesSynchronized") // touches nothing
+    @SuppressWarnings("UnsynchronizedOverridesSynchronized") // touches no state
     public Throwable fillInStackTrace() {
         return this;
     }

@@ -15,24 +15,27 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Tells the audit log what became of the requests of one connection. Used on its event loop. */
+/** Writes the outcomes of one connection's requests to the audit log. Confined to the connection's event loop. */
 final class RequestAudit {
     private static final ServerReply.Refused UNKNOWN =
             Refusal.because(ErrorCode.OUTCOME_UNKNOWN, "the connection ended before the answer");
 
     private final AuditTrail trail;
 
-    /** Requests that the replica has, each with the bytes that are reserved for its lines. */
+    /** Requests that the replica has, with the bytes reserved for their audit lines. */
     private final Map<PendingRequest, Long> inFlight = new LinkedHashMap<>();
 
-    /** Requests that were refused unread since the last line. */
+    /** Requests rejected because of the audit backlog since this was last reported. */
     private long throttled;
 
     RequestAudit(AuditTrail trail) {
         this.trail = trail;
     }
 
-    /** Null if a request of this route may be read; else its refusal, which is counted and has no line of its own. */
+    /**
+     * Returns an error if the audit backlog is too large for a request on this route, or else null. Such rejections are
+     * counted instead of being logged one by one.
+     */
     ServerReply.@Nullable Refused throttle(RouteTable.Entry route) {
         if (!concerns(route.route())) {
             return null;
@@ -53,7 +56,7 @@ final class RequestAudit {
         }
     }
 
-    /** The replica has it. */
+    /** Called when the request has been submitted to the replica. */
     void passed(PendingRequest pending) {
         if (concerns(pending.route.route())) {
             long bytes = AuditTrail.lineBytes("");
@@ -88,7 +91,7 @@ final class RequestAudit {
         }
     }
 
-    /** It could not be read. */
+    /** Audits a request that could not be decoded. */
     void unread(RouteTable.Entry route, ServerReply.Refused why) {
         if (concerns(route.route())) {
             trail.inTrace(null);
@@ -96,10 +99,10 @@ final class RequestAudit {
         }
     }
 
-    /** The connection is over: what was asked last may have been done or not. */
+    /** Called when the connection has closed. Pending requests may or may not have been executed. */
     void closed() {
         reportThrottled();
-        // The replica answers numbered writes in any case, and forgets the others.
+        // The replica still answers writes that have a cxid, and drops all other requests.
         List.copyOf(inFlight.keySet()).stream()
                 .filter(pending -> !pending.isNumbered())
                 .forEach(pending -> answered(pending, UNKNOWN));
@@ -133,7 +136,7 @@ final class RequestAudit {
         }
     }
 
-    /** Of one that was refused nobody can say here which operations it would have come to. */
+    /** For a rejected conditional write, it is unknown here which branch would have run. */
     private void answered(ClientRequest.When when, ServerReply answer) {
         SessionId session = sessionOf(when.stamp());
         if (answer instanceof ServerReply.Chosen chosen) {
@@ -142,7 +145,7 @@ final class RequestAudit {
             String path = answer instanceof ServerReply.Refused refused ? refused.path() : null;
             trail.done(Routes.ZNODE_WHEN.name(), path == null ? "" : path, session, answer);
             if (answer instanceof ServerReply.Refused refused && refused.code() == ErrorCode.OUTCOME_UNKNOWN) {
-                trail.written(operationsOf(when), session, answer); // or hanging up early would hide the paths
+                trail.written(operationsOf(when), session, answer); // or a client could hide the paths by disconnecting
             }
         }
     }

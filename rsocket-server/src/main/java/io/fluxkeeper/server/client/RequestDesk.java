@@ -18,8 +18,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests of a connection, whichever way they came: passes them to the replica within the limits, and counts them
- * until they are answered. Used on the connection's event loop.
+ * Processes a connection's requests, from single streams and from the pipeline. Submits them to the replica within the
+ * limits, and tracks them until they are answered. Confined to the connection's event loop.
  */
 final class RequestDesk {
     private static final byte[] NO_PASSWORD = {};
@@ -37,16 +37,16 @@ final class RequestDesk {
     /** The one heartbeat that is not charged: a session must not expire because its own requests fill the budget. */
     private @Nullable PendingRequest freeHeartbeat;
 
-    /** Written on the event loop alone, read by anyone. */
+    /** The number of requests received. Written only on the event loop, and read by any thread. */
     private final AtomicLong asked = new AtomicLong();
 
-    /** Whether the client is proving to be a user. */
+    /** Whether a user authentication is in progress. */
     private boolean provesUser;
 
-    /** Of answers that were sent since the replica was told of any, as {@link AnswerSize} counts them. */
+    /** The {@link AnswerSize} of the sent responses that have not been reported to the replica yet. */
     private long sentBytes;
 
-    /** @param client whose connection it is */
+    /** @param client the connection that this processor belongs to */
     RequestDesk(ConnectionServices connection, FrontConnection client) {
         this.client = client;
         this.connection = connection;
@@ -59,12 +59,12 @@ final class RequestDesk {
     }
 
     /**
-     * Decodes a request and passes it to the replica; the asker gets the result in any case.
+     * Decodes a request and submits it to the replica. Either its response or an error is always delivered.
      *
-     * @param form how its data is encoded
-     * @param size bytes of everything that belongs to the request
-     * @param traceParent null if it belongs to no trace
-     * @param number of the request, for the asker
+     * @param form decodes the request's data
+     * @param size the request's total size on the wire
+     * @param traceParent null if the request is not traced
+     * @param number passed back with the response
      */
     void ask(
             RequestReader form,
@@ -110,12 +110,12 @@ final class RequestDesk {
         }
     }
 
-    /** Requests since the connection was opened. */
+    /** The number of requests since the connection was opened. */
     long count() {
         return asked.get();
     }
 
-    /** @return the refusal; null if the replica's answer will follow */
+    /** @return the error, or null if the replica's response will follow */
     private ServerReply.@Nullable Refused submit(PendingRequest pending) {
         if (unanswered >= listener.limits().requestsMax()) {
             return Refusal.because(
@@ -124,7 +124,7 @@ final class RequestDesk {
                             + listener.limits().requestsMax() + " unanswered requests");
         }
         if (connection.unsent.isFull() && !(pending.request instanceof ClientRequest.Heartbeat)) {
-            return Refusal.because(ErrorCode.TOO_BUSY, "this connection does not read what was sent to it");
+            return Refusal.because(ErrorCode.TOO_BUSY, "this connection has too many unread responses");
         }
         String noMemory = connection.ticket.chargeIdentities(connection.identities.known());
         if (noMemory != null) {
@@ -137,8 +137,8 @@ final class RequestDesk {
             }
             if (!connection.identities.prove(proof.scheme(), proof.proof())) {
                 return refuseProof(
-                        "this proves nothing for the scheme " + proof.scheme()
-                                + "; there are user and digest, with NAME:PASSWORD, and super, with this peer's operator token");
+                        "authentication failed for the scheme " + proof.scheme()
+                                + "; the schemes are user and digest (NAME:PASSWORD) and super (this peer's operator token)");
             }
         }
         ServerReply.Refused turnedAway = connection.whyTurnedAway();
@@ -177,11 +177,11 @@ final class RequestDesk {
         return null;
     }
 
-    /** It takes a while, in which other requests count as those of whoever the client was before. */
+    /** Authenticates asynchronously. Until it completes, other requests run with the client's previous identities. */
     private ServerReply.@Nullable Refused proveUser(PendingRequest pending, ClientRequest.Authenticate proof) {
         if (provesUser) {
             return Refusal.because(
-                    ErrorCode.TOO_BUSY, "this connection proves another user at the moment; wait for the answer");
+                    ErrorCode.TOO_BUSY, "another authentication is in progress on this connection; wait for its response");
         }
         provesUser = true;
         unanswered++;
@@ -197,13 +197,13 @@ final class RequestDesk {
         return null;
     }
 
-    /** The connection ends behind the refusal, so that trying many proofs is slow. */
+    /** Closes the connection after the error, to slow down the guessing of credentials. */
     private ServerReply.Refused refuseProof(String why) {
         connection.channel.eventLoop().execute(() -> connection.close(why));
         return Refusal.because(ErrorCode.NO_AUTH, why);
     }
 
-    /** The answer to an accepted request, which no longer counts, whether it is wanted or not. */
+    /** Releases the budget of a request that the replica has answered, whether or not the response is still wanted. */
     void answered(PendingRequest pending, ServerReply answer) {
         if (pending == freeHeartbeat) {
             freeHeartbeat = null;
@@ -213,7 +213,7 @@ final class RequestDesk {
         over(pending, answer);
     }
 
-    /** A request is over; its asker is told elsewhere. */
+    /** Records a finished request in metrics, logs and traces. The caller sends the response. */
     void over(PendingRequest pending, ServerReply answer) {
         long took = listener.metrics().answered(pending.route, answer, pending.startNanos);
         if (slow.isSlow(took)) {
@@ -237,7 +237,7 @@ final class RequestDesk {
                 took);
     }
 
-    /** Nobody is waiting for the answer, so a pin that came with it is released. */
+    /** Discards a response that is no longer wanted, and releases any pin that came with it. */
     void unwanted(ServerReply answer) {
         if (answer instanceof ServerReply.ChildNames names && names.pin() != null) {
             ClientRequest unpin = new ClientRequest.Unpin(names.pin());
@@ -246,12 +246,15 @@ final class RequestDesk {
         }
     }
 
-    /** The answer is on its way, or not wanted: when the client has taken enough, the replica makes further ones. */
+    /**
+     * Called when a response has been sent or discarded. Its size is credited back to the replica once the connection
+     * is not congested.
+     */
     void sent(ServerReply answer) {
         long bytes = AnswerSize.counted(answer);
         if (bytes > 0) {
             sentBytes += bytes;
-            connection.outbox.flushLater(this::tellTaken); // behind what the pipeline gathers
+            connection.outbox.flushLater(this::tellTaken); // runs after the pipeline's flush
         }
     }
 

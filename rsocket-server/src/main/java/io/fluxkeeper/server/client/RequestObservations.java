@@ -11,11 +11,14 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Makes an observation of each request of one connection, in the trace that the client has named, for the program that the
- * peer runs in. Used on the connection's event loop.
+ * Reports each request of one connection to the embedding application as a Micrometer observation, in the client's
+ * trace. Confined to the connection's event loop.
  */
 final class RequestObservations {
-    /** Not as the client's, nor as the timer of requests: one registry may have all of them. */
+    /**
+     * Differs from the names of the client's observation and of the request timer, because one registry may hold all
+     * three.
+     */
     private static final String NAME = "fluxkeeper.requests";
 
     private final ObservationRegistry registry;
@@ -42,7 +45,7 @@ final class RequestObservations {
 
     void answered(PendingRequest pending, ServerReply answer) {
         Observation observation = unanswered.remove(pending);
-        if (observation != null) { // else the connection has ended before
+        if (observation != null) { // null if the connection has already closed
             end(
                     observation,
                     answer instanceof ServerReply.Refused refused
@@ -51,7 +54,7 @@ final class RequestObservations {
         }
     }
 
-    /** The connection is over: some of them will never be answered. */
+    /** Ends all pending observations when the connection closes, because some requests will never be answered. */
     void closed() {
         unanswered.values().forEach(observation -> end(observation, ErrorCode.OUTCOME_UNKNOWN.name()));
         unanswered.clear();

@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Decodes requests of one format. Used on event loops. */
 final class RequestReader {
-    /** Requests up to this size are read through an array of their event loop's; the parser keeps none of it. */
+    /**
+     * Requests up to this size are copied into a scratch array of their event loop. The parser keeps no reference to
+     * it.
+     */
     private static final int SCRATCH_BYTES = 16 << 10;
 
     private static final FastThreadLocal<byte[]> SCRATCH = new FastThreadLocal<>() {
@@ -24,7 +27,7 @@ final class RequestReader {
         }
     };
 
-    /** Most characters of a refusal that is recorded. */
+    /** The maximum length of an error message that is recorded in the reply table. */
     private static final int RECORDED_CHARS_MAX = 300;
 
     private final MessageCodec codec;
@@ -45,7 +48,7 @@ final class RequestReader {
         return codec;
     }
 
-    /** For the requests of a pipeline, whose first payload says which form they have. */
+    /** Returns the reader for a pipeline, whose first payload selects the encoding. */
     RequestReader ofPipeline(Payload first) throws MalformedRequestException {
         return RouteTable.isCompactPipeline(metadata(first), compositeMetadata)
                 ? new RequestReader(CompactCodec.INSTANCE, compositeMetadata, requestBytesMax)
@@ -60,11 +63,11 @@ final class RequestReader {
     }
 
     /**
-     * Reads what the route takes. A stream's frame that is too large was refused before; a write must be looked at, for
-     * its number.
+     * Decodes the route's request. Oversized stream requests were rejected earlier, but an oversized write gets this
+     * far because its cxid is needed.
      *
-     * @param size bytes of all that belongs to the request
-     * @param data is read to its end, unless that is too much
+     * @param size the request's total size on the wire
+     * @param data read to its end, unless the request is too large
      */
     ClientRequest read(RouteTable.Entry route, int size, ByteBuf data) throws MalformedRequestException {
         if (size > requestBytesMax) {
@@ -76,13 +79,16 @@ final class RequestReader {
         return codec.readRequest(route.route().request(), bytes, 0, length);
     }
 
-    /** As {@link #read}, of a route whose answer is a stream. */
+    /** Like {@link #read}, for a route whose response is a stream. */
     ClientRequest.StreamRequest readStream(RouteTable.Entry route, int size, ByteBuf data)
             throws MalformedRequestException {
         return (ClientRequest.StreamRequest) read(route, size, data);
     }
 
-    /** A refused write keeps its number, if it has one, since later writes build on it. */
+    /**
+     * Extracts the cxid of a malformed write, if it has one. The write must still consume it, or later writes would see
+     * a gap.
+     */
     PendingRequest.@Nullable Invalid numbered(RouteTable.Entry route, ByteBuf data, MalformedRequestException wrong) {
         Class<?> type = route.route().request();
         if (!ClientRequest.WriteRequest.class.isAssignableFrom(type)) {
@@ -92,7 +98,7 @@ final class RequestReader {
         return stamp == null ? null : new PendingRequest.Invalid(stamp, wrong.code(), shortened(wrong.getMessage()));
     }
 
-    /** It stays in the session's table of replies until it is acknowledged. */
+    /** Truncates a message, because it stays in the session's reply table until it is acknowledged. */
     private static String shortened(String message) {
         return message.length() <= RECORDED_CHARS_MAX ? message : message.substring(0, RECORDED_CHARS_MAX) + "...";
     }

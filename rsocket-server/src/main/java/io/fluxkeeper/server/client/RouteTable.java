@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the route named by a request's metadata. Reads bytes in place, and creates no objects for known routes. */
 final class RouteTable {
-    /** A route, its name's bytes and its place in {@link Routes#ALL}. */
+    /** A route, the bytes of its name, and its index in {@link Routes#ALL}. */
     record Entry(Routes.Route<?, ?> route, byte[] name, int index) {
         void requireResponse() throws MalformedRequestException {
             if (route.stream()) {
@@ -25,7 +25,7 @@ final class RouteTable {
             }
         }
 
-        /** @param way what a stream is called where it was asked for */
+        /** @param way the term for a stream to use in the error message */
         void requireStream(String way) throws MalformedRequestException {
             if (!route.stream()) {
                 throw malformed(route + " is a request-response, not a " + way);
@@ -33,7 +33,7 @@ final class RouteTable {
         }
     }
 
-    /** The first bit of an entry's type: a number from RSocket's list follows, not the length of a name. */
+    /** Set in an entry's first byte if the rest is a well-known MIME type id, and not the length of a name. */
     private static final int WELL_KNOWN = 0x80;
 
     private static final int ROUTING_ID = WellKnownMimeType.MESSAGE_RSOCKET_ROUTING.getIdentifier() & 0x7f;
@@ -43,20 +43,24 @@ final class RouteTable {
     private static final byte[] PIPELINE = PipelineFormat.ROUTE.getBytes(US_ASCII);
     private static final byte[] COMPACT_PIPELINE = PipelineFormat.COMPACT_ROUTE.getBytes(US_ASCII);
 
-    /** Most characters of an unknown route that the refusal repeats. */
+    /** The maximum length of an unknown route that is quoted in the error. */
     private static final int QUOTED_BYTES_MAX = 30;
 
-    /** By the length of the name. */
+    /** Routes indexed by the length of their name. */
     private static final Entry[][] BY_LENGTH = byLength();
 
     private RouteTable() {}
 
-    /** @param composite whether the metadata is composite; else it is routing metadata alone */
+    /** @param composite whether the metadata is composite, as opposed to plain routing metadata */
     static Entry find(ByteBuf metadata, boolean composite) throws MalformedRequestException {
         return readTag(composite ? routingIn(metadata) : metadata);
     }
 
-    /** Refuses every route but those of a pipeline; parameters as above. @return whether it is the compact one */
+    /**
+     * Rejects every route except the two pipeline routes. The parameters are those of {@link #find}.
+     *
+     * @return whether the route is the compact pipeline
+     */
     static boolean isCompactPipeline(ByteBuf metadata, boolean composite) throws MalformedRequestException {
         ByteBuf tag = composite ? routingIn(metadata) : metadata;
         int at = tag.readerIndex() + 1;
@@ -65,13 +69,13 @@ final class RouteTable {
             return true;
         }
         if (!equal(tag, at, length, PIPELINE)) {
-            throw malformed(readTag(tag).route() + " is no request-channel; " + PipelineFormat.ROUTE + " and "
+            throw malformed(readTag(tag).route() + " is not a request-channel; only " + PipelineFormat.ROUTE + " and "
                     + PipelineFormat.COMPACT_ROUTE + " are");
         }
         return false;
     }
 
-    /** The content of the entry that names the route. */
+    /** Returns the content of the routing entry in composite metadata. */
     private static ByteBuf routingIn(ByteBuf metadata) throws MalformedRequestException {
         int at = metadata.readerIndex();
         int end = metadata.writerIndex();
@@ -96,7 +100,10 @@ final class RouteTable {
         throw malformed("the metadata names no route: message/x.rsocket.routing.v0 is missing");
     }
 
-    /** Reads over a tag: a byte with its length, then the route. Routing metadata is a list of them; ours has one. */
+    /**
+     * Consumes one tag: a length byte, followed by the route. Routing metadata is a list of tags, of which only the
+     * first is used.
+     */
     static Entry readTag(ByteBuf tags) throws MalformedRequestException {
         int length = tagLength(tags);
         int at = tags.readerIndex() + 1;
@@ -140,7 +147,7 @@ final class RouteTable {
         if (length != wanted.length) {
             return false;
         }
-        for (int i = length - 1; i >= 0; i--) { // routes differ at their ends
+        for (int i = length - 1; i >= 0; i--) { // routes tend to differ at the end
             if (bytes.getByte(at + i) != wanted[i]) {
                 return false;
             }
@@ -148,7 +155,7 @@ final class RouteTable {
         return true;
     }
 
-    /** In groups, so that an error remains a sentence: {@code auth, acl.(get, set)}. */
+    /** Lists all routes grouped by prefix, to keep the error short: {@code auth, acl.(get, set)}. */
     private static String names() {
         Map<String, List<String>> groups = new LinkedHashMap<>();
         Routes.ALL.forEach(route -> addTo(groups, route.name()));

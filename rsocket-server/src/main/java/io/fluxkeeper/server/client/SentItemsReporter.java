@@ -8,17 +8,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 
 /**
- * Tells the replica when the watch items of a connection have left, so that it can make more. Items are not tracked one by
- * one: whatever exceeds the connection's unsent bytes must have been sent. Used on the connection's event loop.
+ * Returns credit to the replica when a connection's watch items have been sent, so that it can produce more. Items are
+ * not tracked one by one: outstanding bytes beyond the connection's unsent bytes must have been sent. Confined to the
+ * connection's event loop.
  */
 final class SentItemsReporter {
-    /** Less is not worth a message; the replica allows every connection twice as much. */
+    /** Smaller amounts are not worth reporting. The replica allows every connection twice this much. */
     private static final int REPORT_BYTES_MIN = ItemSize.ALLOWANCE_BYTES / 2;
 
     /** Netty does not signal the progress of a partly written frame, so a backlog is polled. */
     private static final long POLL_MILLIS = 250;
 
-    /** A client that reads less between two reports of progress is not reading. */
+    /** Reading less than this does not count as progress. */
     private static final int PROGRESS_BYTES_MIN = 32 << 10;
 
     private static final int STALLED_POLLS = 4;
@@ -38,7 +39,7 @@ final class SentItemsReporter {
     private long sentAtLastProgress;
     private int pollsWithoutProgress;
 
-    /** @param report takes the bytes sent; 0 for progress within an item */
+    /** @param report receives the bytes sent, or 0 for progress within an item */
     SentItemsReporter(Channel channel, UnsentBytes unsent, Outbox outbox, LongConsumer report) {
         this.channel = channel;
         this.unsent = unsent;
@@ -46,7 +47,7 @@ final class SentItemsReporter {
         this.report = report;
     }
 
-    /** In an output of the outbox: runs a task that encodes or drops items of that size. */
+    /** Runs a task that encodes or drops items of the given size. Call from an outbox task. */
     void track(long bytes, Runnable send) {
         outstanding += bytes;
         flushDue = isWaiting();
@@ -54,7 +55,7 @@ final class SentItemsReporter {
             send.run();
         } finally {
             if (flushDue) {
-                outbox.flushLater(this::flushed); // after the flush that the pipeline has just asked for
+                outbox.flushLater(this::flushed); // runs after the flush that the pipeline has just scheduled
             }
         }
     }
@@ -70,7 +71,7 @@ final class SentItemsReporter {
         }
     }
 
-    /** Whether there will be something to report when the socket has taken everything. */
+    /** Whether there will be something to report once the socket has accepted all output. */
     boolean isWaiting() {
         return outstanding >= REPORT_BYTES_MIN;
     }

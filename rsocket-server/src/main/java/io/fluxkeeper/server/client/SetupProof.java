@@ -9,13 +9,13 @@ import io.rsocket.metadata.WellKnownMimeType;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Who a client says in its SETUP that it is, by RSocket's own extension for that. */
+/** Extracts a client's credential from its SETUP, using RSocket's authentication extension. */
 final class SetupProof {
     private static final String AUTHENTICATION = WellKnownMimeType.MESSAGE_RSOCKET_AUTHENTICATION.getString();
 
     private SetupProof() {}
 
-    /** {@code NAME:PASSWORD} or {@code NAME:TOKEN}; null when the client says nothing that can be read. */
+    /** Returns {@code NAME:PASSWORD} or {@code NAME:TOKEN}, or null if the SETUP has no readable credential. */
     static byte @Nullable [] in(ConnectionSetupPayload setup) {
         if (!setup.hasMetadata()) {
             return null;
@@ -27,7 +27,7 @@ final class SetupProof {
                 }
             }
         } catch (IllegalArgumentException | IllegalStateException | IndexOutOfBoundsException malformed) {
-            return null; // whatever else is there has never meant anything
+            return null; // other SETUP metadata is ignored, even if it is malformed
         }
         return null;
     }

@@ -14,14 +14,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The watches and observations that share a pipeline, by the numbers that the client gave them. Each has its own
- * demand, so that a slow one does not delay the others. All streams opened by one payload are passed to the replica
- * together, or a returning client could fill the mailbox. Everything happens on the connection's event loop.
+ * The watch and observe streams that share a pipeline, keyed by the client's stream numbers. Each has its own demand,
+ * so that a slow one does not delay the others. All streams opened by one payload go to the replica as a single input;
+ * otherwise a reconnecting client could fill the mailbox. Confined to the connection's event loop.
  */
 final class SharedStreamsResponder implements WatchStream.Watcher {
     private static final int ITEMS_BYTES = 4;
 
-    /** The first two letters of every tag that is about a stream, and of no route. */
+    /** The first two letters of every stream tag. No route starts with them. */
     private static final int FIRST_LETTERS = PipelineFormat.STREAM.charAt(0) << 8 | PipelineFormat.STREAM.charAt(1);
 
     private final ClientServices listener;
@@ -30,7 +30,7 @@ final class SharedStreamsResponder implements WatchStream.Watcher {
     private final PipelineResponder pipeline;
     private final IntObjectMap<WatchStream> streams = new IntObjectHashMap<>();
 
-    /** Opened, and not told to the replica yet. */
+    /** Streams that have been opened but not yet submitted to the replica. */
     private List<WatchStream> opened = new ArrayList<>();
 
     private List<Long> demands = new ArrayList<>();
@@ -42,13 +42,13 @@ final class SharedStreamsResponder implements WatchStream.Watcher {
         this.pipeline = pipeline;
     }
 
-    /** Whether an entry, from its tag on, is about a stream. */
+    /** Whether the entry, positioned at its tag, is a stream command. */
     static boolean concerns(ByteBuf entry) {
         int at = entry.readerIndex() + 1;
         return entry.readableBytes() > 2 && entry.getUnsignedShort(at) == FIRST_LETTERS;
     }
 
-    /** What is wrong with an entry ends the stream of its number. */
+    /** Handles a stream command. A malformed one ends the stream with that number. */
     void take(int number, ByteBuf entry, int size, long startNanos) {
         try {
             read(number, entry, size, startNanos);
@@ -66,7 +66,7 @@ final class SharedStreamsResponder implements WatchStream.Watcher {
             case PipelineFormat.STREAM_REQUEST -> {
                 int items = items(entry);
                 WatchStream stream = streams.get(number);
-                if (stream != null) { // else it has ended meanwhile
+                if (stream != null) { // null if the stream has ended in the meantime
                     tell();
                     stream.demand(items);
                 }
@@ -79,7 +79,7 @@ final class SharedStreamsResponder implements WatchStream.Watcher {
             default ->
                 throw new MalformedRequestException(
                         ErrorCode.UNKNOWN_ROUTE,
-                        "the pipeline has no such tag; of streams there are " + PipelineFormat.STREAM + ", "
+                        "unknown pipeline tag; the stream tags are " + PipelineFormat.STREAM + ", "
                                 + PipelineFormat.STREAM_REQUEST + " and " + PipelineFormat.STREAM_CANCEL);
         }
     }
@@ -98,7 +98,7 @@ final class SharedStreamsResponder implements WatchStream.Watcher {
             throws MalformedRequestException {
         if (streams.containsKey(number)) {
             throw new MalformedRequestException(
-                    ErrorCode.MALFORMED, "the stream " + number + " is open; give each a number of its own");
+                    ErrorCode.MALFORMED, "the stream " + number + " is already open; each stream must have its own number");
         }
         RouteTable.Entry route = RouteTable.readTag(entry);
         route.requireStream("stream");
@@ -123,7 +123,7 @@ final class SharedStreamsResponder implements WatchStream.Watcher {
         return stream != null;
     }
 
-    /** The replica hears of what was opened, before anything that was asked for behind it. */
+    /** Submits the newly opened streams to the replica. Must be called before any later request is submitted. */
     void tell() {
         if (!opened.isEmpty()) {
             desk.startAll(opened, demands);
@@ -132,7 +132,7 @@ final class SharedStreamsResponder implements WatchStream.Watcher {
         }
     }
 
-    /** Nobody hears them any more. */
+    /** Cancels all streams when the pipeline ends. */
     void cancelAll() {
         tell();
         List.copyOf(streams.values()).forEach(WatchStream::cancel);
@@ -155,7 +155,7 @@ final class SharedStreamsResponder implements WatchStream.Watcher {
         return 0;
     }
 
-    /** Hundreds are one frame. */
+    /** No overhead per item, because hundreds of items share a frame. */
     @Override
     public int itemBytes() {
         return 0;

@@ -8,12 +8,12 @@ import reactor.core.CoreSubscriber;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Operators;
 
-/** The answer to a request-response, as a publisher for RSocket. Everything happens on the connection's event loop. */
+/** Publishes the response to a request-response for RSocket. Confined to the connection's event loop. */
 final class SingleReply extends Mono<Payload> implements Subscription, PendingRequest.Asker {
     private final ConnectionServices connection;
     private @Nullable CoreSubscriber<? super Payload> subscriber;
 
-    /** What was refused before RSocket subscribed. */
+    /** A rejection that occurred before RSocket subscribed. */
     private @Nullable ServerReply early;
 
     private boolean over;
@@ -22,11 +22,11 @@ final class SingleReply extends Mono<Payload> implements Subscription, PendingRe
         this.connection = connection;
     }
 
-    /** RSocket subscribes once, at once. */
+    /** RSocket subscribes once, immediately. */
     @Override
     public void subscribe(CoreSubscriber<? super Payload> actual) {
         if (subscriber != null) {
-            Operators.error(actual, new IllegalStateException("a request is sent once"));
+            Operators.error(actual, new IllegalStateException("a response must be subscribed to only once"));
             return;
         }
         subscriber = actual;
@@ -49,7 +49,7 @@ final class SingleReply extends Mono<Payload> implements Subscription, PendingRe
             early = answer;
         } else if (!over) {
             over = true;
-            connection.flush(); // what was answered before goes before
+            connection.flush(); // earlier responses must go out first
             if (answer instanceof ServerReply.Refused refused) {
                 actual.onError(Refusal.of(refused));
             } else {
@@ -61,10 +61,10 @@ final class SingleReply extends Mono<Payload> implements Subscription, PendingRe
 
     @Override
     public void request(long n) {
-        // RSocket asks for as many as there are, and there is one
+        // Nothing to do: RSocket requests unlimited demand, and there is only one response.
     }
 
-    /** Drops the answer; the request is still executed, and counts until answered. */
+    /** Drops the response. The request is still executed, and counts as pending until the replica replies. */
     @Override
     public void cancel() {
         over = true;

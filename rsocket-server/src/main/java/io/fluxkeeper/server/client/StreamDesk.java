@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The watches and observations of a connection, whichever way they came: reserves memory for them, and tells the replica
- * of them, of their demand and of their end. Used on the connection's event loop.
+ * Manages a connection's watch and observe streams, whether dedicated or pipelined. Reserves memory for them, and
+ * reports their start, demand and end to the replica. Confined to the connection's event loop.
  */
 final class StreamDesk {
     final ConnectionServices connection;
@@ -23,7 +23,11 @@ final class StreamDesk {
         this.memory = listener.watchBudget().newAccount();
     }
 
-    /** Starts a watch by itself. @return the refusal, if any */
+    /**
+     * Starts a single watch.
+     *
+     * @return the error, or null on success
+     */
     ServerReply.@Nullable Refused start(WatchStream watch) {
         ServerReply.Refused refused = takeRoom(watch);
         if (refused == null && !connection.offer(subscribed(watch))) {
@@ -33,7 +37,11 @@ final class StreamDesk {
         return refused;
     }
 
-    /** Reserves memory for a watch, including what the replica may emit to it at once. @return the refusal, if any */
+    /**
+     * Reserves memory for a watch, including the items that the replica may emit immediately.
+     *
+     * @return the error, or null on success
+     */
     ServerReply.@Nullable Refused takeRoom(WatchStream watch) {
         ServerReply.Refused turnedAway = connection.whyTurnedAway();
         if (turnedAway != null) {
@@ -69,7 +77,7 @@ final class StreamDesk {
                 connection.number, watch.number(), watch.request, connection.identities.known(), true);
     }
 
-    /** More demand of a subscriber; while it waits, it is merged into one input. */
+    /** Forwards a subscriber's demand. While the mailbox is full, demand is merged into one held input. */
     void demand(WatchStream watch, long items) {
         if (connection.isClosing()
                 || watch.heldDemand == 0 && connection.offer(new ReplicaInput.Demanded(watch.number(), items))) {
@@ -83,7 +91,7 @@ final class StreamDesk {
     }
 
     void cancelled(WatchStream watch) {
-        if (forget(watch) && !connection.isClosing()) { // the end of the connection says it of all its watches
+        if (forget(watch) && !connection.isClosing()) { // closing the connection cancels all of its watches
             connection.lane.tell(new ReplicaInput.Cancelled(watch.number()));
         }
     }

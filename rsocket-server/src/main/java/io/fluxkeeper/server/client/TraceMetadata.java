@@ -9,29 +9,29 @@ import io.rsocket.Payload;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds in composite metadata which traces requests belong to. Most belong to none, which is seen at the end of the first
- * entry. What is wrong with it is passed over: the request is none the worse.
+ * Extracts the trace context of requests from composite metadata. Most requests have none, which is clear after the
+ * first entry. Malformed trace metadata is ignored, and does not fail the request.
  */
 final class TraceMetadata {
-    /** The first bit of an entry's type: a number from RSocket's list follows, not the length of a name. */
+    /** Set in an entry's first byte if the rest is a well-known MIME type id, and not the length of a name. */
     private static final int WELL_KNOWN = 0x80;
 
     private static final int LENGTH_BYTES = 3;
 
     private TraceMetadata() {}
 
-    /** Of a request with metadata of its own. */
+    /** Returns the traceparent of a request that has its own metadata. */
     static @Nullable String of(Payload request) {
         ByteBuf content = entry(request, TraceParent.NAME);
         return content == null ? null : read(content);
     }
 
-    /** Of a payload of the pipeline, to be read by {@link #next}. */
+    /** Returns the trace entries of a pipeline payload, to be read with {@link #next}. */
     static @Nullable ByteBuf ofPipeline(Payload payload) {
         return entry(payload, PipelineFormat.TRACES);
     }
 
-    /** @param traces in the order of the requests, of which this is the next one */
+    /** @param traces trace entries in request order; the next one is consumed if it has this request's number */
     static @Nullable String next(ByteBuf traces, int number) {
         int length = PipelineFormat.NUMBER_BYTES + TraceParent.LENGTH;
         if (traces.readableBytes() < length || traces.getInt(traces.readerIndex()) != number) {
@@ -49,7 +49,7 @@ final class TraceMetadata {
         if (!payload.hasMetadata()) {
             return null;
         }
-        ByteBuf metadata = payload.metadata(); // not a slice: this is done for each request
+        ByteBuf metadata = payload.metadata(); // avoids a slice, because this runs for every request
         int end = metadata.writerIndex();
         for (int at = metadata.readerIndex(); at < end; ) {
             int type = metadata.getUnsignedByte(at);

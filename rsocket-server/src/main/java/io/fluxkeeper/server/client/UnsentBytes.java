@@ -13,22 +13,22 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the bytes of a connection that its socket has not taken: what RSocket queues without bound (rsocket-java
- * issues 514 and 752), and what Netty has pending behind it. A handler next to Reactor Netty's own sees each frame
- * leave the queue; from there on Netty's own count goes on. Before that, items count as soon as the replica has emitted
- * them: it reads a change log faster than an event loop encodes it. Wherever a frame waits it counts
- * {@link #FRAME_OVERHEAD_BYTES} more than it has: a megabyte of small ones takes several of memory.
+ * Counts a connection's bytes that the socket has not accepted yet: those in RSocket's unbounded queue (rsocket-java
+ * issues 514 and 752), and those pending in Netty. This handler sits next to Reactor Netty's and sees each frame leave
+ * the queue; from there Netty's own count takes over. Watch items count as soon as the replica emits them, because it
+ * reads the change log faster than an event loop encodes it. Each queued frame counts an extra
+ * {@link #FRAME_OVERHEAD_BYTES}, because a megabyte of small frames takes several megabytes of memory.
  */
 final class UnsentBytes extends ChannelDuplexHandler {
-    /** Rough bytes of the buffers and queue places that go with a frame that waits. */
+    /** The approximate memory of the buffers and queue slots of a queued frame. */
     static final int FRAME_OVERHEAD_BYTES = 1024;
 
-    /** What happens at the marks. */
+    /** Callbacks for crossing the watermarks. */
     interface Watermarks {
-        /** On the event loop, or on the replica thread. */
+        /** Called on the event loop or on the replica thread. */
         void congested(boolean congested);
 
-        /** On the event loop. */
+        /** Called on the event loop. */
         void overflow(long unsentBytes);
     }
 
@@ -37,25 +37,28 @@ final class UnsentBytes extends ChannelDuplexHandler {
     private final ClientLimits limits;
     private final Watermarks watermarks;
 
-    /** Handed to RSocket and not seen here yet; frames may be handed over from any thread. */
+    /** Bytes passed to RSocket that have not reached this handler yet. Frames may be passed from any thread. */
     private final AtomicLong queued = new AtomicLong();
 
-    /** Whether streams rest. Changed and told under the lock of this, so that both sides' words keep their order. */
+    /**
+     * Whether streams are paused. Changed and reported under this object's lock, so that reports from both threads stay
+     * in order.
+     */
     private volatile boolean congested;
 
-    /** Whether requests are refused. On the event loop only. */
+    /** Whether requests are rejected. Confined to the event loop. */
     private boolean full;
 
-    /** Whether {@link #hearOfLeaving} waits for something to leave. On the event loop only. */
+    /** Whether a marker written by {@link #hearOfLeaving} is pending. Confined to the event loop. */
     private boolean hears;
 
-    /** All bytes that have been passed on to Netty. On the event loop only. */
+    /** The total bytes passed on to Netty. Confined to the event loop. */
     private long written;
 
     /** Null before the SETUP. */
     private @Nullable SentItemsReporter items;
 
-    /** @param framingBytes what the transport puts before each frame */
+    /** @param framingBytes the size of the transport's prefix before each frame */
     UnsentBytes(Channel channel, int framingBytes, ClientLimits limits, Watermarks watermarks) {
         this.channel = channel;
         this.framingBytes = framingBytes;
@@ -67,7 +70,7 @@ final class UnsentBytes extends ChannelDuplexHandler {
         items = reporter;
     }
 
-    /** From any thread, before the frame is handed over. */
+    /** Counts a frame before it is passed to RSocket. Thread-safe. */
     void queue(int frameBytes) {
         queued.addAndGet(frameBytes + FRAME_OVERHEAD_BYTES);
         if (channel.eventLoop().inEventLoop()) {
@@ -75,14 +78,14 @@ final class UnsentBytes extends ChannelDuplexHandler {
         }
     }
 
-    /** On the replica thread: items of that size are on their way to the event loop. */
+    /** Counts items that are on their way to the event loop. Called on the replica thread. */
     void emitted(long bytes) {
         if (queued.addAndGet(bytes) > limits.streamBytesHigh() && !congested) {
             mark(true);
         }
     }
 
-    /** On the event loop: they are frames now, which are counted as such. */
+    /** Stops counting items that have been encoded, because they now count as frames. Called on the event loop. */
     void encoded(long bytes) {
         queued.addAndGet(-bytes);
         compare();
@@ -101,8 +104,9 @@ final class UnsentBytes extends ChannelDuplexHandler {
     }
 
     /**
-     * Many small frames pass our marks and not Netty's own, which know no overhead: nothing would be heard when they have
-     * left, and their streams would rest until the next frame of whatever kind. An empty one behind them tells.
+     * Queues an empty buffer whose completion triggers a new watermark check. Many small frames can exceed our
+     * watermarks but not Netty's, which ignore the overhead. Netty would then not signal that they have been sent, and
+     * streams would stay paused until the next write.
      */
     private void hearOfLeaving(ChannelHandlerContext context) {
         if (!hears && (congested || full || items != null && items.isWaiting())) {
@@ -111,7 +115,7 @@ final class UnsentBytes extends ChannelDuplexHandler {
                 hears = false;
                 compare();
                 ChannelOutboundBuffer pending = channel.unsafe().outboundBuffer();
-                if (pending != null && !pending.isEmpty()) { // else what waits still has to come through here
+                if (pending != null && !pending.isEmpty()) { // otherwise any remaining frames have yet to pass write()
                     hearOfLeaving(context);
                     context.flush();
                 }
@@ -119,34 +123,34 @@ final class UnsentBytes extends ChannelDuplexHandler {
         }
     }
 
-    /** Netty's own marks, 32 and 64 KiB of pending bytes, are far below ours: this comes when a jam has dissolved. */
+    /** Netty's watermarks (32 and 64 KiB) are far below ours, so this event signals that a backlog has cleared. */
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
         compare();
         context.fireChannelWritabilityChanged();
     }
 
-    /** Whether so much waits that streams rest. */
+    /** Whether the backlog is large enough to pause streams. */
     boolean isCongested() {
         return congested;
     }
 
-    /** Whether so much waits that requests are refused. */
+    /** Whether the backlog is large enough to reject requests. */
     boolean isFull() {
         return full;
     }
 
-    /** On the event loop. */
+    /** The current backlog in bytes. Call on the event loop. */
     long unsent() {
         ChannelOutboundBuffer pending = channel.unsafe().outboundBuffer(); // null once the channel is closed
-        // A closing ERROR frame goes out uncounted, hence never below 0.
+        // Clamp at 0, because a closing ERROR frame is written without having been counted.
         long inQueue = Math.max(0, queued.get());
         return pending == null
                 ? inQueue
                 : inQueue + pending.totalPendingWriteBytes() + (long) pending.size() * FRAME_OVERHEAD_BYTES;
     }
 
-    /** Roughly the bytes that the socket has taken so far, including those of a partly written frame. */
+    /** The approximate bytes that the socket has accepted so far, including those of a partly written frame. */
     long sent() {
         ChannelOutboundBuffer pending = channel.unsafe().outboundBuffer();
         return pending == null ? written : written - pending.totalPendingWriteBytes() + pending.currentProgress();
@@ -167,7 +171,7 @@ final class UnsentBytes extends ChannelDuplexHandler {
         }
     }
 
-    /** Once above its mark it must fall to half of it. */
+    /** Applies hysteresis: once above the watermark, the backlog must fall to half of it. */
     private static boolean isAbove(long unsent, int high, boolean was) {
         return unsent > (was ? high / 2 : high);
     }

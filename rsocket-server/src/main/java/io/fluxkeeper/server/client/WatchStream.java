@@ -15,38 +15,38 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A watch or observation with the place for its items. The subscriber's demand goes to the replica, which sends no more
- * than that; so nothing is buffered here. Everything but {@link FrontStream}'s methods happens on the connection's event
- * loop.
+ * A watch or observe stream, and the destination of its items. The subscriber's demand is forwarded to the replica,
+ * which never exceeds it, so nothing is buffered here. Confined to the connection's event loop, except for the methods
+ * of {@link FrontStream}.
  */
 final class WatchStream implements FrontStream, ReplicaLane.Waiting {
-    /** Rough bytes of an item about a znode, without its path and data. */
+    /** The approximate size of an item about a znode, excluding its path and data. */
     private static final long ZNODE_BYTES = 200;
 
-    /** Rough bytes of any other. */
+    /** The approximate size of any other item. */
     private static final long ITEM_BYTES = 40;
 
     /**
-     * What a watch takes of the heap beside its path: this object, the replica's of it, and their places in the tables of
-     * both. Seen in the class histogram of a peer with 50,000 watches of one client.
+     * The heap size of a watch, excluding its path: this object, its counterpart in the replica, and their table
+     * entries. Measured with the class histogram of a peer with 50,000 watches from one client.
      */
     private static final int WATCH_BYTES = 1_000;
 
-    /** What a watch of a subtree takes in addition: up to two nodes of a trie, and its table of depths. */
+    /** The extra heap of a subtree watch: up to two trie nodes, and its table of depths. */
     private static final int SUBTREE_BYTES = 400;
 
-    /** Where items go. */
+    /** The destination of a stream's items. */
     interface Watcher {
-        /** @param number of the stream, as the watcher gave it; here and below */
+        /** @param number the stream number that the watcher assigned */
         void next(int number, WatchItem item);
 
-        /** Nothing more comes. */
+        /** Ends the stream with an error. */
         void ended(int number, ServerReply.Refused why);
 
-        /** What a stream takes of the heap there. */
+        /** The heap that the watcher uses per stream. */
         int streamBytes();
 
-        /** What goes with an item in memory on its way to the socket. */
+        /** The memory overhead of an item on its way to the socket. */
         int itemBytes();
     }
 
@@ -62,10 +62,10 @@ final class WatchStream implements FrontStream, ReplicaLane.Waiting {
     private final Watcher watcher;
     private final int watcherNumber;
 
-    /** Never used again; the replica knows the watch by it. */
+    /** Identifies the watch to the replica; never reused. */
     private final long number;
 
-    /** Whether its subscriber hears no more. */
+    /** Whether the stream has ended or been cancelled. */
     private boolean over;
 
     WatchStream(
@@ -85,7 +85,11 @@ final class WatchStream implements FrontStream, ReplicaLane.Waiting {
         this.number = connection.listener.port().nextNumber();
     }
 
-    /** Starts it by itself. @return the refusal, if any */
+    /**
+     * Starts this watch alone, outside a group.
+     *
+     * @return the error, or null on success
+     */
     ServerReply.@Nullable Refused start() {
         ServerReply.Refused refused = desk.start(this);
         over = refused != null;
@@ -105,7 +109,7 @@ final class WatchStream implements FrontStream, ReplicaLane.Waiting {
         }
     }
 
-    /** About how much of the heap it takes. */
+    /** The estimated heap size of this watch. */
     long heapBytes() {
         String path = request.path().value();
         long text = WatchBudget.bytesOf(path);
@@ -119,7 +123,7 @@ final class WatchStream implements FrontStream, ReplicaLane.Waiting {
                 + (shown == null ? 0 : WatchBudget.bytesOf(shown.value()));
     }
 
-    /** Roughly what the items take in memory until the socket has them. */
+    /** The estimated memory of the items until the socket has accepted them. */
     private long bytesOf(List<WatchItem> items) {
         long bytes = (long) items.size() * watcher.itemBytes();
         for (WatchItem item : items) {
@@ -143,7 +147,7 @@ final class WatchStream implements FrontStream, ReplicaLane.Waiting {
         return number;
     }
 
-    /** The demand that is held. */
+    /** The held demand, as an input for the replica. */
     @Override
     public ReplicaInput input() {
         return new ReplicaInput.Demanded(number, heldDemand);
@@ -178,13 +182,13 @@ final class WatchStream implements FrontStream, ReplicaLane.Waiting {
         });
     }
 
-    /** @param bytes as {@link #bytesOf} said */
+    /** @param bytes the size that {@link #bytesOf} returned for the items */
     private void send(List<WatchItem> items, long bytes) {
         int sent = 0;
         try {
             for (WatchItem item : items) {
                 if (over) {
-                    break; // cancelled while these items were on their way
+                    break; // cancelled while these items were in flight
                 }
                 watcher.next(watcherNumber, item);
                 sent++;

@@ -11,11 +11,11 @@ import reactor.netty.http.server.HttpServerRequest;
 import reactor.netty.http.server.HttpServerResponse;
 
 /**
- * Tells a client of the WebSocket port from a browser, or from whoever looks whether something is there. Reactor Netty
- * takes each for a client, and then closes it without an answer and logs an error with its stack trace.
+ * Distinguishes WebSocket upgrade requests from plain HTTP requests, such as browser visits and health probes. Reactor
+ * Netty would treat those as failed upgrades, close them without a response, and log a stack trace.
  */
 final class WebSocketUpgrade {
-    /** The one that is a standard (RFC 6455, 4.2.1). */
+    /** The only standardized WebSocket version (RFC 6455, 4.2.1). */
     private static final String VERSION = "13";
 
     private WebSocketUpgrade() {}
@@ -29,7 +29,7 @@ final class WebSocketUpgrade {
                 && headers.contains(HttpHeaderNames.SEC_WEBSOCKET_VERSION, VERSION, true);
     }
 
-    /** Says what this port speaks, and closes. */
+    /** Responds with 426 and an explanation of this port's protocol, and closes the connection. */
     static Publisher<Void> require(HttpServerResponse response) {
         return response.status(HttpResponseStatus.UPGRADE_REQUIRED)
                 .header(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE)

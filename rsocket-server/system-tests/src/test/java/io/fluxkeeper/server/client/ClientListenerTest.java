@@ -264,7 +264,7 @@ class ClientListenerTest {
         ServerReply.Refused refused =
                 refusal(client.requestResponse(request("znode.create", "{\"path\":\"/" + "a".repeat(500) + "\"}")));
         assertThat(refused.code()).isEqualTo(ErrorCode.MALFORMED);
-        assertThat(refused.message()).isEqualTo("the request comes in pieces: send it without fragmentation");
+        assertThat(refused.message()).isEqualTo("the request is fragmented: send it without fragmentation");
         assertThat(ask(client, "znode.sync", "{}")).contains("zxid");
     }
 
@@ -285,9 +285,9 @@ class ClientListenerTest {
     @Test
     void aSetupOutsideTheRulesIsRejectedInWords() {
         assertThatThrownBy(() -> ask(server.connect(c -> c.dataMimeType("text/plain")), "znode.sync", "{}"))
-                .hasMessage("the data MIME type is application/json or application/cbor, not \"text/plain\"");
+                .hasMessage("the data MIME type must be application/json or application/cbor, not \"text/plain\"");
         assertThatThrownBy(() -> ask(server.connect(c -> c.metadataMimeType("text/plain")), "znode.sync", "{}"))
-                .hasMessageStartingWith("the metadata MIME type is message/x.rsocket.composite-metadata.v0 or");
+                .hasMessageStartingWith("the metadata MIME type must be message/x.rsocket.composite-metadata.v0 or");
         assertThat(server.meters
                         .get("fluxkeeper.client.rejected.setups")
                         .counter()
@@ -313,7 +313,7 @@ class ClientListenerTest {
     void aFullMailboxIsTooBusyAndNothingIsTaken() {
         RSocket client = server.connect();
         server.mailbox.full(true);
-        ServerReply.Refused busy = refused(ErrorCode.TOO_BUSY, "the queue of this peer is full; try again later");
+        ServerReply.Refused busy = refused(ErrorCode.TOO_BUSY, "the request queue of this peer is full; try again later");
         assertThat(refusal(client.requestResponse(request("znode.sync", "{}")))).isEqualTo(busy);
         assertThat(refusal(client.requestStream(request("watch", "{\"path\":\"/a\"}"))
                         .next()))

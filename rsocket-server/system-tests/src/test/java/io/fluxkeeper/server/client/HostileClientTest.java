@@ -113,13 +113,13 @@ class HostileClientTest {
     @Test
     void garbageAfterASetupClosesItsOwnConnectionAndNoOther() throws Exception {
         RSocket neighbour = server.connect();
-        assertClosedWith(frame(), "a frame has at least 6 bytes, not 0");
-        assertClosedWith(frame(0, 0, 0, 1, 0x20, 0), "a frame REQUEST_N has 10..4096 bytes, not 6");
-        assertClosedWith(frame(0, 0, 0, 0, 0x0c, 0), "a frame KEEPALIVE has 14..256 bytes, not 6");
-        assertClosedWith(frame(0, 0, 0, 0, 0x2c, 0), "a frame ERROR has 10..4096 bytes, not 6");
-        assertClosedWith(frame(0, 0, 0, 0, 0x04, 0), "a client does not send SETUP after its SETUP");
-        assertClosedWith(frame(0, 0, 0, 0, 0x34, 0), "a client does not send RESUME after its SETUP");
-        assertClosedWith(frame(0, 0, 0, 1, 0xf0, 0), "no frame has the type 60");
+        assertClosedWith(frame(), "a frame must have at least 6 bytes, not 0");
+        assertClosedWith(frame(0, 0, 0, 1, 0x20, 0), "a frame of type REQUEST_N must have 10..4096 bytes, not 6");
+        assertClosedWith(frame(0, 0, 0, 0, 0x0c, 0), "a frame of type KEEPALIVE must have 14..256 bytes, not 6");
+        assertClosedWith(frame(0, 0, 0, 0, 0x2c, 0), "a frame of type ERROR must have 10..4096 bytes, not 6");
+        assertClosedWith(frame(0, 0, 0, 0, 0x04, 0), "a client must not send SETUP after its SETUP");
+        assertClosedWith(frame(0, 0, 0, 0, 0x34, 0), "a client must not send RESUME after its SETUP");
+        assertClosedWith(frame(0, 0, 0, 1, 0xf0, 0), "unknown frame type 60");
         assertThat(ask(neighbour, "znode.sync", "{}")).contains("zxid");
         await().until(() -> gauge("connections") == 1);
     }
@@ -143,11 +143,11 @@ class HostileClientTest {
     /** RSocket would write an ERROR into the log for each. */
     @Test
     void aRequestWithTheStreamIdOfAServerClosesItsConnectionInWords() throws Exception {
-        assertClosedWith(frame(0, 0, 0, 2, 0x10, 0), "a client's REQUEST_RESPONSE has an odd stream id above 0, not 2");
-        assertClosedWith(frame(0, 0, 0, 0, 0x10, 0), "a client's REQUEST_RESPONSE has an odd stream id above 0, not 0");
+        assertClosedWith(frame(0, 0, 0, 2, 0x10, 0), "a client's REQUEST_RESPONSE must have a positive odd stream id, not 2");
+        assertClosedWith(frame(0, 0, 0, 0, 0x10, 0), "a client's REQUEST_RESPONSE must have a positive odd stream id, not 0");
         assertClosedWith(
                 frame(0xff, 0xff, 0xff, 0xff, 0x18, 0, 0, 0, 0, 1),
-                "a client's REQUEST_STREAM has an odd stream id above 0, not -1");
+                "a client's REQUEST_STREAM must have a positive odd stream id, not -1");
     }
 
     @Test
@@ -157,7 +157,7 @@ class HostileClientTest {
             await().until(() ->
                     !server.mailbox.told(ReplicaInput.Subscribed.class).isEmpty());
             assertThat(client.keepAlive(300).readToTheEnd())
-                    .containsPattern("(?s)MALFORMED.*the initial request n is above 0, not 0");
+                    .containsPattern("(?s)MALFORMED.*the initial request n must be positive, not 0");
         }
     }
 
@@ -186,7 +186,7 @@ class HostileClientTest {
     void aKeepAliveWithMuchDataClosesItsConnection() throws Exception {
         try (RawClient client = new RawClient(server.listening.tcpAddress())) {
             assertThat(client.setup().keepAlive(300).readToTheEnd())
-                    .contains("a frame KEEPALIVE has 14..256 bytes, not 314");
+                    .contains("a frame of type KEEPALIVE must have 14..256 bytes, not 314");
         }
     }
 
@@ -303,7 +303,7 @@ class HostileClientTest {
             await().until(() -> congestion().size() == 2);
             assertThat(congestion()).containsExactly(true, false);
             assertThat(client.keepAlive(300).readToTheEnd())
-                    .contains("TOO_BUSY", "this connection does not read what was sent to it");
+                    .contains("TOO_BUSY", "this connection has too many unread responses");
             assertThat(counter("closed.unsent")).isZero();
         }
     }
@@ -412,7 +412,7 @@ class HostileClientTest {
             byte[] cancel = new byte[5_000];
             cancel[4] = 0x24;
             assertThat(client.setup().frame(Unpooled.wrappedBuffer(cancel)).readToTheEnd())
-                    .contains("a frame CANCEL has 6..4096 bytes, not 5000");
+                    .contains("a frame of type CANCEL must have 6..4096 bytes, not 5000");
         }
     }
 

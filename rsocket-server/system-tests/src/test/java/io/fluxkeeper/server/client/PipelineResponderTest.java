@@ -179,7 +179,7 @@ class PipelineResponderTest {
             assertThat(refused.code()).isEqualTo(ErrorCode.MALFORMED);
             assertThat(refused.message())
                     .isEqualTo(
-                            "a payload of the pipeline is a list of entries: length (3 bytes), number (4), tag, data");
+                            "a pipeline payload must be a list of entries: length (3 bytes), number (4), tag, data");
         }
         assertThat(server.mailbox.told(ReplicaInput.Requested.class)).isEmpty();
         assertThat(ask(client, "znode.sync", "{}")).contains("zxid");
@@ -190,7 +190,7 @@ class PipelineResponderTest {
         PipelineClient pipeline = new PipelineClient(client).send(entry(1, "znode.set", "a".repeat(65_536)));
         ServerReply.Refused refused = pipeline.awaitRefusal();
         assertThat(refused.code()).isEqualTo(ErrorCode.TOO_LARGE);
-        assertThat(refused.message()).isEqualTo("a payload of the pipeline has at most 65536 bytes, not 65553");
+        assertThat(refused.message()).isEqualTo("a pipeline payload must have at most 65536 bytes, not 65553");
         int others = entry(1, "znode.sync", "{}").length;
         assertThat(new PipelineClient(client)
                         .send(entry(1, "znode.sync", "{" + " ".repeat(65_536 - others) + "}"))
@@ -275,7 +275,7 @@ class PipelineResponderTest {
     void noOtherRouteIsAChannelAndThePipelineIsNothingElse() {
         PipelineClient get = new PipelineClient(client).sendTo("znode.get", new byte[0]);
         assertThat(get.awaitRefusal().message())
-                .isEqualTo("znode.get is no request-channel; pipeline and pipeline.compact are");
+                .isEqualTo("znode.get is not a request-channel; only pipeline and pipeline.compact are");
         assertThat(new PipelineClient(client)
                         .sendTo("znode.fly", new byte[0])
                         .awaitRefusal()
@@ -294,7 +294,7 @@ class PipelineResponderTest {
                 refusal(client.requestChannel(one).limitRate(4).next());
         assertThat(refused.code()).isEqualTo(ErrorCode.MALFORMED);
         assertThat(refused.message())
-                .isEqualTo("answers on a request-channel come when they are there: its initial request n is 2147483647,"
+                .isEqualTo("a request-channel has no flow control for responses: its initial request n must be 2147483647,"
                         + " not 4");
     }
 
@@ -594,14 +594,14 @@ class PipelineResponderTest {
     @Test
     void aPayloadInPiecesClosesItsConnectionInWords() throws Exception {
         assertThat(said(payload(3, true, 0), open(1, false, false), payload(1, true, 0)))
-                .endsWith("a frame PAYLOAD comes in pieces: send it without fragmentation");
+                .endsWith("a PAYLOAD frame is fragmented: send it without fragmentation");
     }
 
     @Test
     void aPayloadThatIsNeitherOneNorTheLastClosesItsConnectionInWords() throws Exception {
         ByteBuf neither = Unpooled.wrappedBuffer(new byte[] {0, 0, 0, 1, 0x28, 0});
         assertThat(said(open(1, false, false), neither))
-                .endsWith("a frame PAYLOAD has neither the flag next nor the flag complete");
+                .endsWith("a PAYLOAD frame must have the NEXT or the COMPLETE flag");
     }
 
     @Test
@@ -609,14 +609,14 @@ class PipelineResponderTest {
         server.close();
         serve(ClientLimits.DEFAULT.withRequestBytesMax(1_024));
         assertThat(said(open(1, false, false), payload(1, false, 70_000)))
-                .endsWith("a frame PAYLOAD has 6..66560 bytes, not 70029");
+                .endsWith("a frame of type PAYLOAD must have 6..66560 bytes, not 70029");
     }
 
     @Test
     void aChannelWithAnEvenStreamIdClosesItsConnectionInWords() throws Exception {
         for (int streamId : List.of(0, 2)) {
             assertThat(said(open(streamId, false, false)))
-                    .endsWith("a client's REQUEST_CHANNEL has an odd stream id above 0, not " + streamId);
+                    .endsWith("a client's REQUEST_CHANNEL must have a positive odd stream id, not " + streamId);
         }
     }
 
@@ -632,7 +632,7 @@ class PipelineResponderTest {
                 out.close(asked.connection(), "enough");
             });
             assertThat(raw.readToTheEnd())
-                    .contains("MALFORMED", "the request comes in pieces", "{\"zxid\":\"" + ZXID.value() + "\"}");
+                    .contains("MALFORMED", "the request is fragmented", "{\"zxid\":\"" + ZXID.value() + "\"}");
         }
     }
 

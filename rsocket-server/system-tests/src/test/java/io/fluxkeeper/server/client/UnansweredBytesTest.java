@@ -84,7 +84,7 @@ class UnansweredBytesTest {
     void oneThatTheMailboxHasNoRoomForIsNotCounted() {
         server.mailbox.full(true);
         assertThat(refusal(client.requestResponse(write(60_000))).message())
-                .isEqualTo("the queue of this peer is full; try again later");
+                .isEqualTo("the request queue of this peer is full; try again later");
         assertThat(counted()).isZero();
     }
 

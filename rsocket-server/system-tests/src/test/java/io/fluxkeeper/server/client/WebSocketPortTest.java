@@ -132,7 +132,7 @@ class WebSocketPortTest {
                             .timer()
                     != null);
             assertThat(client.keepAlive(300).readToTheEnd())
-                    .contains("zxid", "a frame KEEPALIVE has 14..256 bytes, not 314");
+                    .contains("zxid", "a frame of type KEEPALIVE must have 14..256 bytes, not 314");
         }
         LeakWatch.requireNoLeak();
     }
@@ -142,7 +142,7 @@ class WebSocketPortTest {
         LeakWatch.requireNoLeak();
         try (RawClient client = new RawClient(server.listening.webSocketAddress()).upgrade()) {
             client.webSocketFrame(0x02, 9 << 20, new byte[9 << 20]).webSocketFrame(0x00, 9 << 20, new byte[9 << 20]);
-            assertThat(client.readToTheEnd()).contains("a message has at most 16777215 bytes");
+            assertThat(client.readToTheEnd()).contains("a message must have at most 16777215 bytes");
         }
         assertThat(server.meters
                         .get("fluxkeeper.client.unfinished.bytes")
