@@ -13,14 +13,14 @@ import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** When this program was built, as ZooKeeper says it of itself: clients look for it behind the version. */
+/** This program's build date in ZooKeeper's format. Clients expect it after the version. */
 final class BuildDate {
     private static final Logger LOG = LoggerFactory.getLogger(BuildDate.class);
     private static final DateTimeFormatter FORM = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm 'UTC'", Locale.ROOT);
 
     private BuildDate() {}
 
-    /** Of the class file, which the build dates; reads the program's jar or directory. */
+    /** Returns the timestamp that the build gave this class file. Reads the program's jar or directory. */
     static String read() {
         URL own = Objects.requireNonNull(BuildDate.class.getResource("BuildDate.class"));
         try {
@@ -31,12 +31,12 @@ final class BuildDate {
                             ? ofEntry(jar)
                             : LocalDateTime.ofInstant(Instant.ofEpochMilli(file.getLastModified()), ZoneOffset.UTC));
         } catch (IOException unreadable) {
-            LOG.debug("nobody knows when this program was built", unreadable);
+            LOG.debug("could not determine the build date", unreadable);
             return FORM.format(LocalDateTime.ofInstant(Instant.EPOCH, ZoneOffset.UTC));
         }
     }
 
-    /** Entries have no time zone; the build writes UTC. */
+    /** Jar entries have no time zone; the build writes UTC. */
     private static LocalDateTime ofEntry(JarURLConnection jar) throws IOException {
         try (var opened = jar.getJarFile()) {
             return opened.getEntry(jar.getEntryName()).getTimeLocal();

@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 
 /**
- * The znode that tells clients of ZooKeeper where the ensemble is: Curator watches it, and connects to what it says from
- * then on. Each peer that serves such clients enters its own port when it starts, and no other one's. Now and then it takes out
- * peers that belong to the ensemble no more, and cannot do so themselves.
+ * Maintains the znode that lists the ensemble's addresses for ZooKeeper clients. Curator watches it and connects to the
+ * addresses in it. Each peer that serves such clients registers only its own port, at startup. It also periodically
+ * removes peers that have left the ensemble, since they cannot remove themselves.
  */
 final class ConfigZnode implements Disposable {
     static final String PATH = "/zookeeper/config";
@@ -43,7 +43,10 @@ final class ConfigZnode implements Disposable {
     private static final Pattern SERVER = Pattern.compile("^server\\.(\\d{1,3})=", Pattern.MULTILINE);
     private static final byte[] NO_PASSWORD = {};
 
-    /** Until it is entered: the ensemble may have no leader yet, or another peer was faster. */
+    /**
+     * The retry delay until registration succeeds. The ensemble may have no leader yet, or another peer may write
+     * first.
+     */
     private static final long RETRY_MILLIS = 500;
 
     static final long LOOK_AGAIN_MILLIS = 30_000;
@@ -54,15 +57,18 @@ final class ConfigZnode implements Disposable {
     private final @Nullable HostPort address;
     private final long number;
 
-    /** Counts tries; negative while it is entered. */
+    /** The number of attempts so far, negated while this peer is registered. */
     private int tries;
 
-    /** Null while peers say so by what they are started with: then they come back. */
+    /**
+     * Null while the members come from the peers' startup configuration; no entry is removed then, because peers may
+     * return.
+     */
     private @Nullable Set<PeerId> members;
 
     private volatile boolean disposed;
 
-    /** @param address null for nowhere: the peer is not listed */
+    /** @param address null to leave this peer unlisted */
     ConfigZnode(FrontServices front, EventLoop loop, PeerId peer, @Nullable HostPort address) {
         this.front = front;
         this.loop = loop;
@@ -71,7 +77,7 @@ final class ConfigZnode implements Disposable {
         this.number = front.port().nextNumber();
     }
 
-    /** On the event loop, from now on until it is done. */
+    /** Registers this peer, and retries until that succeeds. Call on the event loop. */
     void enter() {
         if (disposed || loop.isShuttingDown()) {
             return;
@@ -131,12 +137,12 @@ final class ConfigZnode implements Disposable {
             }
         } else if (reply instanceof ServerReply.DataSet) {
             entered();
-        } // else it is tried again
+        } // Any other reply is retried by the timer.
     }
 
     private void entered() {
         int last = tries;
-        tries = -last; // an answer to an earlier try means nothing any more
+        tries = -last; // ignore late replies to earlier attempts
         Future<?> unused = loop.schedule(
                 () -> {
                     tries = last;
@@ -146,7 +152,7 @@ final class ConfigZnode implements Disposable {
                 TimeUnit.MILLISECONDS);
     }
 
-    /** The same text without whoever is not among the members; null for everybody. */
+    /** Returns the text without the entries of non-members. If {@code members} is null, all entries are kept. */
     static String without(String text, @Nullable Set<PeerId> members) {
         String left = text;
         Matcher servers = SERVER.matcher(text);
@@ -161,7 +167,7 @@ final class ConfigZnode implements Disposable {
         return data == null ? "" : new String(data, StandardCharsets.UTF_8);
     }
 
-    /** ZooKeeper's parser wants two ports for peers, and refuses them when they are the same. Clients connect to neither. */
+    /** ZooKeeper's parser requires two distinct peer ports. Clients connect to neither. */
     private static int otherPort(int port) {
         return port == 1 ? 2 : port - 1;
     }
@@ -171,7 +177,10 @@ final class ConfigZnode implements Disposable {
         return address.host() + ":" + port + ":" + otherPort(port) + ":participant;" + address.host() + ":" + port;
     }
 
-    /** The same text, with that peer at that address, or without it; in ZooKeeper's form, which has ports for peers as well. */
+    /**
+     * Returns the text with the peer's entry set to the address, or removed if the address is null. Uses ZooKeeper's
+     * format, which also lists peer ports.
+     */
     static String with(String text, PeerId peer, @Nullable HostPort address) {
         TreeMap<String, String> servers = new TreeMap<>();
         long version = 0;

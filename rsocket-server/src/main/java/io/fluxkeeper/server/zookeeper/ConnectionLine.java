@@ -3,11 +3,11 @@ package io.fluxkeeper.server.zookeeper;
 import io.fluxkeeper.core.protocol.ServerReply;
 import java.util.Locale;
 
-/** A connection as ZooKeeper lists it: tools read these lines, field by field. */
+/** Formats a connection exactly as ZooKeeper lists it, because tools parse these lines field by field. */
 final class ConnectionLine {
     private ConnectionLine() {}
 
-    /** @param brief without its session */
+    /** @param brief whether to omit the session's fields */
     static String of(ZooKeeperConnection connection, boolean brief) {
         Traffic traffic = connection.traffic();
         String counts = " " + connection.channel().remoteAddress() + "[1](queued=" + connection.unanswered()

@@ -13,17 +13,17 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * The events of one connection that are not encoded yet, and the responses that must follow them. Events are encoded only
- * as fast as the socket takes them, so a burst needs no buffers per connection. Used on the connection's event loop.
+ * Queues one connection's unencoded watch events, and the responses that must follow them. Events are encoded only as
+ * fast as the socket accepts them, so a burst needs no buffers per connection. Confined to the connection's event loop.
  */
 final class EventQueue implements UnsentEvents.Backlog {
-    /** Encoded events in flight; more are encoded when the socket has taken these. */
+    /** The limit on encoded events in flight. More are encoded when the socket has accepted these. */
     private static final int CHUNK_BYTES = 8 << 10;
 
-    /** After so many bytes, other connections of the event loop get their turn. */
+    /** After writing this many bytes, yield to the event loop's other connections. */
     private static final int TURN_BYTES = 256 << 10;
 
-    /** The objects that go with a buffer that waits. */
+    /** The object overhead of a queued buffer. */
     private static final int BUFFER_OVERHEAD_BYTES = 256;
 
     private sealed interface Entry {}
@@ -34,7 +34,7 @@ final class EventQueue implements UnsentEvents.Backlog {
         final EventBatch.Selection selection;
         final Iterator<WatchedEvent> rest;
 
-        /** As {@link UnsentEvents#add} returned it; 0 while they are not counted. */
+        /** The number that {@link UnsentEvents#add} returned, or 0 while these events are not counted. */
         long number;
 
         Events(EventBatch.Selection selection) {
@@ -49,7 +49,7 @@ final class EventQueue implements UnsentEvents.Backlog {
     private final Runnable tooSlow;
     private final ArrayDeque<Entry> entries = new ArrayDeque<>(1);
 
-    /** Those of the entries that {@link UnsentEvents} counts, in order. */
+    /** The entries that {@link UnsentEvents} counts, in order. */
     private final ArrayDeque<Events> counted = new ArrayDeque<>(1);
 
     /** Events added since the last {@link #drain}. */
@@ -63,7 +63,7 @@ final class EventQueue implements UnsentEvents.Backlog {
     private boolean draining;
 
     /**
-     * @param responsesWritten called when responses that waited here have been passed to the channel
+     * @param responsesWritten called when queued responses have been passed to the channel
      * @param tooSlow closes the connection
      */
     EventQueue(Channel channel, UnsentEvents unsent, Runnable responsesWritten, Runnable tooSlow) {
@@ -78,19 +78,19 @@ final class EventQueue implements UnsentEvents.Backlog {
         return entries.isEmpty();
     }
 
-    /** The memory of the responses that wait here. */
+    /** The memory of the queued responses. */
     long responseBytes() {
         return responseBytes;
     }
 
-    /** {@link #drain} must follow. */
+    /** Queues events. The caller must call {@link #drain} afterwards. */
     void add(EventBatch.Selection selection) {
         Events events = new Events(selection);
         entries.add(events);
         added.add(events);
     }
 
-    /** Writes a frame after the events that wait. {@link #drain} must follow. */
+    /** Queues a response after the pending events. The caller must call {@link #drain} afterwards. */
     ChannelFuture addResponse(ByteBuf frame) {
         ChannelPromise promise = channel.newPromise();
         entries.add(new Response(frame, promise));
@@ -98,9 +98,9 @@ final class EventQueue implements UnsentEvents.Backlog {
         return promise;
     }
 
-    /** Writes and flushes as much as the socket takes. */
+    /** Writes and flushes as much as the socket accepts. */
     void drain() {
-        if (draining) { // a write has called back
+        if (draining) { // re-entered from a write callback
             drainLater();
             return;
         }

@@ -18,7 +18,7 @@ final class FourLetterWords {
         this.traffic = services.traffic();
     }
 
-    /** @param port where it was asked */
+    /** @param port the local port on which the command arrived */
     static String answer(String word, ServerReply.Overview overview, ZooKeeperServices services, int port) {
         ServerReply.Status status = overview.status();
         if (word.equals("ruok")) {
@@ -83,13 +83,13 @@ final class FourLetterWords {
         line("serverId=" + status.peer());
     }
 
-    /** ZooKeeper tells more, of the machine and its user: that is nobody's business. */
+    /** ZooKeeper also reports details of the machine and its user, which are deliberately not exposed here. */
     private void environment() {
         line("Environment:");
         line("zookeeper.version=" + ServerFigures.version(status));
     }
 
-    /** One line each, and an empty one behind them. */
+    /** Writes one line per connection, followed by an empty line. */
     private void connections(boolean brief) {
         if (overview.mayListClients()) {
             services.connections().forEach(connection -> line(ConnectionLine.of(connection, brief)));

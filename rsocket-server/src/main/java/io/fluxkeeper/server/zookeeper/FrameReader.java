@@ -12,24 +12,24 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts what comes in into frames: a length, which is looked at before anything is kept for it, and so many bytes. A
- * connection may begin with a word of four letters instead; that is passed on as a string. Frames for which there is no
- * room wait here, and count as unfinished.
+ * Splits the input into length-prefixed frames, and checks each length before buffering its frame. A connection may
+ * start with a four-letter word instead, which is passed on as a string. Frames that are not admitted yet wait here,
+ * and count as incomplete.
  */
 final class FrameReader extends ByteToMessageDecoder {
 
     private static final int LENGTH_BYTES = 4;
 
-    /** Where frames go. */
+    /** Decides when frames are admitted. */
     interface Gate {
         /**
-         * Whether the next frame may come now; if not, {@link #readOn} is called when it may.
+         * Whether the next frame may be passed on now. If not, {@link #readOn} must be called once it may.
          *
-         * @param in holds the frame behind its length, and must stay as it is
+         * @param in holds the frame at {@code offset}, after its length prefix; must not be modified
          */
         boolean admits(ByteBuf in, int offset, int bytes);
 
-        /** The client sends nothing more, and all that it sent has come. */
+        /** Called when the client has closed its side and all of its frames have been passed on. */
         void inputOver();
     }
 
@@ -40,16 +40,19 @@ final class FrameReader extends ByteToMessageDecoder {
     private boolean begun;
     private boolean reading;
 
-    /** Whether a whole frame waits for room. */
+    /** Whether a complete frame is waiting to be admitted. */
     private boolean waits;
 
-    /** Whether the last bytes are coming: the reading goes on to their end, since Netty cannot take it up again. */
+    /**
+     * Whether the client's final bytes are arriving. Reading must then continue to the end, because Netty cannot resume
+     * it.
+     */
     private boolean ends;
 
-    /** Whether the client has closed its side, and all has been read. */
+    /** Whether the client has closed its side and all input has been read. */
     private boolean shut;
 
-    /** What {@link #unfinished} was told last. */
+    /** The size last reported to {@link #unfinished}. */
     private int held;
 
     FrameReader(int bytesMax, Gate gate, UnfinishedBytes.OfConnection unfinished) {
@@ -66,7 +69,7 @@ final class FrameReader extends ByteToMessageDecoder {
     @Override
     public void channelRead(ChannelHandlerContext at, Object message) throws Exception {
         if (message != Unpooled.EMPTY_BUFFER && !at.channel().config().isAutoRead()) {
-            ends = true; // Netty reads then only when the client has closed its side
+            ends = true; // with auto-read off, Netty reads only after the client has closed its side
             at.channel().config().setAutoRead(true);
         }
         reading = true;
@@ -93,7 +96,7 @@ final class FrameReader extends ByteToMessageDecoder {
         }
     }
 
-    /** Whether the client is read from. */
+    /** Pauses or resumes reading from the socket. */
     void autoRead(boolean wanted) {
         ChannelHandlerContext at = context;
         if (!ends && at != null) {
@@ -101,7 +104,7 @@ final class FrameReader extends ByteToMessageDecoder {
         }
     }
 
-    /** There is room again, perhaps: whoever waits comes through. */
+    /** Offers a waiting frame to the gate again, because there may be room now. */
     void readOn() {
         ChannelHandlerContext at = context;
         if (waits && !reading && at != null) {
@@ -126,8 +129,8 @@ final class FrameReader extends ByteToMessageDecoder {
         }
         if (length < 0 || length > bytesMax) {
             in.skipBytes(in.readableBytes());
-            throw new MalformedFrameException("a frame has 0 to " + bytesMax
-                    + " bytes (zookeeper.requestBytesMax, which is jute.maxbuffer here), not " + length);
+            throw new MalformedFrameException("a frame must have 0 to " + bytesMax
+                    + " bytes (zookeeper.requestBytesMax, the equivalent of jute.maxbuffer), not " + length);
         }
         if (in.readableBytes() - LENGTH_BYTES >= length) {
             waits = !gate.admits(in, in.readerIndex() + LENGTH_BYTES, length);
@@ -150,7 +153,10 @@ final class FrameReader extends ByteToMessageDecoder {
         return true;
     }
 
-    /** Others close their side before they have their answers: health checks do. What has come is still to be read. */
+    /**
+     * Some clients, such as health checks, close their side before they get a response. Their buffered input must still
+     * be processed.
+     */
     @Override
     public void userEventTriggered(ChannelHandlerContext at, Object event) {
         if (event == ChannelInputShutdownEvent.INSTANCE) {

@@ -9,11 +9,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commands that ZooKeeper's servers answer by HTTP, which charts and probes made for it ask: the figures of the
- * four-letter words under ZooKeeper's names.
+ * The HTTP commands of ZooKeeper's AdminServer, for Helm charts and probes written for ZooKeeper. They return the
+ * figures of the four-letter words, under ZooKeeper's names.
  */
 public final class HttpCommands {
-    /** By every name that ZooKeeper has for them. */
+    /** Maps each of ZooKeeper's command names and aliases to the primary name. */
     private static final Map<String, String> NAMES = Map.ofEntries(
             Map.entry("ruok", "ruok"),
             Map.entry("monitor", "monitor"),
@@ -37,12 +37,12 @@ public final class HttpCommands {
         this.addresses = addresses;
     }
 
-    /** ZooKeeper's first name for it; null if it is not answered here. */
+    /** Returns the command's primary name in ZooKeeper, or null if the command is not supported. */
     public static @Nullable String known(String name) {
         return NAMES.get(name.toLowerCase(Locale.ROOT));
     }
 
-    /** @param command as {@link #known} names it */
+    /** @param command a primary name, as returned by {@link #known} */
     public Map<String, @Nullable Object> answer(String command, ServerReply.Overview overview) {
         Map<String, @Nullable Object> answer = new LinkedHashMap<>();
         switch (command) {
@@ -55,7 +55,7 @@ public final class HttpCommands {
             case "leader" -> leader(answer, overview.status());
             case "connections" -> answer.put("connections", connections());
             case "is_read_only" -> answer.put("read_only", false);
-            default -> {} // ruok: that there is an answer is the answer
+            default -> {} // ruok has no fields: any response means success
         }
         answer.put("command", command);
         answer.put("error", null);
@@ -102,7 +102,7 @@ public final class HttpCommands {
         return json;
     }
 
-    /** A server alone says nothing, as ZooKeeper's does not. */
+    /** Adds no fields on a standalone server, as in ZooKeeper. */
     private void leader(Map<String, @Nullable Object> answer, ServerReply.Status status) {
         PeerId leader = status.leader();
         if (!services.settings().alone()) {

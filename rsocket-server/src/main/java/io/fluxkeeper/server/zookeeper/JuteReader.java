@@ -8,16 +8,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads ZooKeeper's encoding. Every length is compared with what is left of the frame before anything is allocated for
- * it.
+ * Reads ZooKeeper's Jute encoding. Every length is checked against the rest of the frame before memory is allocated.
  */
 final class JuteReader {
-    /** Of the shortest string there is: its length. */
+    /** The size of the smallest element: an empty string, which is only its length. */
     private static final int ELEMENT_BYTES_MIN = 4;
 
     private final ByteBuf frame;
 
-    /** @param frame the caller's to release */
+    /** @param frame must be released by the caller */
     JuteReader(ByteBuf frame) {
         this.frame = frame;
     }
@@ -41,21 +40,21 @@ final class JuteReader {
         return frame.readLong();
     }
 
-    /** Null where its length is -1. */
+    /** Returns null if the encoded length is -1. */
     byte @Nullable [] readBytes() {
         int length = readInt();
         if (length == -1) {
             return null;
         }
         if (length < 0 || length > left()) {
-            throw new MalformedFrameException("a field of " + length + " bytes, where " + left() + " are left");
+            throw new MalformedFrameException("a field of " + length + " bytes exceeds the " + left() + " left in the frame");
         }
         byte[] bytes = new byte[length];
         frame.readBytes(bytes);
         return bytes;
     }
 
-    /** "" where there is none. */
+    /** Returns "" for a null string. */
     String readString() {
         byte[] bytes = readBytes();
         return bytes == null ? "" : new String(bytes, StandardCharsets.UTF_8);
@@ -71,7 +70,7 @@ final class JuteReader {
             return List.of();
         }
         if (count < 0 || count > left() / ELEMENT_BYTES_MIN) {
-            throw new MalformedFrameException("a list of " + count + " elements, where " + left() + " bytes are left");
+            throw new MalformedFrameException("a list of " + count + " elements exceeds the " + left() + " bytes left in the frame");
         }
         List<T> elements = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {

@@ -12,8 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the audit log what became of the requests of one connection. Those that it concerns are answered in the order in which
- * they were asked. Used on the connection's event loop.
+ * Writes the outcomes of one ZooKeeper connection's requests to the audit log. Audited requests are answered in the
+ * order in which they arrived. Confined to the connection's event loop.
  */
 final class LineAudit {
     private static final ServerReply UNKNOWN =
@@ -37,14 +37,14 @@ final class LineAudit {
 
     void answered(UnansweredRequest asked, ServerReply reply) {
         if (concerns(asked)) {
-            if (unanswered.poll() != null) { // else the end of the connection has released it
+            if (unanswered.poll() != null) { // otherwise closed() has already released the reservation
                 trail.release(lineBytes(asked));
             }
             tell(asked, reply);
         }
     }
 
-    /** The replica answers nothing more, and may have carried out what it has. */
+    /** Audits the pending requests as unknown: the replica will not answer them, but may have executed them. */
     void closed() {
         for (UnansweredRequest asked : unanswered) {
             trail.release(lineBytes(asked));
@@ -53,7 +53,7 @@ final class LineAudit {
         unanswered.clear();
     }
 
-    /** A frame could not be decoded, which ends the connection. */
+    /** Audits a frame that could not be decoded, which closes the connection. */
     void malformed() {
         trail.done("zookeeper.other", "", ErrorCode.MALFORMED.name());
     }
@@ -100,10 +100,10 @@ final class LineAudit {
         trail.done(connect.session() == null ? Routes.SESSION_OPEN.name() : AuditTrail.ATTACH, "", session, reply);
     }
 
-    /** One that was refused when it was read has only the paths of its operations. */
+    /** For a multi that was rejected during decoding, only the names and paths of its operations are known. */
     private void multi(UnansweredRequest asked, @Nullable SessionId session, ServerReply reply) {
         if (asked.failedOperation() < 0 && asked.request() instanceof LineRequest.Write write) {
-            if (!asked.paths().isEmpty()) { // else it changes nothing
+            if (!asked.paths().isEmpty()) { // an empty multi changes nothing
                 trail.written(write.operations(), session, reply);
             }
             return;
@@ -112,7 +112,7 @@ final class LineAudit {
         trail.refused(names, asked.paths(), asked.failedOperation(), session, reply);
     }
 
-    /** Proofs by SASL take several rounds. */
+    /** Whether the SASL exchange, which takes several rounds, has finished. */
     private boolean isOver(ServerReply reply) {
         return reply instanceof ServerReply.Refused
                 || connection.who().stream().anyMatch(who -> who.scheme().equals("sasl"));
@@ -120,6 +120,6 @@ final class LineAudit {
 
     private static String name(int operation) {
         Routes.Route<?, ?> route = OpRoutes.of(operation);
-        return route == null ? AuditTrail.CHECK : route.name(); // the only one in a multi that has none
+        return route == null ? AuditTrail.CHECK : route.name(); // check is the only multi operation without a route
     }
 }

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.zookeeper;
 
-/** Bytes that are not ZooKeeper's protocol; the message says why. The connection is closed. */
+/** The input violates the ZooKeeper protocol, so the connection is closed. */
 final class MalformedFrameException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

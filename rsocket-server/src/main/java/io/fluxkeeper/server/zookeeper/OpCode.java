@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.zookeeper;
 
-/** ZooKeeper's numbers for operations, as far as this peer knows them. */
+/** The ZooKeeper opcodes that this peer recognizes. */
 final class OpCode {
     static final int ERROR = -1;
     static final int CREATE = 1;
@@ -33,19 +33,24 @@ final class OpCode {
     static final int WHO_AM_I = 107;
     static final int CLOSE = -11;
 
-    /** Whether ZooKeeper knows it too; of others nobody can say what is behind their number. */
+    /** Whether ZooKeeper defines this opcode. The body of any other request cannot be parsed. */
     static boolean isKnown(int operation) {
         return operation == CLOSE
                 || operation >= CREATE && operation <= MULTI_READ && operation != 10 && operation != 20
                 || operation >= AUTH && operation <= WHO_AM_I;
     }
 
-    /** Whether a client may send it before it has proved who it is, whatever this peer requires. */
+    /**
+     * Whether a client may send this operation before it has authenticated, even if this peer requires authentication.
+     */
     static boolean isOfAnybody(int operation) {
         return operation == AUTH || operation == SASL || operation == PING || operation == CLOSE;
     }
 
-    /** Whether it has a list, so that its decoded form may be many times its bytes. Decoding it changes nothing. */
+    /**
+     * Whether the request contains a list, so that its decoded form may be many times its wire size. Decoding such a
+     * request has no side effects.
+     */
     static boolean hasList(int operation) {
         return switch (operation) {
             case CREATE,

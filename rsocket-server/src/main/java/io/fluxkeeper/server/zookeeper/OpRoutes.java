@@ -6,9 +6,11 @@ import io.fluxkeeper.server.front.RequestTimers;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Which route of the API does the same as an operation of ZooKeeper: logs and metrics call both alike. */
+/**
+ * Maps ZooKeeper operations to the equivalent routes of the native API, so that logs and metrics use the same names.
+ */
 final class OpRoutes {
-    /** By the number of the operation: the place of its route in {@link Routes#ALL}, or what stands for none. */
+    /** For each opcode, the index of its route in {@link Routes#ALL}, or {@link RequestTimers#ZOOKEEPER_ONLY}. */
     private static final int[] PLACES = IntStream.rangeClosed(0, OpCode.WHO_AM_I)
             .map(operation -> placeOf(of(operation)))
             .toArray();
@@ -18,7 +20,7 @@ final class OpRoutes {
 
     private OpRoutes() {}
 
-    /** Where {@link RequestTimers} counts it. */
+    /** The route index under which {@link RequestTimers} records the request. */
     static int index(UnansweredRequest asked) {
         int operation = asked.operation();
         if (asked.request() instanceof LineRequest.Connect) {
@@ -33,7 +35,7 @@ final class OpRoutes {
         return route == null ? RequestTimers.ZOOKEEPER_ONLY : Routes.ALL.indexOf(route);
     }
 
-    /** Null if none does. */
+    /** Null if the operation has no equivalent route. */
     static Routes.@Nullable Route<?, ?> of(int operation) {
         return switch (operation) {
             case OpCode.CREATE, OpCode.CREATE_2, OpCode.CREATE_CONTAINER, OpCode.CREATE_TTL -> Routes.ZNODE_CREATE;

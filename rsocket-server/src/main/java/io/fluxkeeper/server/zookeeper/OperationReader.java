@@ -13,18 +13,18 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads one change of the tree, alone or in a multi. All of its bytes are read, whatever is wrong with it. */
+/** Decodes one write operation, alone or within a multi. Always consumes all of its bytes, even if it is invalid. */
 final class OperationReader {
     private static final List<Acl> OPEN = List.of(Acl.OPEN);
 
-    /** By ZooKeeper's flags. */
+    /** Indexed by ZooKeeper's create flags. */
     private static final CreateMode[] MODES = {
         CreateMode.PERSISTENT,
         CreateMode.EPHEMERAL,
         CreateMode.PERSISTENT_SEQUENTIAL,
         CreateMode.EPHEMERAL_SEQUENTIAL,
         CreateMode.CONTAINER,
-        CreateMode.PERSISTENT, // with a time to live, as the next one
+        CreateMode.PERSISTENT, // this mode and the next have a TTL
         CreateMode.PERSISTENT_SEQUENTIAL
     };
 
@@ -37,7 +37,7 @@ final class OperationReader {
         this.identities = identities;
     }
 
-    /** @throws RefusedException if the tree could never carry it out */
+    /** @throws RefusedException if the operation is invalid in any state of the tree */
     Operation read(int kind, String path, JuteReader in) {
         switch (kind) {
             case OpCode.CREATE, OpCode.CREATE_2, OpCode.CREATE_CONTAINER, OpCode.CREATE_TTL -> {
@@ -63,7 +63,7 @@ final class OperationReader {
                 int version = in.readInt();
                 return new Operation.Check(path(path), version(version));
             }
-            default -> throw new MalformedFrameException("operation " + kind + " is no change of the tree");
+            default -> throw new MalformedFrameException("operation " + kind + " is not a write operation");
         }
     }
 
@@ -86,7 +86,7 @@ final class OperationReader {
         }
     }
 
-    /** With whoever this client is in the place of {@code auth}. */
+    /** Validates the ACL, and replaces {@code auth} entries with the client's identities. */
     private List<Acl> resolve(List<@Nullable Acl> wanted) {
         List<Acl> lines = new ArrayList<>();
         for (Acl line : wanted) {
@@ -127,13 +127,13 @@ final class OperationReader {
         }
     }
 
-    /** The same bytes, or null: NullAway does not read that annotation of an array from class files. */
+    /** Returns its argument, even if null. Needed because NullAway does not read array annotations from class files. */
     @SuppressWarnings("NullAway")
     private static byte[] nullable(byte @Nullable [] bytes) {
         return bytes;
     }
 
-    /** Null for one that says nothing. */
+    /** Returns null for an invalid ACL entry. */
     private static @Nullable Acl acl(JuteReader in) {
         int permissions = in.readInt();
         String scheme = in.readString();
@@ -153,7 +153,7 @@ final class OperationReader {
         }
     }
 
-    /** No znode ever has one below -1. */
+    /** Rejects versions below -1, which no znode can have. */
     private static int version(int expected) {
         if (expected < Operation.ANY_VERSION) {
             throw new RefusedException(ErrorCode.BAD_VERSION);

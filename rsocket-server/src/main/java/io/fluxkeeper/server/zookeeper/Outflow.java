@@ -16,14 +16,14 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
 /**
- * What a connection sends, on its event loop. The replica hears when the client has taken a larger answer, and makes the
- * next ones then; events come whether they are taken or not, and wait in an {@link EventQueue}.
+ * Writes a connection's output, on its event loop. Large responses are flow-controlled: the replica gets credit for
+ * more when the client has read one. Watch events arrive regardless, and wait in an {@link EventQueue}.
  */
 final class Outflow {
-    /** Small answers that the client has not taken; with more, it is not read from. */
+    /** The limit on unread small responses. Above it, no more requests are read from the client. */
     private static final int SMALL_BYTES_MAX = 64 << 10;
 
-    /** How long a client may take for its last answers. */
+    /** How long a client has to read its last responses. */
     private static final Duration LAST_ANSWERS = Duration.ofSeconds(30);
 
     private final long connection;
@@ -35,13 +35,13 @@ final class Outflow {
     /** Whether something was written since the last flush. */
     private boolean unflushed;
 
-    /** What Netty counts for larger answers that wait. */
+    /** The pending bytes of large responses, which the replica's budget already covers. */
     private long countedElsewhere;
 
     private final EventQueue events;
 
     /**
-     * @param taken called when the client has taken something that made it wait
+     * @param taken called when the client has read output that may have paused its requests
      * @param tooSlow closes the connection because of its unread events
      */
     Outflow(
@@ -59,7 +59,7 @@ final class Outflow {
         this.taken = taken;
     }
 
-    /** Whether the client has so many answers to take that it is to ask for no more. */
+    /** Whether the client has so many unread responses that its requests must be paused. */
     boolean isCrowded() {
         return (!channel.isWritable() || !events.isEmpty())
                 && pending() + events.responseBytes() - countedElsewhere > SMALL_BYTES_MAX;
@@ -95,7 +95,7 @@ final class Outflow {
         return events.isEmpty() ? channel.write(frame) : events.addResponse(frame);
     }
 
-    /** Within a drain of the replica; all that it has for this connection is flushed once. */
+    /** Schedules one flush for all output of the replica's current batch. */
     private void flushLater() {
         if (!unflushed) {
             unflushed = true;
@@ -120,12 +120,12 @@ final class Outflow {
         closeBehind(Unpooled.copiedBuffer(text, StandardCharsets.UTF_8), LAST_ANSWERS);
     }
 
-    /** When the client has taken its answers. */
+    /** Closes the connection once the client has read its responses. */
     void close() {
         closeBehind(Unpooled.EMPTY_BUFFER, LAST_ANSWERS);
     }
 
-    /** Whatever the client still has to take. */
+    /** Closes the connection after a short grace period, even if output remains unread. */
     void closeSoon() {
         closeBehind(Unpooled.EMPTY_BUFFER, FrontPort.GOODBYE);
     }
@@ -137,7 +137,7 @@ final class Outflow {
         flushAll();
     }
 
-    /** At once: it does not read. */
+    /** Closes the connection immediately, and discards unsent output. */
     void abort() {
         ChannelFuture unused = channel.close();
     }

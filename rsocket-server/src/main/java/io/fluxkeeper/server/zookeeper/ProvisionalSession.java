@@ -22,14 +22,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The session of a client that has yet to meet {@code access.required}; ZooKeeper's protocol opens the session before the
- * client can authenticate. It ends with its connection. Used on the connection's event loop, except where noted.
+ * The session of a client that has yet to meet {@code access.required}; ZooKeeper's protocol opens the session before
+ * the client can authenticate. It ends with its connection. Used on the connection's event loop, except where noted.
  */
 final class ProvisionalSession {
     private static final long ADMISSION_RETRY_MILLIS = 50;
     private static final long CLOSE_RETRY_MILLIS = 2_000;
 
-    /** For the client's first credentials to arrive. */
+    /** The time allowed for the client's first credentials to arrive, before the session may be evicted. */
     private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private static final byte[] NO_PASSWORD = {};
@@ -41,14 +41,14 @@ final class ProvisionalSession {
     private final EventLoop loop;
     private final InetAddress address;
 
-    /** Those that the session belongs to. */
+    /** The identities that own the session. */
     private final List<Identity> opener;
 
     private ServerReply.@Nullable SessionOpened session;
     private boolean opening;
     private boolean settled;
 
-    /** Tells the replica that the connection has ended; held back until the session is known. */
+    /** Notifies the replica that the connection has closed. Deferred until the session is known. */
     private @Nullable Runnable heldDisconnect;
 
     // Read by the event loops of other connections.
@@ -86,7 +86,7 @@ final class ProvisionalSession {
                 .value();
     }
 
-    /** The connection's own deadline for getting a session ends the retries. */
+    /** Retries until there is room, or until the connection's deadline for getting a session closes it. */
     private void admit(long sessionsMax, Runnable connect) {
         if (settled) {
             return;
@@ -120,7 +120,11 @@ final class ProvisionalSession {
         activeNanos = System.nanoTime();
     }
 
-    /** The connection has ended. @param disconnect tells the replica so */
+    /**
+     * Called when the connection has closed.
+     *
+     * @param disconnect notifies the replica of the close
+     */
     void disconnected(Runnable disconnect) {
         heldDisconnect = disconnect;
         if (opening) {
@@ -175,7 +179,7 @@ final class ProvisionalSession {
         });
     }
 
-    /** The session is gone, or belongs to an authenticated client. */
+    /** Releases the provisional slot, because the session is gone or its client has authenticated. */
     private void settle() {
         settled = true;
         all.remove(this);
@@ -191,17 +195,17 @@ final class ProvisionalSession {
         }
     }
 
-    /** Any thread. */
+    /** Thread-safe. */
     InetAddress address() {
         return address;
     }
 
-    /** Any thread. */
+    /** Thread-safe. */
     boolean isEvictable() {
         return evictable && System.nanoTime() - activeNanos > GRACE_NANOS;
     }
 
-    /** Any thread. */
+    /** Thread-safe. */
     void evict() {
         evictable = false;
         loop.execute(() -> {

@@ -13,7 +13,9 @@ import java.util.Set;
  * {@code sessionsMax}. Thread-safe.
  */
 final class ProvisionalSessions {
-    /** Of {@code sessionsMax}. Each peer has this share, so even seven peers leave some for authenticated clients. */
+    /**
+     * Each peer may use this fraction of {@code sessionsMax}, so even seven peers leave some for authenticated clients.
+     */
     private static final int SHARE_DIVISOR = 8;
 
     /** Oldest first; an address without sessions has no entry. */
@@ -21,7 +23,10 @@ final class ProvisionalSessions {
 
     private int count;
 
-    /** Adds the session if there is room. Otherwise evicts one of the address that has most, for the next try. */
+    /**
+     * Adds the session if there is room. Otherwise evicts a session of the address that has the most, to make room for
+     * a retry.
+     */
     boolean tryAdd(ProvisionalSession session, long sessionsMax) {
         Optional<ProvisionalSession> victim;
         synchronized (this) {

@@ -2,7 +2,7 @@ package io.fluxkeeper.server.zookeeper;
 
 import io.fluxkeeper.core.protocol.ErrorCode;
 
-/** Why a request is refused without the log; it is answered in its turn. */
+/** Rejects a request during decoding, without going through the log. The error is still sent in request order. */
 final class RefusedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

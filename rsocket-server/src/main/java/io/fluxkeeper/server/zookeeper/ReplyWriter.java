@@ -17,12 +17,12 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Writes answers and events in ZooKeeper's encoding, each with the length before it. The receiver releases them. */
+/** Encodes responses and events as length-prefixed ZooKeeper frames. The caller must release the buffers. */
 final class ReplyWriter {
     private static final int NOTIFICATION_XID = -1;
     private static final int AUTHENTICATION_XID = -4;
 
-    /** Room for the header, and for a znode's stat behind its data. */
+    /** Room for the header, and for the stat that follows a znode's data. */
     private static final int HEADER_AND_STAT_BYTES = 128;
 
     /** {@code KeeperState.SyncConnected}. */
@@ -30,7 +30,7 @@ final class ReplyWriter {
 
     private static final int PASSWORD_BYTES = 16;
 
-    /** {@code Code.RuntimeInconsistency}: of an operation behind the one that failed. */
+    /** {@code Code.RuntimeInconsistency}: the result of each operation after the one that failed. */
     private static final int NOT_TRIED = -2;
 
     private static final int NO_WATCHER = -121;
@@ -46,12 +46,15 @@ final class ReplyWriter {
         this.allocator = allocator;
     }
 
-    /** @param withReadOnly whether the client said if it takes a read-only server: only then it expects an answer */
+    /**
+     * @param withReadOnly whether the connect request had the readOnly flag; the client expects it back only in that
+     *     case
+     */
     ByteBuf connected(ServerReply.SessionOpened opened, boolean withReadOnly) {
         return connected(opened.timeoutMillis(), opened.session().value(), opened.password(), withReadOnly);
     }
 
-    /** There is no such session, or the password is another. */
+    /** The response for an unknown session or a wrong session password. */
     ByteBuf notConnected(boolean withReadOnly) {
         return connected(0, 0, new byte[PASSWORD_BYTES], withReadOnly);
     }
@@ -66,14 +69,14 @@ final class ReplyWriter {
         return end(out);
     }
 
-    /** What ends a client in {@code AuthFailed}, whatever it is waiting for. */
+    /** The frame that puts a client into the state {@code AuthFailed}, whichever response it is waiting for. */
     ByteBuf notAuthenticated(Zxid applied) {
         ByteBuf out = begin();
         out.writeInt(AUTHENTICATION_XID).writeLong(applied.value()).writeInt(AUTH_FAILED);
         return end(out);
     }
 
-    /** Instead of the answer to a request of whoever has not proved what this peer requires. */
+    /** The error response for a client that has not met this peer's authentication requirement. */
     ByteBuf turnedAway(UnansweredRequest asked, Zxid applied) {
         ByteBuf out = begin();
         out.writeInt(asked.xid()).writeLong(applied.value()).writeInt(AUTHENTICATION_REQUIRED);
@@ -97,7 +100,7 @@ final class ReplyWriter {
         out.setInt(start, out.writerIndex() - start - Integer.BYTES);
     }
 
-    /** @param applied everything up to there has been told to the client */
+    /** @param applied all watch events up to this zxid have been sent to the client */
     ByteBuf answer(UnansweredRequest asked, ServerReply reply, Zxid applied) {
         long size = AnswerSize.counted(reply);
         ByteBuf out = size == 0 ? begin() : begin((int) size);
@@ -109,7 +112,7 @@ final class ReplyWriter {
         } else if (reply instanceof Refused refused) {
             out.writeInt(code(asked.operation(), refused.code()));
             if (asked.operation() == OpCode.SASL) {
-                out.writeInt(0); // clients look for a token, whatever the code says
+                out.writeInt(0); // clients read a token even after an error
             }
         } else if (reply instanceof ServerReply.WatchesFound found && !found.found()) {
             out.writeInt(NO_WATCHER);
@@ -158,7 +161,7 @@ final class ReplyWriter {
             writeIdentities(out, asked.connection().identities().known());
         } else if (asked.operation() == OpCode.SASL) {
             writeBytes(out, asked.connection().saslAnswer());
-        } // others are a header alone
+        } // All other responses consist of the header only.
     }
 
     private static void writeFound(ByteBuf out, UnansweredRequest asked, ServerReply.ForZooKeeper found) {
@@ -182,7 +185,7 @@ final class ReplyWriter {
         }
     }
 
-    /** Names alone: what proves a digest is told to nobody. */
+    /** Writes only the user name of a digest identity, never its hash. */
     private static void writeIdentities(ByteBuf out, List<Identity> identities) {
         out.writeInt(identities.size());
         for (Identity identity : identities) {
@@ -232,7 +235,9 @@ final class ReplyWriter {
         writeEndOfMulti(out);
     }
 
-    /** One result for each operation: 0 before the one that failed, and what was not tried behind it. */
+    /**
+     * Writes one result per operation: 0 for those before the failed one, its error, and NOT_TRIED for those after it.
+     */
     private static void writeRefusedMulti(ByteBuf out, UnansweredRequest asked, Refused refused) {
         Integer told = refused.failedOperation();
         int failed = told == null ? Math.max(0, asked.failedOperation()) : told;
@@ -254,7 +259,7 @@ final class ReplyWriter {
         };
     }
 
-    /** ZooKeeper's number of an error. */
+    /** Maps an error to ZooKeeper's error code. */
     private static int code(ErrorCode code) {
         return switch (code) {
             case NO_NODE -> -101;
@@ -293,12 +298,12 @@ final class ReplyWriter {
         }
     }
 
-    /** With room for the length. */
+    /** Allocates a frame with a placeholder for its length. */
     private ByteBuf begin() {
         return allocator.buffer().writeInt(0);
     }
 
-    /** @param bytes of data or names: a buffer that grows is there twice meanwhile */
+    /** @param bytes the expected size of the data or names; growing the buffer later would briefly double its memory */
     private ByteBuf begin(int bytes) {
         return allocator.buffer(HEADER_AND_STAT_BYTES + bytes).writeInt(0);
     }

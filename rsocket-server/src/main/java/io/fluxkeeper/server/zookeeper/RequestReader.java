@@ -18,18 +18,21 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one request. What the tree could never carry out becomes a {@link LineRequest.Refuse}, which is answered in its
- * turn as ZooKeeper would.
+ * Decodes one request. A request that is invalid in any state of the tree becomes a {@link LineRequest.Refuse}, which
+ * is answered in request order, as in ZooKeeper.
  */
 final class RequestReader {
-    /** ZooKeeper's way to ask for a place in the log that changes nothing: checks what is always there, and for all to read. */
+    /**
+     * Implements ZooKeeper's sync as a no-op write through the log: a check of a znode that always exists and is
+     * world-readable.
+     */
     static final LineRequest.Write SYNC = new LineRequest.Write(
             List.of(new Operation.Check(new ZnodePath(ConfigZnode.PATH), Operation.ANY_VERSION)), true);
 
-    /** By ZooKeeper's numbers of what {@code addWatch} may do. */
+    /** Indexed by ZooKeeper's {@code addWatch} mode. */
     private static final List<Subject> WATCHES = List.of(Subject.PERSISTENT, Subject.RECURSIVE);
 
-    /** By ZooKeeper's numbers of what {@code removeWatches} may end, from 1. */
+    /** Indexed by ZooKeeper's {@code removeWatches} watcher type, minus 1. */
     private static final List<Set<Subject>> FOUND_WATCHES = List.of(
             Set.of(Subject.CHILDREN),
             Set.of(Subject.DATA),
@@ -48,14 +51,17 @@ final class RequestReader {
         this.operations = new OperationReader(identities);
     }
 
-    /** Of the request just read, if its client wants to prove to be a user; that takes a while. Null for none. */
+    /**
+     * Returns and clears the user credential of the request just read, which must be verified asynchronously. Null if
+     * it had none.
+     */
     byte @Nullable [] takeUserProof() {
         byte[] taken = userProof;
         userProof = null;
         return taken;
     }
 
-    /** @throws MalformedFrameException if it is none */
+    /** @throws MalformedFrameException if the frame is not a valid request */
     UnansweredRequest read(JuteReader in, int baseCost) {
         int xid = in.readInt();
         int operation = in.readInt();
@@ -94,7 +100,7 @@ final class RequestReader {
             case OpCode.PING -> new LineRequest.Heartbeat();
             case OpCode.CLOSE -> new LineRequest.Close();
             case OpCode.AUTH -> auth(in);
-            case OpCode.SASL -> new LineRequest.Refuse(ErrorCode.NO_AUTH, ""); // unless its token proves something
+            case OpCode.SASL -> new LineRequest.Refuse(ErrorCode.NO_AUTH, ""); // replaced if the token is accepted
             case OpCode.WHO_AM_I -> new LineRequest.Pass();
             case OpCode.SET_WATCHES, OpCode.SET_WATCHES_2 -> restore(in, operation == OpCode.SET_WATCHES_2);
             case OpCode.SYNC -> SYNC;
@@ -129,14 +135,14 @@ final class RequestReader {
         return known.get(index);
     }
 
-    /** Who the client is counts from here on. */
+    /** Authenticates the client. The new identity applies to all later requests. */
     private LineRequest auth(JuteReader in) {
-        in.readInt(); // means nothing
+        in.readInt(); // the auth type, which is unused
         String scheme = in.readString();
         byte[] proof = in.readBytes();
         if (Users.SCHEME.equals(scheme)) {
             userProof = proof;
-            return new LineRequest.Refuse(ErrorCode.NO_AUTH, ""); // unless it proves something
+            return new LineRequest.Refuse(ErrorCode.NO_AUTH, ""); // replaced if the credential is valid
         }
         return identities.prove(scheme, proof == null ? new byte[0] : proof)
                 ? new LineRequest.Pass()
@@ -161,7 +167,7 @@ final class RequestReader {
                 path, readRequest(operation, path), watch ? subject : null, operation == OpCode.EXISTS);
     }
 
-    /** There is no znode at a path that could have none. */
+    /** An invalid path is reported as NO_NODE, since no znode can exist there. */
     private static ClientRequest.ReadRequest readRequest(int operation, String value) {
         ZnodePath path;
         try {
@@ -177,7 +183,7 @@ final class RequestReader {
         };
     }
 
-    /** @return the kind of the next operation of a multi; null behind the last one */
+    /** @return the opcode of a multi's next operation, or null after the last one */
     private static @Nullable Integer next(JuteReader in) {
         int kind = in.readInt();
         boolean done = in.readBoolean();
@@ -185,7 +191,7 @@ final class RequestReader {
         return done ? null : kind;
     }
 
-    /** All of it is read, whatever is wrong with one of them: the answer lists each. */
+    /** Decodes all operations even if one is invalid, because the response has a result for each. */
     private UnansweredRequest multi(int xid, JuteReader in, int baseCost) {
         List<Integer> kinds = new ArrayList<>();
         List<String> paths = new ArrayList<>();
@@ -227,11 +233,11 @@ final class RequestReader {
         LineRequest.@Nullable Refuse refused = null;
         for (Integer kind = next(in); kind != null; kind = next(in)) {
             if (kind != OpCode.GET_DATA && kind != OpCode.GET_CHILDREN) {
-                throw new MalformedFrameException("operation " + kind + " among reads");
+                throw new MalformedFrameException("operation " + kind + " is not allowed in a multi-read");
             }
             kinds.add(kind);
             String path = in.readString();
-            in.readBoolean(); // nothing is watched so
+            in.readBoolean(); // the watch flag, which a multi-read ignores
             try {
                 wanted.add(readRequest(kind, path));
             } catch (RefusedException why) {

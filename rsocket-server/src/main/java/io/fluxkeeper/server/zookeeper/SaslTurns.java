@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A client that proves its name by SASL, on the event loop of its connection. Until its token is answered nothing more is
- * read, so whatever comes behind it counts as asked by whoever it has proved to be.
+ * Drives a client's SASL authentication on its connection's event loop. No input is read until a token has been
+ * answered, so the requests that follow it run with the authenticated identity.
  */
 final class SaslTurns {
     private static final Logger LOG = LoggerFactory.getLogger(SaslTurns.class);
@@ -30,16 +30,16 @@ final class SaslTurns {
         this.exchange = exchange;
     }
 
-    /** Whether a token has no answer yet. */
+    /** Whether a token is awaiting its response. */
     boolean isBusy() {
         return busy;
     }
 
     /**
-     * Has a token judged.
+     * Evaluates a token asynchronously.
      *
-     * @param judged told later whether the client may go on
-     * @param rejected called instead if too many tokens are waiting
+     * @param judged receives whether the client may continue
+     * @param rejected called instead if too many tokens are queued
      */
     void take(byte @Nullable [] token, Consumer<Boolean> judged, Runnable rejected) {
         busy = true;
@@ -53,7 +53,7 @@ final class SaslTurns {
         try {
             loop.execute(task);
         } catch (RejectedExecutionException stopped) {
-            LOG.debug("an event loop has stopped, and its clients with it");
+            LOG.debug("an event loop has stopped; dropping a SASL result");
         }
     }
 
@@ -62,7 +62,7 @@ final class SaslTurns {
         return !step.refused() && (step.proved() == null || identities.add(step.proved()));
     }
 
-    /** Of the last token, which is done with. */
+    /** Returns the response to the last token, and allows the next token. */
     byte @Nullable [] takeAnswer() {
         byte[] taken = answer;
         answer = null;

@@ -6,11 +6,11 @@ import java.lang.management.ManagementFactory;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** The figures of this peer under the names that ZooKeeper gives them, for {@code mntr} and for its HTTP commands. */
+/** This peer's statistics under ZooKeeper's names, for {@code mntr} and the HTTP commands. */
 final class ServerFigures {
     private ServerFigures() {}
 
-    /** In the order in which tools show them: texts and numbers. */
+    /** Returns strings and numbers, in the order in which tools show them. */
     static Map<String, Object> of(ServerReply.Overview overview, ZooKeeperServices services) {
         ServerReply.Status status = overview.status();
         Traffic traffic = services.traffic();
@@ -43,7 +43,7 @@ final class ServerFigures {
         return figures;
     }
 
-    /** Tools expect letters, digits, dots and hyphens. */
+    /** Tools expect a version to contain only letters, digits, dots and hyphens. */
     static String version(ServerReply.Status status) {
         return "3.9.5-Fluxkeeper-" + status.version().replaceAll("[^A-Za-z0-9.]+", "-");
     }
@@ -54,7 +54,7 @@ final class ServerFigures {
                 : String.valueOf(status.role()).equals("LEADING") ? "leader" : "follower";
     }
 
-    /** Requests that have no answer yet. */
+    /** The number of pending requests. */
     static long outstanding(ZooKeeperServices services) {
         return services.connections().stream()
                 .mapToLong(ZooKeeperConnection::unanswered)

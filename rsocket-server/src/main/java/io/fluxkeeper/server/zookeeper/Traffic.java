@@ -5,11 +5,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** Frames, and the time that answers took. Of a connection its event loop tells it; anyone may ask. */
+/**
+ * Frame counts and response latencies. A connection's instance is updated on its event loop, and may be read by any
+ * thread.
+ */
 final class Traffic {
     private static final long MILLI = 1_000_000;
 
-    /** @param atNanos when it was given, by {@link System#nanoTime} */
+    /** @param atNanos when the response was sent, by {@link System#nanoTime} */
     record Answer(int operation, int xid, Zxid zxid, long tookNanos, long atNanos) {}
 
     private final AtomicLong received = new AtomicLong();
@@ -23,7 +26,7 @@ final class Traffic {
         add(received, 1);
     }
 
-    /** @return how many nanoseconds it took */
+    /** @return the request's latency in nanoseconds */
     long answered(UnansweredRequest asked, Zxid applied) {
         long now = System.nanoTime();
         long took = now - asked.startNanos();
@@ -32,7 +35,7 @@ final class Traffic {
         return took;
     }
 
-    /** The sum comes last and is read first, so that no average is above the longest. */
+    /** The sum is written last and read first, so that a reader never sees an average above the maximum. */
     void sent(long tookNanos) {
         if (tookNanos > longest.getPlain()) {
             longest.lazySet(tookNanos);
@@ -44,12 +47,12 @@ final class Traffic {
         add(nanos, tookNanos);
     }
 
-    /** By one thread at a time. */
+    /** Not atomic: there must be only one writer at a time. */
     private static void add(AtomicLong counter, long more) {
         counter.lazySet(counter.getPlain() + more);
     }
 
-    /** All of another one as well. */
+    /** Adds another instance's counts to this one. */
     synchronized void add(Traffic other) {
         nanos.addAndGet(other.nanos.get());
         sent.addAndGet(other.sent.get());
@@ -58,7 +61,7 @@ final class Traffic {
         shortest.accumulateAndGet(other.shortest.get(), Math::min);
     }
 
-    /** Null before there was one. */
+    /** The last response, or null if there has been none. */
     @Nullable Answer last() {
         return last.get();
     }
@@ -71,7 +74,7 @@ final class Traffic {
         return sent.get();
     }
 
-    /** Rounded down, as {@link #mostMillis} is rounded up: the average is between them. */
+    /** Rounded down, while {@link #mostMillis} is rounded up, so that the average always lies between them. */
     long leastMillis() {
         long least = shortest.get();
         return least == Long.MAX_VALUE ? 0 : least / MILLI;

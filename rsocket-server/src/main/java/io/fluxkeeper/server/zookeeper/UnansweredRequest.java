@@ -8,13 +8,13 @@ import io.fluxkeeper.server.front.RequestCost;
 import java.util.List;
 
 /**
- * A request and what its answer must look like; for the replica, whoever waits for it.
+ * A pending request with the details needed to encode its response. Also serves as the replica's reply handle.
  *
- * @param xid the client's own number, which the answer repeats
- * @param operation its {@link OpCode}
- * @param operations those of a multi, in order; empty for others
- * @param paths of those that change something
- * @param failedOperation of a multi that was refused before it was handed in; -1 for none
+ * @param xid the client's request number, which the response repeats
+ * @param operation the request's {@link OpCode}
+ * @param operations the opcodes of a multi, in order; empty for other requests
+ * @param paths the paths of a write multi's operations; empty for other requests
+ * @param failedOperation the index of the multi operation that was rejected during decoding, or -1
  * @param baseCost from {@link RequestCost#base}
  */
 record UnansweredRequest(
@@ -29,12 +29,12 @@ record UnansweredRequest(
         int baseCost,
         long startNanos)
         implements ReplyHandle {
-    /** What it is charged until it is answered. */
+    /** The memory charged for the request until it is answered. */
     long cost() {
         return baseCost + RequestCost.decoded(request, operations.size());
     }
 
-    /** The path that it is about, the first of several; empty for none. */
+    /** The path of the request's first znode, or empty if it has none. */
     String subject() {
         return paths.isEmpty() ? path : paths.get(0);
     }

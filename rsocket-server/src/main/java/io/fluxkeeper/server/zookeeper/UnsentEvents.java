@@ -8,29 +8,29 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds the heap that unread events take, of all connections together. ZooKeeper's protocol has no flow control, so
- * beyond the bound the connection that is furthest behind is closed. An event counts once, however many connections wait
+ * Limits the heap used by the unsent watch events of all connections. The ZooKeeper protocol has no flow control, so
+ * above the limit the connection that is furthest behind is closed. An event counts once, however many connections wait
  * for it. Used by all event loops, but only for connections whose sockets are full.
  */
 final class UnsentEvents {
     /** A connection with unread events. */
     interface Backlog {
-        /** The number that {@link #add} returned for its oldest unread events. Any thread. */
+        /** The number that {@link #add} returned for the connection's oldest unsent events. Thread-safe. */
         long oldest();
 
-        /** Closes the connection, which then removes all its events. Any thread. */
+        /** Closes the connection, which then removes all its events. Thread-safe. */
         void evict();
     }
 
     private final long max;
 
-    /** How many selections of each batch wait. */
+    /** The number of queued selections from each batch. */
     private final IdentityHashMap<EventBatch, Integer> batches = new IdentityHashMap<>();
 
-    /** How many selections of each connection wait. */
+    /** The number of queued selections of each connection. */
     private final Map<Backlog, Integer> backlogs = new HashMap<>();
 
-    /** Is being closed; its events will make room, so no other connection is chosen meanwhile. */
+    /** The connection being evicted. Its events will free memory, so no other connection is evicted meanwhile. */
     private @Nullable Backlog evicted;
 
     private long bytes;
@@ -40,7 +40,11 @@ final class UnsentEvents {
         this.max = max;
     }
 
-    /** Counts events that have to wait; {@link #enforce} must follow. @return a number that grows with each call */
+    /**
+     * Counts events that have to wait. The caller must call {@link #enforce} afterwards.
+     *
+     * @return a number that grows with each call
+     */
     synchronized long add(Backlog backlog, EventBatch.Selection events) {
         backlogs.merge(backlog, 1, Integer::sum);
         boolean first = batches.merge(events.batch(), 1, Integer::sum) == 1;
@@ -68,7 +72,10 @@ final class UnsentEvents {
         }
     }
 
-    /** One burst must not close anybody, however large: its paths were in the heap already, as the tree or a request. */
+    /**
+     * Caps a batch's weight, so that a single burst never evicts a client. Its paths were already on the heap, in the
+     * tree or in a request.
+     */
     private long weightOf(EventBatch batch) {
         return Math.min(batch.heapBytes(), max / 2);
     }

@@ -35,21 +35,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One connection of a client of ZooKeeper, on its event loop. It takes a frame when there is room for it: in the line, in
- * the mailbox, and in the memory for requests. So a client that asks too much waits, as it does with ZooKeeper; nothing is
- * refused. While larger answers wait for the client to take them, it is read from all the same: its pings count.
+ * One ZooKeeper client connection, confined to its event loop. It reads a frame only when there is room in the
+ * connection's FIFO queue, in the mailbox and in the request budget. So a client that sends too much gets
+ * back-pressure, as with ZooKeeper, and is never rejected. Reading continues while large responses are unread, so that
+ * pings keep the session alive.
  */
 final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         implements FrontConnection, FrameReader.Gate {
     private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperConnection.class);
 
-    /** Below the window of a session's writes, so that each of them may be one. */
+    /** Smaller than a session's write window, so that all pending requests may be writes. */
     static final int REQUESTS_MAX = 1_000;
 
-    /** How long to wait before looking again whether there is memory for a request. */
+    /** The initial delay before checking again whether there is memory for a request. */
     private static final long ROOM_RETRY_MILLIS = 5;
 
-    /** The wait doubles up to this, so that thousands of waiting connections do not keep the event loops busy. */
+    /**
+     * The delay doubles up to this limit, so that thousands of waiting connections do not keep the event loops busy.
+     */
     private static final long ROOM_RETRY_MILLIS_MAX = 80;
 
     private final long number;
@@ -81,22 +84,22 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     private long retryMillis = ROOM_RETRY_MILLIS;
     private boolean provesUser;
 
-    /** {@link RequestCost#base} of the frame at the gate, or of the one that has just passed it. */
+    /** The {@link RequestCost#base} of the frame that is awaiting admission or has just been admitted. */
     private int baseCost;
 
-    /** The whole cost of the frame at the gate; 0 until it is known. */
+    /** The total cost of the frame that is awaiting admission, or 0 until it is known. */
     private long cost;
 
-    /** The frame that has just passed the gate, if it was decoded there. */
+    /** The frame that has just been admitted, if admission had to decode it. */
     private @Nullable UnansweredRequest decoded;
 
-    /** The last request that is read, since its client has not proved what it has to. */
+    /** The request that was rejected for lack of authentication. Nothing is read after it. */
     private @Nullable UnansweredRequest turnedAway;
 
     /** Null unless the connection has opened a session without meeting {@code access.required}. */
     private @Nullable ProvisionalSession provisional;
 
-    // Written by the event loop, read by whoever lists the connections.
+    // Written by the event loop, and read by threads that list the connections.
     private volatile int unanswered;
     private volatile ServerReply.@Nullable SessionOpened session;
 
@@ -137,7 +140,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         this.audit = trail == null ? null : new LineAudit(this, trail);
         this.deadline = channel.eventLoop()
                 .schedule(
-                        () -> close("it asked for no session in time"),
+                        () -> close("it did not request a session in time"),
                         services.front().limits().setupTimeout().toNanos(),
                         TimeUnit.NANOSECONDS);
     }
@@ -162,7 +165,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         return outbox;
     }
 
-    /** Belongs before this one in the pipeline. */
+    /** The frame decoder, which must precede this handler in the pipeline. */
     FrameReader frames() {
         return frames;
     }
@@ -190,12 +193,12 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         return sinceMillis;
     }
 
-    /** Null before it has one. */
+    /** Null until the connection has a session. */
     ServerReply.@Nullable SessionOpened session() {
         return session;
     }
 
-    // ---- what comes in
+    // ---- input
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, Object message) {
@@ -229,12 +232,12 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         readOn();
     }
 
-    /** Only a four-letter word can be told why: the answer to a client's first frame has no place for a reason. */
+    /** Only a four-letter word can be given a reason: ZooKeeper's connect response has no field for one. */
     private void refusePlain(Object message) {
         if (message instanceof ByteBuf) {
-            close("this port is for TLS alone");
+            close("this port requires TLS");
         } else {
-            refuseWord(message, "this port is for TLS alone");
+            refuseWord(message, "this port requires TLS");
         }
     }
 
@@ -246,11 +249,11 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
             abort(noMemory);
             return;
         }
-        frame.readInt(); // the protocol's version, always 0
+        frame.readInt(); // the protocol version, always 0
         Zxid seen = new Zxid(Math.max(0, frame.readLong()));
         int timeout = Math.max(1, frame.readInt());
         long named = frame.readLong();
-        long wanted = named < 0 ? Long.MAX_VALUE : named; // from a ZooKeeper server above 127: unknown, so expired
+        long wanted = named < 0 ? Long.MAX_VALUE : named; // from a ZooKeeper server id above 127; treat as expired
         byte[] password = frame.readBytes();
         withReadOnly = frame.left() > 0;
         boolean opens = wanted == 0 || password == null;
@@ -270,13 +273,13 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         }
     }
 
-    /** The answer keeps its place behind those of earlier requests. */
+    /** Evaluates a SASL token. Its response is still sent after those of earlier requests. */
     private void prove(SaslTurns turns, UnansweredRequest asked, byte @Nullable [] token) {
         beginAuthentication();
         turns.take(
                 token,
                 goesOn -> {
-                    if (channel.isActive()) { // else the replica has been told of its end
+                    if (channel.isActive()) { // otherwise the replica has already been told of the close
                         tell(asked, goesOn ? new LineRequest.Pass() : asked.request());
                     }
                 },
@@ -290,25 +293,25 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         }
     }
 
-    /** In its turn: what was asked before is answered. */
+    /** Rejects an unauthenticated request in order, after earlier requests have been answered. */
     private void turnAway(UnansweredRequest asked) {
         turnedAway = asked;
         ask(asked, new LineRequest.Refuse(ErrorCode.NO_AUTH, ""));
     }
 
-    /** Nothing more is read meanwhile, so what comes behind it counts as asked by that user. */
+    /** Pauses reading during authentication, so that later requests run as the authenticated user. */
     private void proveUser(UnansweredRequest asked, byte[] proof) {
         beginAuthentication();
         provesUser = true;
         services.front().users().judge(this, proof, why -> {
             provesUser = false;
             if (!channel.isActive()) {
-                return; // the replica has been told of its end
+                return; // the replica has already been told of the close
             }
             if (why == null || why.code() == ErrorCode.NO_AUTH) {
                 tell(asked, why == null ? new LineRequest.Pass() : asked.request());
             } else {
-                close(why.message()); // another peer may judge it
+                close(why.message()); // the client may succeed on another peer
             }
         });
     }
@@ -332,7 +335,10 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         }
     }
 
-    /** A list of all connections is large, and is made at once; so it is charged until the connection ends. */
+    /**
+     * The response may be large (a list of all connections) and is built at once, so it is charged until the connection
+     * closes.
+     */
     private void answerWord(String word, String answer) {
         if (unansweredBytes.take(answer.length(), false)) {
             closing = true;
@@ -363,7 +369,10 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         unanswered = count;
     }
 
-    /** Frames come while there is room for what is in them. A session that is asked for is waited for. */
+    /**
+     * Whether another frame may be read. False under back-pressure, and while a session or an authentication is
+     * pending.
+     */
     private boolean mayRead() {
         return !closing
                 && !lane.isHeld()
@@ -380,7 +389,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     public boolean admits(ByteBuf in, int offset, int bytes) {
         boolean admitted = mayRead() && hasAuditRoom() && chargeIdentities() && chargeRequest(in, offset, bytes);
         if (!admitted) {
-            frames.autoRead(false); // what comes behind it stays with the client
+            frames.autoRead(false); // leave further input in the socket
         }
         return admitted;
     }
@@ -401,7 +410,10 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         return noMemory == null;
     }
 
-    /** A frame that has to wait does so as bytes: its decoded form, which gave its cost, is dropped. */
+    /**
+     * Charges a frame to the request budget. A frame that must wait is kept as bytes; the decoded form that gave its
+     * cost is dropped.
+     */
     private boolean chargeRequest(ByteBuf in, int offset, int bytes) {
         UnansweredRequest request = null;
         if (cost == 0) {
@@ -458,7 +470,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         closeIfDone();
     }
 
-    /** Whoever closes its side gets all answers before we close ours. */
+    /** A client that half-closes the connection gets all of its responses before we close our side. */
     private void closeIfDone() {
         if (inputOver && unanswered == 0 && !closing) {
             closing = true;
@@ -466,12 +478,12 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         }
     }
 
-    // ---- what goes out
+    // ---- output
 
     void answered(UnansweredRequest asked, ServerReply reply, Zxid applied) {
         setUnanswered(unanswered - 1);
         unansweredBytes.giveBack(asked.cost(), false);
-        awaitsRoom = false; // its own answers make room
+        awaitsRoom = false; // this response has freed budget
         if (reply instanceof ServerReply.Overview overview) {
             int port = ((InetSocketAddress) channel.localAddress()).getPort();
             answerWord(asked.path(), FourLetterWords.answer(asked.path(), overview, services, port));
@@ -487,7 +499,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         if (asked.request() instanceof LineRequest.Connect) {
             connected(reply);
         } else if (asked.equals(turnedAway)) {
-            services.warn("a client of ZooKeeper is turned away: it has not proved what access.required says");
+            services.warn("rejected a ZooKeeper client that has not authenticated as access.required demands");
             out.answer(writer.turnedAway(asked, applied), reply);
             closing = true;
             out.close();
@@ -522,7 +534,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         }
     }
 
-    /** Whether ZooKeeper closes the connection behind this answer. */
+    /** Whether ZooKeeper closes the connection after this response. */
     private static boolean isLast(UnansweredRequest asked, ServerReply reply) {
         boolean refused = reply instanceof ServerReply.Refused;
         return asked.request() instanceof LineRequest.Close
@@ -534,7 +546,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     private void refuseSasl(Zxid applied) {
         if (sasl == null) {
             services.warn("the client at " + channel.remoteAddress()
-                    + " wants to prove its name by SASL, for which this peer has no access.jaas: it is refused;"
+                    + " was rejected: it tried SASL authentication, but this peer has no access.jaas;"
                     + " configure that, or run the client without a Client section in its JAAS configuration, or"
                     + " with -Dzookeeper.sasl.client=false");
         }
@@ -548,8 +560,8 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
             session = opened;
             out.answer(writer.connected(opened, withReadOnly), reply);
         } else if (reply instanceof ServerReply.Refused refused && refused.code() != ErrorCode.SESSION_EXPIRED) {
-            services.warn("a client of ZooKeeper is sent away, and tries again: " + refused.message());
-            close(refused.message()); // the protocol has no word for it but that the session is over
+            services.warn("disconnected a ZooKeeper client, which will retry: " + refused.message());
+            close(refused.message()); // the protocol's only connect error means "session expired"
         } else {
             out.answer(writer.notConnected(withReadOnly), reply);
             closing = true;
@@ -581,7 +593,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         services.closings().log("the connection of " + channel.remoteAddress() + " is closed: " + reason);
     }
 
-    // ---- its end
+    // ---- closing
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {

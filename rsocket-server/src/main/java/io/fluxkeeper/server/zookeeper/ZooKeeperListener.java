@@ -25,28 +25,36 @@ import reactor.netty.DisposableServer;
 import reactor.netty.resources.LoopResources;
 import reactor.netty.tcp.TcpServer;
 
-/** Listens for clients of ZooKeeper. */
+/** Listens for ZooKeeper clients. */
 public final class ZooKeeperListener {
     private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperListener.class);
 
     private final ZooKeeperServices services;
     private final LoopResources loops;
 
-    /** The protocol cannot tell a client why it is refused, so the operator needs it in the log. */
+    /** The protocol cannot tell a client why it is rejected, so the reason is logged for the operator. */
     private final ThrottledLog refusals = new ThrottledLog(LOG, Level.WARN);
 
-    /** @param meters for the times of requests */
+    /** @param meters for the request timers */
     public ZooKeeperListener(FrontServices front, ZooKeeperSettings settings, PeerMeters meters, LoopResources loops) {
         this.services = new ZooKeeperServices(front, settings, new RequestTimers(meters));
         this.loops = loops;
     }
 
-    /** What ZooKeeper's servers answer by HTTP. @param addresses where each peer is */
+    /**
+     * Returns the HTTP commands of ZooKeeper's AdminServer.
+     *
+     * @param addresses supplies each peer's address
+     */
     public HttpCommands commands(Function<PeerId, String> addresses) {
         return new HttpCommands(services, addresses);
     }
 
-    /** Starts to listen. @param address port 0 for any free one */
+    /**
+     * Starts listening.
+     *
+     * @param address port 0 picks a free port
+     */
     public Mono<DisposableServer> start(InetSocketAddress address) {
         return TcpServer.create()
                 .bindAddress(() -> address)
@@ -62,9 +70,9 @@ public final class ZooKeeperListener {
     }
 
     /**
-     * Tells clients of the whole ensemble that they find this peer there, until the server is disposed of.
+     * Advertises this peer's address in {@code /zookeeper/config}, until the server is disposed of.
      *
-     * @param address null to tell them nothing, and to take back what was said before
+     * @param address null to advertise nothing and remove any earlier entry
      */
     public void enter(@Nullable HostPort address, DisposableServer server) {
         EventLoop loop = loops.onServer(true).next();

@@ -13,15 +13,15 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * What the connections of this port share.
+ * The state that all connections of the ZooKeeper port share.
  *
- * @param timers of the requests
- * @param ended traffic of connections that are closed
- * @param connections those that are open
+ * @param timers the request timers
+ * @param ended the total traffic of closed connections
+ * @param connections the open connections
  * @param builtOn when this program was built
  * @param startNanos when this port was opened
  * @param closings logs why connections are closed
- * @param warnedNanos when a warning was last logged that may come often
+ * @param warnedNanos when the last rate-limited warning was logged
  */
 record ZooKeeperServices(
         FrontServices front,
@@ -61,7 +61,7 @@ record ZooKeeperServices(
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
     }
 
-    /** Once a minute at most: clients that are sent away come back every second. */
+    /** Logs at most one warning a minute, because rejected clients reconnect every second. */
     void warn(String message) {
         long now = System.nanoTime();
         long before = warnedNanos.get();
@@ -70,7 +70,7 @@ record ZooKeeperServices(
         }
     }
 
-    /** Of all connections that there have been. */
+    /** The total traffic of all open and closed connections. */
     Traffic traffic() {
         Traffic all = new Traffic();
         all.add(ended);

@@ -7,11 +7,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this port knows of its peer.
+ * The settings of the ZooKeeper port.
  *
- * @param alone whether it is the only one of its ensemble
- * @param words the four-letter words that are answered
- * @param sasl judges clients' proofs; null to refuse whoever wants to prove its name by SASL
+ * @param alone whether this peer is the only one in its ensemble
+ * @param words the enabled four-letter words
+ * @param sasl authenticates clients by SASL; null to reject SASL attempts
  */
 public record ZooKeeperSettings(
         PeerId peer,

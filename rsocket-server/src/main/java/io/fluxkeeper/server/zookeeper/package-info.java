@@ -1,8 +1,8 @@
 /**
- * The second front: ZooKeeper's own protocol, for clients that speak nothing else. Frames come in ({@link
- * io.fluxkeeper.server.zookeeper.FrameReader}), are read ({@link io.fluxkeeper.server.zookeeper.RequestReader}) and join
- * their connection's line in the replica; answers and events are written by {@link
- * io.fluxkeeper.server.zookeeper.ReplyWriter}.
+ * The ZooKeeper wire protocol, for unmodified ZooKeeper clients. Input is split into frames
+ * ({@link io.fluxkeeper.server.zookeeper.FrameReader}), decoded ({@link io.fluxkeeper.server.zookeeper.RequestReader})
+ * and appended to the connection's FIFO queue in the replica. Responses and events are encoded by
+ * {@link io.fluxkeeper.server.zookeeper.ReplyWriter}.
  */
 @NullMarked
 package io.fluxkeeper.server.zookeeper;

@@ -97,10 +97,10 @@ class MainTest {
 
     @Test
     void saysWhatIsWrongInAFileThatTheConfigurationNames() {
-        parts.openFailure = new ConfigException("access.jaas: /none is no file that this peer can read");
+        parts.openFailure = new ConfigException("access.jaas: /none is not a readable file");
 
         assertThat(run(() -> parts, (server, timeout, ended) -> {})).isEqualTo(2);
-        assertThat(text(err)).isEqualTo("fluxkeeper: access.jaas: /none is no file that this peer can read\n");
+        assertThat(text(err)).isEqualTo("fluxkeeper: access.jaas: /none is not a readable file\n");
     }
 
     @ParameterizedTest

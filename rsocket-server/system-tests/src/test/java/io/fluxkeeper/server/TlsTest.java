@@ -179,7 +179,7 @@ class TlsTest {
         RSocket socket = RSocketConnector.connectWith(WebsocketClientTransport.create(port.host(), port.port()))
                 .block(SOON);
 
-        assertThatThrownBy(() -> socket.onClose().block(SOON)).hasMessageContaining("this port is for TLS alone");
+        assertThatThrownBy(() -> socket.onClose().block(SOON)).hasMessageContaining("this port requires TLS");
     }
 
     @Test
@@ -187,7 +187,7 @@ class TlsTest {
         byte[] connect = ByteBuffer.allocate(48).putInt(0, 44).putInt(28, 16).array();
 
         assertThat(plainAnswer(strict, "srvr".getBytes(US_ASCII)))
-                .isEqualTo("srvr is not executed because this port is for TLS alone.\n");
+                .isEqualTo("srvr is not executed because this port requires TLS.\n");
         assertThat(plainAnswer(strict, connect)).isEmpty();
     }
 
@@ -253,7 +253,7 @@ class TlsTest {
 
     @Test
     void whoeverHasNoRightOneIsRefusedInWords() {
-        assertThatThrownBy(() -> who(strict, client -> client)).hasMessageContaining("this port is for TLS alone");
+        assertThatThrownBy(() -> who(strict, client -> client)).hasMessageContaining("this port requires TLS");
         assertThatThrownBy(() -> who(strict, client -> client.tls(ca)))
                 .hasMessageContaining("it wants a certificate that it trusts");
         assertThatThrownBy(() -> who(strict, client -> client.tls(ca).certificate(expired, expired)))

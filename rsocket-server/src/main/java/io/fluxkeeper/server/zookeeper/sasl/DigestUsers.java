@@ -8,16 +8,18 @@ import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
 import org.jspecify.annotations.Nullable;
 
-/** Users with passwords, which they prove to know by DIGEST-MD5. */
+/** Authenticates users with passwords by DIGEST-MD5. */
 final class DigestUsers implements SaslMechanism {
-    /** ZooKeeper's clients insist on both. */
+    /** ZooKeeper clients require exactly this service name and host name. */
     private static final String SERVICE = "zookeeper";
 
     private static final String HOST = "zk-sasl-md5";
 
     private final Map<String, String> passwords;
 
-    /** Stands in for the password of an unknown user, who is then refused as late as a known one. */
+    /**
+     * Used as the password of unknown users, so that they fail at the same step as a known user with a wrong password.
+     */
     private final String unguessable = UUID.randomUUID().toString();
 
     DigestUsers(Map<String, String> passwords) {
@@ -28,7 +30,7 @@ final class DigestUsers implements SaslMechanism {
     public SaslServer begin(CallbackHandler questions) throws SaslException {
         SaslServer server = Sasl.createSaslServer("DIGEST-MD5", SERVICE, HOST, Map.of(), questions);
         if (server == null) {
-            throw new SaslException("this Java has no DIGEST-MD5");
+            throw new SaslException("this JVM does not support DIGEST-MD5");
         }
         return server;
     }
@@ -43,9 +45,9 @@ final class DigestUsers implements SaslMechanism {
         return passwords.containsKey(proved) ? proved : null;
     }
 
-    /** The JDK's own words may repeat what the client sent. */
+    /** Returns a fixed text, because the JDK's message may repeat what the client sent. */
     @Override
     public String whyRefused(SaslException refused) {
-        return "there is no such user, or the password is another";
+        return "unknown user or wrong password";
     }
 }

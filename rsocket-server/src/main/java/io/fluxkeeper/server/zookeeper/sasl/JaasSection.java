@@ -19,8 +19,8 @@ import javax.security.auth.login.Configuration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The section of a JAAS file that ZooKeeper's servers read. The login modules that it names are not loaded: the one for
- * passwords is a class of ZooKeeper.
+ * Reads the {@code Server} section of a JAAS file, as ZooKeeper servers do. The login modules that it names are not
+ * loaded, because the password module is a ZooKeeper class.
  */
 final class JaasSection {
     private static final String NAME = "Server";
@@ -28,7 +28,9 @@ final class JaasSection {
     private static final String USER_PREFIX = "user_";
     private static final String FILE_PREFIX = "FILE:";
 
-    /** Of what the JDK says, which also repeats what stands there: perhaps a password. */
+    /**
+     * Extracts only the line number from the JDK's error, which also quotes the file and so might reveal a password.
+     */
     private static final Pattern LINE = Pattern.compile("[Ll]ine (\\d+)");
 
     private JaasSection() {}
@@ -54,17 +56,17 @@ final class JaasSection {
 
     private static AppConfigurationEntry[] entries(Path file) {
         if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
-            throw wrong(file + " is no file that this peer can read");
+            throw wrong(file + " is not a readable file");
         }
         AppConfigurationEntry[] entries;
         try {
             entries = Configuration.getInstance("JavaLoginConfig", new URIParameter(file.toUri()))
                     .getAppConfigurationEntry(NAME);
         } catch (NoSuchAlgorithmException | RuntimeException malformed) {
-            throw wrong(file + " is no JAAS file" + line(malformed));
+            throw wrong(file + " is not a valid JAAS file" + line(malformed));
         }
         if (entries == null) {
-            throw wrong(file + " has no section " + NAME + ", as ZooKeeper's servers read it");
+            throw wrong(file + " has no section " + NAME + ", the section that ZooKeeper servers use");
         }
         return entries;
     }
@@ -86,7 +88,7 @@ final class JaasSection {
                 ? KeyTab.getInstance(principal)
                 : KeyTab.getInstance(principal, new File(withoutPrefix(file.toString())));
         if (keys.getKeys(principal).length == 0) {
-            throw wrong((file == null ? "the default keytab" : "the keytab " + file) + " has no key of " + principal
+            throw wrong((file == null ? "the default keytab" : "the keytab " + file) + " has no key for " + principal
                     + ", or this peer cannot read it");
         }
         KerberosNames names = new KerberosNames(
@@ -106,11 +108,11 @@ final class JaasSection {
         try {
             return new KerberosPrincipal(name.toString());
         } catch (IllegalArgumentException noRealm) {
-            throw wrong("the principal " + name + " has no realm, and neither has krb5.conf a default_realm");
+            throw wrong("the principal " + name + " has no realm, and krb5.conf has no default_realm");
         }
     }
 
-    /** Names of that one are short with ZooKeeper. */
+    /** Returns the default realm, whose principals ZooKeeper shortens. */
     private static String defaultRealm(KerberosPrincipal own) {
         try {
             return new KerberosPrincipal("anybody").getRealm();

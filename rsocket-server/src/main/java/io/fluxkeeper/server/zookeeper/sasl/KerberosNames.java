@@ -5,17 +5,17 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What access control lists call the clients that Kerberos knows, as ZooKeeper shortens their names.
+ * Shortens Kerberos principals to the names used in ACLs, as ZooKeeper does.
  *
- * @param realm whose names are shortened: in another one, the same short name is somebody else
- * @param withoutHost whether {@code hbase/host1@REALM} is {@code hbase@REALM}
- * @param withoutRealm whether {@code anna@REALM} is {@code anna}
+ * @param realm the only realm whose names are shortened; the same short name in another realm is a different user
+ * @param withoutHost whether {@code hbase/host1@REALM} becomes {@code hbase@REALM}
+ * @param withoutRealm whether {@code anna@REALM} becomes {@code anna}
  */
 record KerberosNames(String realm, boolean withoutHost, boolean withoutRealm) {
-    /** A backslash makes a slash or an at sign part of a name, so that it could look like another one. */
+    /** Excludes backslashes: an escaped slash or at sign could make one principal look like another. */
     private static final Pattern NAME = Pattern.compile("([^/@\\\\]+)(/[^/@\\\\]+)?(@[^/@\\\\]+)");
 
-    /** @return null if it is no name with one or two parts and a realm */
+    /** @return null unless the principal has one or two components and a realm */
     @Nullable String listed(String principal) {
         Matcher name = NAME.matcher(principal);
         if (!name.matches()) {

@@ -15,8 +15,8 @@ import org.ietf.jgss.GSSException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients with tickets for this peer. Its keys alone tell whether a ticket is good, so it never asks the Kerberos server, and
- * starts without it. Keys that are added to the file count at once.
+ * Authenticates clients by their Kerberos tickets. The keytab is enough to verify a ticket, so this peer never contacts
+ * the KDC and can start without it. Keys added to the keytab take effect immediately.
  */
 final class KerberosService implements SaslMechanism {
     private final Subject self;
@@ -32,7 +32,7 @@ final class KerberosService implements SaslMechanism {
 
     @Override
     public SaslServer begin(CallbackHandler questions) throws SaslException {
-        // Without a host: the JDK would look it up, and the keys are those of one principal anyway.
+        // Pass no host: the JDK would resolve it, and the keys belong to a single principal anyway.
         PrivilegedExceptionAction<@Nullable SaslServer> create =
                 () -> Sasl.createSaslServer("GSSAPI", service, null, Map.of(), questions);
         SaslServer server;
@@ -42,7 +42,7 @@ final class KerberosService implements SaslMechanism {
             throw new SaslException("the keys of this peer cannot be used", cannot.getException());
         }
         if (server == null) {
-            throw new SaslException("this Java has no GSSAPI");
+            throw new SaslException("this JVM does not support GSSAPI");
         }
         return server;
     }
@@ -57,7 +57,7 @@ final class KerberosService implements SaslMechanism {
         return names.listed(proved);
     }
 
-    /** Kerberos tells of clocks, keys and encryption types, and not of tickets. */
+    /** Kerberos errors are safe to log: they mention clocks, keys and encryption types, but not ticket contents. */
     @Override
     public String whyRefused(SaslException refused) {
         for (Throwable cause = refused; cause != null; cause = cause.getCause()) {

@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One client's attempt to prove its name, of which it has one for each connection. Tokens come one at a time. */
+/** One client's SASL authentication; a connection gets only one. Tokens are evaluated one at a time. */
 public final class SaslExchange {
     private static final Logger LOG = LoggerFactory.getLogger(SaslExchange.class);
 
     /** More than twice as many as any mechanism here needs. */
     static final int TOKENS_MAX = 8;
 
-    /** Tickets of Windows domains have up to 48,000 bytes. */
+    /** Tickets from Windows domains can be up to 48,000 bytes long. */
     static final int TOKEN_BYTES_MAX = 64 << 10;
 
     private static final int LOGGED_CHARS_MAX = 200;
@@ -32,7 +32,7 @@ public final class SaslExchange {
     private final SaslMechanism mechanism;
     private final InetSocketAddress client;
 
-    // Used by the service's thread, one token after another.
+    // Used by the service's thread, for one token at a time.
     private @Nullable SaslServer server;
     private int tokens;
     private boolean over;
@@ -45,10 +45,10 @@ public final class SaslExchange {
     }
 
     /**
-     * Judges a token on another thread; the next one may come when this one is answered.
+     * Evaluates a token on another thread. The next token may be passed only after this one is answered.
      *
      * @param answered called on that thread
-     * @param rejected called instead, on any thread, if too many tokens are waiting
+     * @param rejected called instead, on any thread, if too many tokens are queued
      */
     public void take(byte[] token, Consumer<SaslStep> answered, Runnable rejected) {
         service.execute(client.getAddress(), token.length, () -> answered.accept(step(token)), rejected);
@@ -59,8 +59,8 @@ public final class SaslExchange {
         if (over || tokens > TOKENS_MAX || token.length > TOKEN_BYTES_MAX) {
             return refused(
                     over
-                            ? "it was over already"
-                            : "it takes more than " + TOKENS_MAX + " tokens, or one of more than " + TOKEN_BYTES_MAX
+                            ? "the exchange had already finished"
+                            : "it sent more than " + TOKENS_MAX + " tokens, or one of more than " + TOKEN_BYTES_MAX
                                     + " bytes");
         }
         try {
@@ -70,21 +70,21 @@ public final class SaslExchange {
             return judge.isComplete() ? proved(judge.getAuthorizationID(), answer) : new SaslStep(false, answer, null);
         } catch (SaslException wrong) {
             return refused(mechanism.whyRefused(wrong));
-        } catch (RuntimeException malformed) { // the JDK's mechanisms trust what they read
-            return refused("it sent no proof, but something else");
+        } catch (RuntimeException malformed) { // the JDK's mechanisms do not validate their input
+            return refused("it sent a malformed token");
         }
     }
 
     private SaslStep proved(String name, byte @Nullable [] answer) {
         end();
-        LOG.info("the client at {} has proved to be sasl:{}", client, StrangersText.safe(name, LOGGED_CHARS_MAX));
+        LOG.info("the client at {} authenticated as sasl:{}", client, StrangersText.safe(name, LOGGED_CHARS_MAX));
         return new SaslStep(false, answer, new Identity("sasl", name));
     }
 
     private SaslStep refused(String why) {
         end();
         String name = claimed.isEmpty() ? "" : " as sasl:" + StrangersText.safe(claimed, LOGGED_CHARS_MAX);
-        LOG.warn("the client at {} is refused by SASL{}: {}", client, name, StrangersText.safe(why, LOGGED_CHARS_MAX));
+        LOG.warn("the client at {} failed SASL authentication{}: {}", client, name, StrangersText.safe(why, LOGGED_CHARS_MAX));
         return SaslStep.REFUSED;
     }
 
@@ -96,12 +96,12 @@ public final class SaslExchange {
             try {
                 ended.dispose();
             } catch (SaslException left) {
-                LOG.debug("what an exchange by SASL left cannot be disposed of", left);
+                LOG.debug("could not dispose of the SASL server", left);
             }
         }
     }
 
-    /** What the JDK asks about the client. */
+    /** Answers the JDK's callbacks about the client. */
     private void answer(Callback[] questions) throws UnsupportedCallbackException {
         for (Callback question : questions) {
             if (question instanceof NameCallback name) {
@@ -119,7 +119,7 @@ public final class SaslExchange {
         }
     }
 
-    /** Whom else the client would like to be does not count. */
+    /** Authorizes the authenticated name only. A different authorization id from the client is ignored. */
     private void authorize(AuthorizeCallback allowed) {
         claimed = allowed.getAuthenticationID();
         String listed = mechanism.listedNameOf(claimed);

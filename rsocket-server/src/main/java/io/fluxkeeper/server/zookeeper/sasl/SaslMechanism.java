@@ -5,17 +5,21 @@ import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
 import org.jspecify.annotations.Nullable;
 
-/** One way to prove a name, with whatever this peer needs for it. */
+/** A SASL mechanism, with the passwords or keys that this peer needs for it. */
 interface SaslMechanism {
-    /** The JDK's part in an exchange with one client. @param questions answers what it asks about that client */
+    /**
+     * Creates the JDK's server for an exchange with one client.
+     *
+     * @param questions answers the JDK's callbacks about that client
+     */
     SaslServer begin(CallbackHandler questions) throws SaslException;
 
-    /** Null if there is no such user, or passwords prove nothing here. */
+    /** The user's password, or null if the user is unknown or the mechanism does not use passwords. */
     char @Nullable [] passwordOf(String user);
 
-    /** What access control lists call whoever has proved that name; null if it may not be used. */
+    /** Maps an authenticated name to the name used in ACLs. Returns null if the name is not allowed. */
     @Nullable String listedNameOf(String proved);
 
-    /** For the log: why a proof was refused, without anything of the proof. */
+    /** Describes a failure for the log, without revealing any part of the credential. */
     String whyRefused(SaslException refused);
 }

@@ -6,7 +6,7 @@ import io.fluxkeeper.server.front.FairExecutor;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
-/** Judges clients' proofs on a thread of its own, since that takes a while and may read files. */
+/** Evaluates SASL tokens on a dedicated thread, because that is slow and may read files. */
 public final class SaslService {
     private final SaslMechanism mechanism;
     private final FairExecutor executor =
@@ -16,7 +16,11 @@ public final class SaslService {
         this.mechanism = mechanism;
     }
 
-    /** Reads files. @throws ConfigException if there is something wrong with them */
+    /**
+     * Reads the JAAS file and any keytab that it names.
+     *
+     * @throws ConfigException if the files are unreadable or invalid
+     */
     public static SaslService of(SaslSettings settings) {
         return new SaslService(JaasSection.read(settings));
     }

@@ -4,11 +4,11 @@ import io.fluxkeeper.core.znode.Identity;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What comes of a client's token.
+ * The result of evaluating one token.
  *
- * @param refused whether that was its last one
- * @param answer goes back to the client; null for none, which ends an exchange by Kerberos
- * @param proved who the client is; null before that is certain
+ * @param refused whether authentication has failed
+ * @param answer the token to send back; null for none, which ends a Kerberos exchange
+ * @param proved the authenticated identity; null until the exchange has succeeded
  */
 public record SaslStep(
         boolean refused, byte @Nullable [] answer, @Nullable Identity proved) {

@@ -1,6 +1,6 @@
 /**
- * How clients of ZooKeeper prove their names by SASL, from the same file as with ZooKeeper; begin at
- * {@link io.fluxkeeper.server.zookeeper.sasl.SaslService}. It knows nothing of connections.
+ * SASL authentication of ZooKeeper clients, configured by the same JAAS file as ZooKeeper. Independent of connections.
+ * Start with {@link io.fluxkeeper.server.zookeeper.sasl.SaslService}.
  */
 @NullMarked
 package io.fluxkeeper.server.zookeeper.sasl;

@@ -24,10 +24,10 @@ class JaasSectionTest {
                 "Client { any.Module required user_a=\"secret\"; }; | has no section Server",
                 "Server { any.Module required; }; | as in user_anna=\"PASSWORD\"",
                 "Server { any.Module required user_a=\"x\" \"secret\"; }; | see line 1",
-                "Server { any.Module secret user_a=\"x\"; }; | is no JAAS file",
+                "Server { any.Module secret user_a=\"x\"; }; | is not a valid JAAS file",
                 "Server { com.sun.security.auth.module.Krb5LoginModule required; }; | as in zookeeper/host1",
                 "Server { com.sun.security.auth.module.Krb5LoginModule required principal=\"zookeeper/a@B\" "
-                        + "keyTab=\"/none\"; }; | the keytab /none has no key of zookeeper/a@B",
+                        + "keyTab=\"/none\"; }; | the keytab /none has no key for zookeeper/a@B",
             })
     void aWrongFileIsRefusedWithTheReason(String file, String reason) throws Exception {
         Path jaas = Files.writeString(directory.resolve("jaas.conf"), file);
@@ -44,6 +44,6 @@ class JaasSectionTest {
         Path none = directory.resolve("none");
         assertThatThrownBy(() -> JaasSection.read(new SaslSettings(none, false, false)))
                 .isInstanceOf(ConfigException.class)
-                .hasMessage("access.jaas: " + none + " is no file that this peer can read");
+                .hasMessage("access.jaas: " + none + " is not a readable file");
     }
 }
