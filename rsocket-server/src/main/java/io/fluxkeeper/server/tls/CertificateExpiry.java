@@ -6,10 +6,10 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.stream.LongStream;
 
-/** When the certificates that a port uses expire, in seconds since 1970. Thread-safe. */
+/** The expiry times of the certificates that a port uses, in epoch seconds. Thread-safe. */
 final class CertificateExpiry {
     private static final String METER = "fluxkeeper.certificate.expiry.timestamp.seconds";
-    private static final String MEANING = "When the first certificate, or the last authority, of the file expires";
+    private static final String MEANING = "Earliest expiry in the certificate file, or latest expiry in the CA file";
     private static final String FILE = "file";
 
     private final TlsFiles files;
@@ -31,7 +31,7 @@ final class CertificateExpiry {
                 .mapToLong(each -> each.getNotAfter().toInstant().getEpochSecond());
     }
 
-    /** Once for each peer: its ports have the same files. */
+    /** Registers the gauges. Call once per peer, because all of its ports use the same files. */
     void tell(PeerMeters meters) {
         meters.gauge(METER, MEANING, () -> own, FILE, "certificate");
         if (files.ca() != null) {

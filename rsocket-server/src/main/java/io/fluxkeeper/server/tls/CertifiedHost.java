@@ -9,15 +9,18 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Whether a certificate is for a host: by its alternative names alone, as browsers have it, and never by reverse DNS. */
+/**
+ * Checks whether a certificate is valid for a host. Like browsers, it uses only subject alternative names, and never
+ * reverse DNS.
+ */
 final class CertifiedHost {
-    // Kinds of alternative names (RFC 5280, 4.2.1.6).
+    // Types of subject alternative names (RFC 5280, 4.2.1.6).
     private static final int DNS_NAME = 2;
     private static final int IP_ADDRESS = 7;
 
     private CertifiedHost() {}
 
-    /** @param host a name, or an address as text */
+    /** @param host a host name or a textual IP address */
     static boolean isIn(X509Certificate certificate, String host) {
         byte[] address = NetUtil.createByteArrayFromIpAddressString(host);
         for (List<?> name : names(certificate)) {
@@ -41,7 +44,7 @@ final class CertifiedHost {
         }
     }
 
-    /** A star stands for one label, the first. */
+    /** A wildcard matches exactly one label, and only the first. */
     private static boolean covers(String pattern, String host) {
         String name = host.toLowerCase(Locale.ROOT);
         String certified = pattern.toLowerCase(Locale.ROOT);

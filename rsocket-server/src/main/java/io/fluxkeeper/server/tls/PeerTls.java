@@ -10,11 +10,11 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * TLS between peers. Both ends show a certificate, and each has to be for the host where the ensemble's configuration has that
- * peer. Thread-safe.
+ * Mutual TLS between peers. Each peer's certificate must be valid for its host in the ensemble's configuration.
+ * Thread-safe.
  */
 public final class PeerTls implements AutoCloseable {
-    /** None at all. */
+    /** No TLS. */
     public static final PeerTls OFF = new PeerTls(PortTls.OFF, null, true);
 
     private final PortTls port;
@@ -28,8 +28,8 @@ public final class PeerTls implements AutoCloseable {
     }
 
     /**
-     * @param files with the authorities that all peers' certificates come from
-     * @param plainAllowed whether links may also do without, while an ensemble changes over
+     * @param files must include the CAs of all peers' certificates
+     * @param plainAllowed whether links without TLS are allowed too, while an ensemble migrates to TLS
      * @throws IllegalArgumentException naming a file that cannot be used
      */
     public static PeerTls of(TlsFiles files, boolean plainAllowed) {
@@ -37,17 +37,17 @@ public final class PeerTls implements AutoCloseable {
         return new PeerTls(port, ClientTls.of(files, null), plainAllowed);
     }
 
-    /** Tells when the certificates in use expire. */
+    /** Registers the gauges for the expiry of the certificates in use. */
     public void tell(PeerMeters meters) {
         port.tell(meters);
     }
 
-    /** Tells how many links other peers open without TLS. */
+    /** Registers the meters for links that other peers open without TLS. */
     public void tellPlain(PeerMeters meters) {
         port.tellPlain(meters, "peers");
     }
 
-    /** Before anything is read of a connection that another peer has opened. */
+    /** Prepares a connection that another peer has opened. Call before anything is read. */
     public void begin(Channel channel, Duration patience) {
         port.begin(channel, patience);
     }
@@ -57,23 +57,27 @@ public final class PeerTls implements AutoCloseable {
         return PortTls.isMissing(channel);
     }
 
-    /** Why a connection is not that of the peer at a host; null if it is. @param host as the configuration has it */
+    /**
+     * Returns why the connection cannot be accepted as coming from the peer at this host, or null if it can.
+     *
+     * @param host the peer's host in the configuration
+     */
     public @Nullable String whyNot(Channel channel, @Nullable String host) {
         if (PortTls.isMissing(channel)) {
-            return "peers of this ensemble speak TLS: set tls.peers there too";
+            return "this ensemble requires TLS between peers: set tls.peers on the calling peer too";
         }
         X509Certificate certificate = PortTls.certificate(channel);
         return certificate == null || host != null && CertifiedHost.isIn(certificate, host)
                 ? null
                 : "the certificate of " + certificate.getSubjectX500Principal().getName() + " is not for " + host
-                        + ", where this peer's ensemble has the caller";
+                        + ", the caller's host in this peer's configuration";
     }
 
     /**
-     * For the next attempt to dial a peer; null for one without TLS.
+     * Returns the TLS settings for an attempt to dial a peer, or null to dial without TLS.
      *
-     * @param attempt counted from 0. While plain links are allowed, every other attempt is one: a peer of an earlier version
-     *     does not answer to TLS
+     * @param attempt counted from 0. While plain links are allowed, every second attempt is plain, because a peer of an
+     *     earlier version does not respond to TLS
      */
     public @Nullable ClientTls forAttempt(long attempt) {
         return plainAllowed && attempt % 2 == 1 ? null : dialled;

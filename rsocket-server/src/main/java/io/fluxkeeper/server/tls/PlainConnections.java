@@ -5,13 +5,13 @@ import io.netty.channel.Channel;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Counts who still comes without TLS, and would be refused if it were required. Thread-safe. */
+/** Counts the connections without TLS, which would be rejected if TLS were required. Thread-safe. */
 final class PlainConnections {
     private static final String FROM = "from";
 
     private final AtomicInteger open = new AtomicInteger();
 
-    /** Those of commands and health checks are over before anybody looks at the open ones. */
+    /** A running total, because connections of commands and health checks are too short to show in the gauge. */
     private final AtomicLong opened = new AtomicLong();
 
     void add(Channel channel) {

@@ -23,26 +23,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * TLS at a port. A connection that begins with it is known by its first byte, so that clients can change over
- * one by one without another port. Thread-safe.
+ * TLS for one port. TLS is detected from a connection's first byte, so that clients can migrate one by one without a
+ * second port. Thread-safe.
  */
 public final class PortTls implements AutoCloseable {
-    /** None at all. */
+    /** No TLS. */
     public static final PortTls OFF = new PortTls(null, null, true);
 
     private static final Logger LOG = LoggerFactory.getLogger(PortTls.class);
 
-    /** What the first record of a handshake begins with. No frame of RSocket or ZooKeeper does, nor does HTTP. */
+    /** The first byte of a TLS handshake record. No RSocket frame, ZooKeeper frame or HTTP request starts with it. */
     private static final int HANDSHAKE = 0x16;
 
     private static final String NAME = "fluxkeeper.tls";
 
     static final String VERSION = "TLSv1.3";
 
-    /** ZooKeeper's clients up to 3.8 offer nothing newer unless they are told to. */
+    /** ZooKeeper clients up to 3.8 offer nothing newer by default. */
     private static final String OLD_VERSION = "TLSv1.2";
 
-    /** On a connection that ought to have begun with TLS and did not. */
+    /** Set on a connection that did not use TLS although the port requires it. */
     private static final AttributeKey<Boolean> MISSES_TLS = AttributeKey.valueOf(PortTls.class, "misses");
 
     private final @Nullable ReloadedTls tls;
@@ -57,10 +57,10 @@ public final class PortTls implements AutoCloseable {
     }
 
     /**
-     * Reads the files, and looks every few seconds whether they have changed.
+     * Reads the files, and checks them for changes every few seconds.
      *
-     * @param plainAllowed whether clients may also come without it
-     * @param certificatesRequired whether they have to show one, if they come with it
+     * @param plainAllowed whether clients may also connect without TLS
+     * @param certificatesRequired whether TLS clients must present a certificate
      * @throws IllegalArgumentException naming a file that cannot be used
      */
     public static PortTls of(TlsFiles files, boolean plainAllowed, boolean certificatesRequired) {
@@ -72,32 +72,36 @@ public final class PortTls implements AutoCloseable {
         CertificateExpiry expiry = new CertificateExpiry(files);
         CurrentTls current = new CurrentTls(files, () -> {
             SslContext context = read.get();
-            expiry.read(); // of what is in use, which is not what is in files that do not fit each other
+            expiry.read(); // only after a successful load, so that the gauges describe the certificates in use
             return context;
         });
         return new PortTls(new ReloadedTls(current), expiry, plainAllowed);
     }
 
-    /** Tells when the certificates in use expire. */
+    /** Registers the gauges for the expiry of the certificates in use. */
     public void tell(PeerMeters meters) {
         if (expiry != null) {
             expiry.tell(meters);
         }
     }
 
-    /** Tells how many are let in without TLS. @param from who comes to this port */
+    /**
+     * Registers the meters for connections accepted without TLS.
+     *
+     * @param from the tag value that says who connects to this port
+     */
     public void tellPlain(PeerMeters meters, String from) {
         if (tls != null) {
             plain.tell(meters, from);
         }
     }
 
-    /** Before anything is read of a new connection. */
+    /** Prepares a new connection. Call before anything is read. */
     public void begin(Channel channel, Duration patience) {
         begin(channel, patience, VERSION);
     }
 
-    /** Likewise, at the only port that takes TLS 1.2 too. */
+    /** Prepares a new connection on the ZooKeeper port, the only port that also accepts TLS 1.2. */
     public void beginForZooKeeper(Channel channel, Duration patience) {
         begin(channel, patience, VERSION, OLD_VERSION);
     }
@@ -108,12 +112,14 @@ public final class PortTls implements AutoCloseable {
         }
     }
 
-    /** Whether the connection is to be refused, as soon as the protocol can say so: the port is for TLS alone. */
+    /**
+     * Whether the connection lacks the TLS that its port requires. It must be rejected as soon as the protocol allows.
+     */
     public static boolean isMissing(Channel channel) {
         return channel.hasAttr(MISSES_TLS);
     }
 
-    /** Who the client's certificate says it is, as ZooKeeper has it; null if it showed none. */
+    /** The subject of the client's certificate, in ZooKeeper's format, or null if the client presented none. */
     public static @Nullable String subject(Channel channel) {
         X509Certificate certificate = certificate(channel);
         return certificate == null
@@ -121,7 +127,7 @@ public final class PortTls implements AutoCloseable {
                 : certificate.getSubjectX500Principal().getName();
     }
 
-    /** Whether the certificate that this peer has shown on the connection is valid for a host name or address. */
+    /** Whether the certificate that this peer presented on the connection is valid for a host name or address. */
     public static boolean isCertifiedFor(Channel channel, String host) {
         SslHandler handler = channel.pipeline().get(SslHandler.class);
         Certificate[] own =
@@ -129,7 +135,7 @@ public final class PortTls implements AutoCloseable {
         return own != null && CertifiedHost.isIn((X509Certificate) own[0], host);
     }
 
-    /** What the other end has shown; null for nothing. */
+    /** The certificate that the other end presented, or null if it presented none. */
     static @Nullable X509Certificate certificate(Channel channel) {
         SslHandler handler = channel.pipeline().get(SslHandler.class);
         if (handler == null) {
@@ -149,7 +155,7 @@ public final class PortTls implements AutoCloseable {
         }
     }
 
-    /** Looks at the first byte of a connection, and makes room for what comes after it. */
+    /** Inspects the first byte of a connection, installs the TLS handler if needed, and removes itself. */
     private final class FirstByte extends ByteToMessageDecoder {
         private final ReloadedTls inUse;
         private final Duration patience;
@@ -171,7 +177,7 @@ public final class PortTls implements AutoCloseable {
                 handler.handshakeFuture().addListener(done -> {
                     if (!done.isSuccess()) {
                         LOG.debug(
-                                "{} ended its handshake: {}", context.channel().remoteAddress(), done.cause());
+                                "TLS handshake with {} failed: {}", context.channel().remoteAddress(), done.cause());
                     }
                 });
                 context.pipeline().addAfter(context.name(), "fluxkeeper.ssl", handler);
@@ -180,7 +186,7 @@ public final class PortTls implements AutoCloseable {
             } else {
                 context.channel().attr(MISSES_TLS).set(true);
             }
-            context.pipeline().remove(this); // and what it has read goes on from here
+            context.pipeline().remove(this); // passes the buffered bytes on to the next handler
         }
     }
 }

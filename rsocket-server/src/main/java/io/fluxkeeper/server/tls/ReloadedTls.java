@@ -7,7 +7,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** TLS files that are looked at again and again, since whoever accepts connections cannot wait for them. */
+/** Reloads the TLS files periodically on a background thread, because event loops must not block on file reads. */
 final class ReloadedTls implements AutoCloseable {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
 

@@ -1,6 +1,7 @@
 /**
- * TLS at the ports of a peer. {@link io.fluxkeeper.server.tls.PortTls} tells it from plain connections, {@link
- * io.fluxkeeper.server.tls.PeerTls} lets peers prove which one they are, and the files may change meanwhile.
+ * TLS on a peer's ports. {@link io.fluxkeeper.server.tls.PortTls} distinguishes TLS from plain connections, and
+ * {@link io.fluxkeeper.server.tls.PeerTls} authenticates peers to each other. Certificate files are reloaded when they
+ * change.
  */
 @NullMarked
 package io.fluxkeeper.server.tls;
