@@ -13,11 +13,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who did what at this peer: a line for each write, each session that begins or ends, each proof of who a client is, and each
- * request of an operator. It has a logger of its own, {@value #LOGGER}. Thread-safe.
+ * Records who did what on this peer: a line for each write, session start or end, authentication and operator request.
+ * Uses its own logger, {@value #LOGGER}. Thread-safe.
  */
 public final class AuditLog {
-    /** None. */
+    /** A disabled audit log. */
     public static final AuditLog OFF = new AuditLog(AuditSettings.OFF);
 
     static final String LOGGER = "io.fluxkeeper.audit";
@@ -28,10 +28,10 @@ public final class AuditLog {
     /** While there is a backlog, a client may still send requests as long as its own lines hold less than this. */
     private static final long SMALL_HOLDING_BYTES = 8 << 10;
 
-    /** Beyond this backlog, all clients are held back. */
+    /** Beyond this backlog, all clients get back-pressure. */
     private static final long BACKLOG_BYTES_MAX = 3 * LogThread.BACKLOG_BYTES;
 
-    /** For the lines of requests that have no answer yet. */
+    /** Bytes reserved for the lines of pending requests. */
     private final AtomicLong reservedBytes = new AtomicLong();
 
     private final boolean on;
@@ -57,10 +57,10 @@ public final class AuditLog {
     }
 
     /**
-     * The lines of one client.
+     * Creates the audit trail of one client.
      *
-     * @param identities everything that it has proved to be so far; they only become more
-     * @return null if there is no audit log
+     * @param identities supplies the client's current identities, which only ever grow
+     * @return null if the audit log is disabled
      */
     public @Nullable AuditTrail trail(String protocol, InetSocketAddress address, Supplier<List<Identity>> identities) {
         return on ? new AuditTrail(this, protocol, address, identities) : null;
@@ -95,7 +95,7 @@ public final class AuditLog {
         }
     }
 
-    /** The leader has heard nothing of it for too long. Any thread. */
+    /** Records that the leader has expired a session. Thread-safe. */
     public void sessionExpired(SessionId session, Zxid zxid) {
         if (on) {
             AuditLine line = AuditLine.ofPeer(session, "session.expire", "", zxid);

@@ -3,13 +3,13 @@ package io.fluxkeeper.server.audit;
 import java.time.Duration;
 
 /**
- * What a peer writes down of its clients.
+ * The settings of the audit log and the slow request log.
  *
- * @param on whether there is an audit log
- * @param json whether its lines are JSON; else they are made for people
- * @param slowAfter how long a request takes that is logged as slow; zero for none
+ * @param on whether the audit log is enabled
+ * @param json whether its lines are JSON instead of plain text
+ * @param slowAfter the latency above which a request is logged as slow; zero disables this
  */
 public record AuditSettings(boolean on, boolean json, Duration slowAfter) {
-    /** Nothing. */
+    /** Disables both logs. */
     public static final AuditSettings OFF = new AuditSettings(false, false, Duration.ZERO);
 }

@@ -16,17 +16,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one client does, as lines of the audit log. Operations are called as the routes of the API, whatever the client speaks.
- * Used on the event loop of its connection.
+ * Writes one client's actions to the audit log. Operations are named after the routes of the native API, whichever
+ * protocol the client uses. Confined to the connection's event loop.
  */
 public final class AuditTrail {
-    /** An existing session continues on this connection. */
+    /** The operation name for resuming an existing session on this connection. */
     public static final String ATTACH = "session.attach";
 
-    /** An operation of a multi that has no route of its own. */
+    /** The operation name for a version check in a multi, which has no route of its own. */
     public static final String CHECK = "znode.check";
 
-    /** The result of the operations of a multi that were not carried out since another one was refused. */
+    /** The result of a multi's operations that were not applied because another operation failed. */
     private static final String NOT_APPLIED = "NOT_APPLIED";
 
     private static final Operation.Handler<Operation, String> NAMES = new Names();
@@ -36,10 +36,10 @@ public final class AuditTrail {
     private final String address;
     private final Supplier<List<Identity>> identities;
 
-    /** The bytes of this client's lines, reserved or waiting. Also written by the log's thread. */
+    /** The bytes of this client's reserved and queued lines. Also written by the log thread. */
     private final AtomicLong held = new AtomicLong();
 
-    /** Those that {@link #who} names. */
+    /** The number of identities in {@link #who}. */
     private int named = -1;
 
     private String who = "[]";
@@ -53,14 +53,14 @@ public final class AuditTrail {
     }
 
     /**
-     * Whether the client may send another request that is audited. Holding it back when it may not is what keeps a flood of
-     * requests from displacing lines.
+     * Whether the client may send another audited request. This back-pressure keeps a flood of requests from causing
+     * lines to be dropped.
      */
     public boolean hasRoom() {
         return log.hasRoom(held.get());
     }
 
-    /** The heap that a waiting line about this path holds. */
+    /** The heap size of a queued line about this path. */
     public static long lineBytes(String path) {
         return LogThread.LINE_BYTES + (long) Character.BYTES * Math.min(path.length(), LogText.CHARACTERS_MAX);
     }
@@ -75,17 +75,25 @@ public final class AuditTrail {
         reserve(-bytes);
     }
 
-    /** What is told next belongs to that trace. @param traceParent null for none */
+    /**
+     * Sets the trace for the following lines.
+     *
+     * @param traceParent null for no trace
+     */
     public void inTrace(@Nullable String traceParent) {
         trace = traceParent == null ? null : TraceParent.traceOf(traceParent);
     }
 
-    /** One that changes no znode. @param about what it concerns, as a client may have written it; empty for nothing */
+    /**
+     * Records an operation that changes no znode.
+     *
+     * @param about the operation's target, possibly untrusted client input; may be empty
+     */
     public void done(String operation, String about, @Nullable SessionId session, ServerReply reply) {
         done(operation, about, session, result(reply), zxid(reply));
     }
 
-    /** Something that was not the replica's to do. */
+    /** Records an operation that did not go through the replica. */
     public void done(String operation, String about, String result) {
         write(operation, about, null, result, null, false);
     }
@@ -117,7 +125,7 @@ public final class AuditTrail {
         log.write(line, bytes, admitted, held);
     }
 
-    /** A write, with a line for each of its operations. */
+    /** Records a write, with a line for each of its operations. */
     public void written(List<Operation> operations, @Nullable SessionId session, ServerReply reply) {
         Integer failed = reply instanceof ServerReply.Refused refused ? refused.failedOperation() : null;
         for (int i = 0; i < operations.size(); i++) {
@@ -131,7 +139,7 @@ public final class AuditTrail {
         }
     }
 
-    /** A multi of which one operation was never handed to the replica, so that none was carried out. */
+    /** Records a multi in which one operation was rejected before submission, so that none was applied. */
     public void refused(
             List<String> names, List<String> paths, int failed, @Nullable SessionId session, ServerReply reply) {
         for (int i = 0; i < names.size(); i++) {
@@ -143,7 +151,7 @@ public final class AuditTrail {
         return String.valueOf(operation.handledBy(NAMES, operation));
     }
 
-    /** Of a sequential znode, with its number. */
+    /** The operation's path, including the sequence number of a created sequential znode. */
     private static String pathOf(Operation operation, ServerReply reply, int index) {
         if (reply instanceof ServerReply.Created created) {
             return created.path().value();
@@ -165,7 +173,11 @@ public final class AuditTrail {
         return unknown || reply.zxid().equals(Zxid.ZERO) ? null : reply.zxid();
     }
 
-    /** Identities are only ever added, so their number shows a change. @return whether there was one */
+    /**
+     * Reformats the identities if they have changed. They are only ever added, so comparing the count is enough.
+     *
+     * @return whether they have changed
+     */
     private boolean refreshWho() {
         List<Identity> known = identities.get();
         if (known.size() == named) {

@@ -4,17 +4,17 @@ import io.fluxkeeper.core.znode.Identity;
 import java.net.InetSocketAddress;
 import java.util.List;
 
-/** What clients wrote, as a string of JSON in visible characters: it can neither end its line nor pass for a field. */
+/** Formats client input as JSON strings of visible characters, so that it cannot end a log line or pose as a field. */
 final class LogText {
-    /** Of a path or an identity; the rest is cut off. */
+    /** Paths and identities are truncated to this length. */
     static final int CHARACTERS_MAX = 1_000;
 
-    /** Of each digest identity, however many share {@link #CHARACTERS_MAX}. */
+    /** The minimum length kept of each digest identity, however many share {@link #CHARACTERS_MAX}. */
     private static final int DIGEST_CHARACTERS_MIN = 32;
 
     private LogText() {}
 
-    /** What a line keeps of it while it waits. */
+    /** Truncates the text before it is queued, to bound the memory of a line. */
     static String cut(String text) {
         return cut(text, CHARACTERS_MAX);
     }
@@ -27,7 +27,10 @@ final class LogText {
         return address.getAddress().getHostAddress() + ":" + address.getPort();
     }
 
-    /** All identities as a JSON list, without secrets. Only digest names are shortened: a client can invent a hundred. */
+    /**
+     * Formats all identities as a JSON list, without secrets. Digest names share one length limit, because a client can
+     * invent a hundred.
+     */
     static String identities(List<Identity> known) {
         int digests = (int) known.stream().filter(LogText::isDigest).count();
         int digestCharacters = Math.max(DIGEST_CHARACTERS_MIN, CHARACTERS_MAX / Math.max(1, digests));
@@ -64,7 +67,7 @@ final class LogText {
         if (c >= ' ' && c < 127) {
             return true;
         }
-        if (Character.isSurrogate(c)) { // a pair is one character; half of one is none
+        if (Character.isSurrogate(c)) { // a surrogate pair may be visible, but a lone surrogate is not
             int whole = Character.isLowSurrogate(c) && at > 0 ? text.codePointAt(at - 1) : text.codePointAt(at);
             return Character.isSupplementaryCodePoint(whole) && isVisible(Character.getType(whole));
         }

@@ -13,22 +13,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes log lines for threads that must not wait for a disk. Clients are held back while it has a backlog (see
- * {@link AuditTrail#hasRoom}), so it drops lines only while the disk hangs; it then counts them and says how many there were.
+ * Writes log lines on behalf of threads that must not block on the disk. Clients get back-pressure while there is a
+ * backlog (see {@link AuditTrail#hasRoom}), so their lines are dropped only if the disk hangs. Dropped lines are
+ * counted and reported.
  */
 public final class LogThread implements PlainThread.Work {
     private static final Logger LOG = LoggerFactory.getLogger(LogThread.class);
 
-    /** The backlog from which clients are held back, or lines dropped if the disk hangs. */
+    /** The backlog at which clients get back-pressure, or at which lines are dropped if the disk hangs. */
     static final long BACKLOG_BYTES = MemoryBudgets.ofThisJvm().auditBacklog();
 
-    /** Beyond this backlog, lines are dropped that no client could be held back for, such as those of expired sessions. */
+    /** Beyond this backlog, lines that back-pressure cannot limit, such as those for expired sessions, are dropped. */
     private static final long BACKLOG_BYTES_MAX = 4 * BACKLOG_BYTES;
 
-    /** The heap of a waiting line, without its path. */
+    /** The heap size of a queued line, excluding its path. */
     static final int LINE_BYTES = 200;
 
-    /** The disk hangs if one line takes longer. */
+    /** The disk is considered hung if one line takes longer than this. */
     private static final Duration HANGS_AFTER = Duration.ofSeconds(5);
 
     private static final int LINES_PER_TURN = 10_000;
@@ -36,10 +37,10 @@ public final class LogThread implements PlainThread.Work {
 
     private record Line(Runnable write, long bytes) {}
 
-    /** Between two words about dropped lines. */
+    /** The minimum interval between reports of dropped lines. */
     private static final long TELLING_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** For what still waits when the peer stops. */
+    /** How long a stopping peer waits for queued lines to be written. */
     private static final Duration FLUSH_MAX = Duration.ofSeconds(3);
 
     private final ConcurrentLinkedQueue<Line> lines = new ConcurrentLinkedQueue<>();
@@ -52,12 +53,12 @@ public final class LogThread implements PlainThread.Work {
 
     private volatile long lineStartNanos = IDLE;
 
-    /** Used by the thread alone, as the next one. */
+    /** This field and the next are confined to the log thread. */
     private long told;
 
     private long toldAtNanos = System.nanoTime() - TELLING_NANOS;
 
-    /** @param whenDropped called on the thread, with how many lines were dropped since it was last called */
+    /** @param whenDropped called on the log thread with the number of lines dropped since the last call */
     LogThread(LongConsumer whenDropped) {
         this(whenDropped, HANGS_AFTER);
     }
@@ -66,15 +67,19 @@ public final class LogThread implements PlainThread.Work {
         this.hangsAfterNanos = hangsAfter.toNanos();
         this.whenDropped = whenDropped;
         this.thread = new PlainThread(
-                "fluxkeeper-log", this, (part, broken) -> LOG.error("no more lines are written by {}", part, broken));
+                "fluxkeeper-log", this, (part, broken) -> LOG.error("thread {} has failed, and will write no more log lines", part, broken));
     }
 
-    /** Without a word about dropped lines. */
+    /** Creates a log thread that does not report dropped lines. */
     LogThread() {
         this(count -> {});
     }
 
-    /** From any thread; never waits. @param line writes it */
+    /**
+     * Queues a line. Thread-safe and non-blocking.
+     *
+     * @param line the task that writes the line
+     */
     void write(Runnable line) {
         write(line, LINE_BYTES, false);
     }
@@ -93,7 +98,7 @@ public final class LogThread implements PlainThread.Work {
         } else {
             lines.add(new Line(line, bytes));
         }
-        if (!started.get() && started.compareAndSet(false, true)) { // many peers never write a line
+        if (!started.get() && started.compareAndSet(false, true)) { // started lazily: many peers never write a line
             thread.start();
         }
         thread.wake();
@@ -109,12 +114,12 @@ public final class LogThread implements PlainThread.Work {
         return start != IDLE && System.nanoTime() - start > hangsAfterNanos;
     }
 
-    /** How many there were. */
+    /** The total number of dropped lines. */
     long dropped() {
         return dropped.get();
     }
 
-    /** A bounded number of lines, or drops would not be told while the disk stays behind. */
+    /** Writes a bounded number of lines, so that drops are still reported while the disk stays behind. */
     @Override
     public long turn() {
         for (int left = LINES_PER_TURN; left > 0; left--) {
@@ -134,12 +139,12 @@ public final class LogThread implements PlainThread.Work {
     private static void run(Runnable line) {
         try {
             line.run();
-        } catch (RuntimeException defect) { // must not take the lines of others with it
+        } catch (RuntimeException defect) { // must not prevent the other lines from being written
             LOG.error("a line of the log could not be written", defect);
         }
     }
 
-    /** @return how long the thread may rest */
+    /** @return the nanoseconds that the thread may park */
     private long tellDropped(boolean last) {
         long count = dropped.get() - told;
         if (count == 0) {
@@ -163,7 +168,7 @@ public final class LogThread implements PlainThread.Work {
         tellDropped(true);
     }
 
-    /** Writes what waits, unless that takes too long. */
+    /** Stops the thread after it has written the queued lines, or gives up waiting after a timeout. */
     CompletableFuture<Void> stop() {
         thread.stop();
         if (!started.get()) {

@@ -7,16 +7,16 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a peer tells others of its clients' requests.
+ * The observers of client requests: the audit log, the slow request log, and tracing.
  *
- * @param observations of the program that the peer runs in; null for none
+ * @param observations the registry of the embedding application, or null
  */
 public record Oversight(
         AuditLog audit, SlowRequests slow, @Nullable ObservationRegistry observations) {
-    /** Nothing. */
+    /** No observers. */
     public static final Oversight NONE = new Oversight(AuditLog.OFF, SlowRequests.OFF, null);
 
-    /** The caller's to stop. */
+    /** Creates the observers. The caller must stop them. */
     public static Oversight of(
             AuditSettings settings, Delays delays, PeerMeters meters, @Nullable ObservationRegistry observations) {
         AuditLog audit = AuditLog.of(settings, meters);
@@ -24,7 +24,7 @@ public record Oversight(
                 audit, SlowRequests.of(settings.slowAfter(), audit.thread(), delays, meters), observations);
     }
 
-    /** Writes what waits; completes in any case. */
+    /** Writes the queued lines. The result always completes, even if the disk hangs. */
     public CompletableFuture<Void> stop() {
         return audit.thread().stop();
     }

@@ -15,17 +15,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs requests that took long, and what they waited for. Others cost a comparison: where the time went is found out
- * afterwards, from what took long at this peer meanwhile. Thread-safe.
+ * Logs slow requests, and what they waited for. A fast request costs only one comparison, because the breakdown is
+ * reconstructed afterwards from this peer's recent stalls. Thread-safe.
  */
 public final class SlowRequests {
-    /** Logs none. */
+    /** Logs nothing. */
     public static final SlowRequests OFF =
             new SlowRequests(Long.MAX_VALUE, new LogThread(), new Delays(), System::nanoTime);
 
     private static final Logger LOG = LoggerFactory.getLogger(SlowRequests.class);
 
-    /** Lines in a minute; the others are counted. */
+    /** The limit on lines per minute. Further slow requests are only counted. */
     static final int LINES_MAX = 10;
 
     private final long slowNanos;
@@ -34,15 +34,15 @@ public final class SlowRequests {
     private final LogRateLimit limit;
     private final AtomicLong count = new AtomicLong();
 
-    /** Who asked. */
+    /** The client that sent a request. */
     public record Asker(String protocol, InetSocketAddress address, List<Identity> identities) {}
 
     /**
-     * What was asked.
+     * A description of the request.
      *
-     * @param path of the znode; empty for none
-     * @param writes whether it waits for disks and other peers
-     * @param traceParent null if it belongs to no trace
+     * @param path the znode's path, or empty if there is none
+     * @param writes whether the request waits for the disk and a quorum
+     * @param traceParent null if the request is not traced
      */
     public record Request(
             String route,
@@ -68,7 +68,7 @@ public final class SlowRequests {
         return tookNanos > slowNanos;
     }
 
-    /** @param startNanos when it came in, by {@link System#nanoTime} */
+    /** @param startNanos when the request arrived, by {@link System#nanoTime} */
     public void log(Asker asker, Request request, long startNanos, long tookNanos) {
         count.incrementAndGet();
         long more = limit.admit();

@@ -1,6 +1,6 @@
 /**
- * What an operator reads after an incident: who did what ({@link io.fluxkeeper.server.audit.AuditLog}). Lines are written on
- * a thread of their own, so that a slow disk holds up nobody.
+ * The audit log ({@link io.fluxkeeper.server.audit.AuditLog}) and the slow request log. Lines are written on a
+ * dedicated thread, so that a slow disk blocks no event loop.
  */
 @NullMarked
 package io.fluxkeeper.server.audit;
