@@ -18,12 +18,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
- * Rehearses what a peer does rarely and then urgently: an election, clients' requests at a leader and at a follower,
- * the leader's death, and sessions that move. A JVM loads and interprets code when it first runs. Without this, a young
- * peer would do that while the ensemble waits for a new leader. Nothing is kept, and nothing leaves this process.
+ * Warms up the JVM for code that runs rarely but must be fast: leader election, client requests on a leader and a
+ * follower, leader failure, and session migration. Without this, a freshly started peer would load and interpret that
+ * code while the ensemble waits for a new leader. Runs entirely in memory, and keeps nothing.
  */
 public final class Rehearsal {
-    /** Enough of each for the JVM's first compiler. */
+    /** Enough repetitions to trigger the JVM's first-tier compiler. */
     private static final int WRITES = 200;
 
     private static final int TICKS_MAX = 1_000;
@@ -35,19 +35,21 @@ public final class Rehearsal {
     private int answered;
 
     /**
-     * @param broadcasts an algorithm's peer that has nothing on its disk
-     * @param frames writes and reads what that algorithm's peers tell one another
+     * @param broadcasts creates a consensus instance with empty persistent state
+     * @param frames the codec for that algorithm's peer messages
      */
     public Rehearsal(Function<Ensemble, AtomicBroadcast> broadcasts, PeerFrameCodec frames) {
         stage = new Stage(broadcasts, frames);
     }
 
     /**
-     * Runs it once, which takes about a second of one core in a young JVM. @return answered requests, which shows that
-     * it ran to its end @throws IllegalStateException if it gets stuck
+     * Runs the warm-up once, which takes about a second of one core in a fresh JVM.
+     *
+     * @return the number of requests answered, which shows that it ran to completion
+     * @throws IllegalStateException if it gets stuck
      */
     public int play() {
-        until("an ensemble is founded", stage::allServe);
+        until("the ensemble is bootstrapped", stage::allServe);
         Session first = open(stage.follower());
         Session second = open(leader());
         ask(first, new ClientRequest.Create(PATH.value(), DATA, CreateMode.PERSISTENT, null, first.next()));
@@ -72,7 +74,7 @@ public final class Rehearsal {
     private void until(String goal, BooleanSupplier reached) {
         for (int tick = 0; !reached.getAsBoolean(); tick++) {
             if (tick == TICKS_MAX) {
-                throw new IllegalStateException("not within " + TICKS_MAX + " ticks: " + goal);
+                throw new IllegalStateException("warm-up step not reached within " + TICKS_MAX + " ticks: " + goal);
             }
             stage.tick();
         }
@@ -86,14 +88,14 @@ public final class Rehearsal {
         return leader;
     }
 
-    @SuppressWarnings("NullAway") // it does not read from class files that the password, an array, may be null
+    @SuppressWarnings("NullAway") // NullAway cannot see in class files that the password array may be null
     private Session open(PeerId peer) {
         ServerReply reply = stage.ask(peer, new ClientRequest.OpenSession(SESSION_MILLIS, null, null, null));
         if (reply instanceof ServerReply.SessionOpened opened) {
             answered++;
             return new Session(peer, opened.session(), opened.password());
         }
-        throw new IllegalStateException("no session but " + reply);
+        throw new IllegalStateException("expected a new session, but got " + reply);
     }
 
     private void attachAgain(Session session, PeerId peer) {

@@ -36,18 +36,18 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Three replicas in memory. What they send is written and read as between real peers, and so is what clients ask; what
- * they persist is durable at once.
+ * Three replicas in memory. Peer messages and client requests go through the real codecs. Writes are durable
+ * immediately.
  */
 final class Stage {
     private static final int PEERS = 3;
     private static final int TICK_MILLIS = 50;
     private static final long INCARNATION = 1;
-    /** Each peer's name for its one link with each other. */
+    /** The link number that each peer uses for its one link to each other peer. */
     private static final long LINK = 1;
-    /** Rounds of drains until nobody has anything to do; an election, the longest play, takes about twenty. */
+    /** The limit on rounds of batches until all peers are idle. An election, the longest case, takes about twenty. */
     private static final int ROUNDS_MAX = 1_000;
-    /** A heartbeat at a follower takes one. */
+    /** The limit on ticks to wait for a response. A heartbeat on a follower takes one. */
     private static final int ANSWER_TICKS_MAX = 10;
 
     private final SortedMap<PeerId, Actor> actors = new TreeMap<>();
@@ -60,7 +60,7 @@ final class Stage {
         }
     }
 
-    /** @param broadcasts an algorithm's peer that has nothing on its disk */
+    /** @param broadcasts creates a consensus instance with empty persistent state */
     Stage(Function<Ensemble, AtomicBroadcast> broadcasts, PeerFrameCodec frames) {
         this.frames = frames;
         TreeSet<PeerId> ids = new TreeSet<>();
@@ -74,7 +74,7 @@ final class Stage {
         settle();
     }
 
-    /** Time passes, and what follows from it happens. */
+    /** Advances time by one tick, and runs until all peers are idle. */
     void tick() {
         actors.values().forEach(Actor::tick);
         settle();
@@ -84,7 +84,7 @@ final class Stage {
         return actors.values().stream().allMatch(actor -> actor.status().serving());
     }
 
-    /** Null when nobody leads. */
+    /** Null if there is no serving leader. */
     @Nullable PeerId leader() {
         return actors.values().stream()
                 .filter(actor -> actor.status().serving() && actor.status().role() == Role.LEADING)
@@ -93,7 +93,7 @@ final class Stage {
                 .orElse(null);
     }
 
-    /** Some peer that follows. */
+    /** Any follower. */
     PeerId follower() {
         return actors.values().stream()
                 .filter(actor -> actor.status().role() == Role.FOLLOWING)
@@ -102,14 +102,14 @@ final class Stage {
                 .orElseThrow();
     }
 
-    /** That peer is gone, without a word. */
+    /** Removes the peer abruptly, as in a crash. */
     void kill(PeerId victim) {
         actors.remove(victim);
         actors.values().forEach(actor -> actor.linkDown(victim));
         settle();
     }
 
-    /** Time passes if the answer takes some. */
+    /** Sends a request and returns its response, advancing time if necessary. */
     ServerReply ask(PeerId peer, ClientRequest request) {
         Actor actor = actor(peer);
         actor.ask(request);
@@ -124,7 +124,7 @@ final class Stage {
         throw new IllegalStateException("no answer to " + request);
     }
 
-    /** @return the items of a watch that are there at once */
+    /** @return the watch items that are available immediately */
     List<WatchItem> watch(PeerId peer, ClientRequest.Watch request, long items) {
         Actor actor = actor(peer);
         actor.watch(request, items);
@@ -135,7 +135,7 @@ final class Stage {
     private Actor actor(PeerId id) {
         Actor actor = actors.get(id);
         if (actor == null) {
-            throw new IllegalArgumentException("peer " + id + " is not on the stage");
+            throw new IllegalArgumentException("peer " + id + " is not in the ensemble");
         }
         return actor;
     }
@@ -150,10 +150,10 @@ final class Stage {
                 return;
             }
         }
-        throw new IllegalStateException("the replicas do not come to rest");
+        throw new IllegalStateException("the replicas did not become idle");
     }
 
-    /** A replica and what its host would do for it. */
+    /** A replica with a minimal host that performs its effects. */
     private final class Actor {
         private final PeerId id;
         private final Replica replica;
@@ -266,7 +266,7 @@ final class Stage {
         try {
             return codecOf(request).readRequest(Routes.of(request).request(), bytes, 0, bytes.length);
         } catch (MalformedRequestException impossible) {
-            throw new IllegalStateException("what was written cannot be read: " + request, impossible);
+            throw new IllegalStateException("could not decode an encoded request: " + request, impossible);
         }
     }
 
@@ -274,7 +274,7 @@ final class Stage {
         return codecOf(message).write(message);
     }
 
-    /** As between our client and a peer. */
+    /** The codec that the Java client and a peer would use for this message. */
     private static MessageCodec codecOf(Object message) {
         return CompactCodec.INSTANCE.has(message.getClass())
                 ? CompactCodec.INSTANCE

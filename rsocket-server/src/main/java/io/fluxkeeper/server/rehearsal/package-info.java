@@ -1,6 +1,6 @@
 /**
- * Rehearses an ensemble's critical moments in memory. Imports only core; the assembly chooses the algorithm. Start with
- * {@code Rehearsal}.
+ * JVM warm-up: runs an ensemble's latency-critical paths in memory. Depends only on core; the caller chooses the
+ * algorithm. Start with {@link io.fluxkeeper.server.rehearsal.Rehearsal}.
  */
 @NullMarked
 package io.fluxkeeper.server.rehearsal;
