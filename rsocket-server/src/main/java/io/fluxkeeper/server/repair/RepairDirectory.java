@@ -16,16 +16,19 @@ import java.util.function.Function;
 import reactor.core.publisher.Mono;
 
 /**
- * A running peer's data directory, as the repair of this and other peers uses it.
+ * A running peer's data directory, as used for repairing this peer and others.
  *
- * @param acceptsLoss whether {@code --accept-loss} counts for this start
+ * @param acceptsLoss whether {@code --accept-loss} applies to this start
  */
 public record RepairDirectory(
         FileSystemPort files, StateDirectory states, PeerId self, Algorithm algorithm, boolean acceptsLoss) {
 
     private static final Duration STORE_TIMEOUT = Duration.ofSeconds(30);
 
-    /** The voters, if this peer is no quorum by itself; otherwise nobody could repair it, and the set is empty. */
+    /**
+     * Returns the voters, or an empty set if this peer is a quorum by itself, in which case no other peer could repair
+     * it.
+     */
     public Set<PeerId> votersIfReplicated() {
         try {
             Members members = EnsembleFile.read(files).members();

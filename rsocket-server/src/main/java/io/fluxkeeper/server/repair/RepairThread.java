@@ -30,21 +30,27 @@ import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
 
 /**
- * Decides when damage to the state file or the journal is repaired, and runs {@link DirectoryRepair}. Either way it ends in a restart
- * within the process, because recovery is the one place that decides what a data directory is worth.
+ * Decides when to repair damage to the state file or the journal, and runs {@link DirectoryRepair}. Every repair ends
+ * with an in-process restart, so that recovery stays the only code that validates a data directory.
  */
 public final class RepairThread implements PlainThread.Work {
 
     private static final Logger LOG = LoggerFactory.getLogger(RepairThread.class);
 
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
-    /** A leader's snapshot is the simpler repair, so an election gets this many checks to end. */
+    /** A snapshot from a leader is the simpler repair, so wait this many checks for an election to finish. */
     private static final int LEADERLESS_CHECKS = 2;
-    /** With {@code --accept-loss}, missing peers get this many checks to bring their copies; well within that flag's own wait. */
+    /**
+     * With {@code --accept-loss}, wait this many checks for missing peers and their copies. Well below that flag's own
+     * timeout.
+     */
     private static final int ABSENT_PEER_CHECKS = 10;
-    /** Deleted files are looked for at every so many checks. */
+    /** Look for deleted files once in this many checks. */
     private static final int FILE_CHECKS = 5;
-    /** The pause after a failed attempt doubles up to this many checks. A change of links ends it. */
+    /**
+     * The backoff after a failed attempt doubles up to this many checks. It is reset when the set of linked peers
+     * changes.
+     */
     private static final int PAUSE_CHECKS_MAX = 64;
 
     /** The running peer. Any thread may call it. */
@@ -58,10 +64,10 @@ public final class RepairThread implements PlainThread.Work {
 
         boolean isServing();
 
-        /** Whether the scrubber has found the state file in use damaged. */
+        /** Whether the scrubber has found damage in the current state file. */
         boolean isStateDamaged();
 
-        /** @param repaired installed between stop and start; null for nothing */
+        /** @param repaired the repaired state to install between stop and start, or null for a plain restart */
         void restart(@Nullable Repaired repaired);
     }
 
@@ -151,7 +157,10 @@ public final class RepairThread implements PlainThread.Work {
         }
     }
 
-    /** An orderly stop writes these files again. It cannot do that for the journal, without which a start would fail. */
+    /**
+     * Restarts if files have been deleted, because an orderly stop rewrites them. It cannot rewrite the journal,
+     * without which the start would fail.
+     */
     private boolean restartsForDeletedFiles() throws IOException {
         List<String> deleted = new ArrayList<>(FileJournal.missingCompanions(directory.files()));
         if (directory.states().names().isEmpty()) {
@@ -230,7 +239,10 @@ public final class RepairThread implements PlainThread.Work {
                 && voters.stream().allMatch(voter -> voter.equals(directory.self()) || linked.contains(voter));
     }
 
-    /** With a voter missing, the restart would cost the ensemble its quorum, while the tree in memory is still intact. */
+    /**
+     * Restarts only if all voters are linked and other peers have the damaged rows. With a voter missing, a restart
+     * could cost the ensemble its quorum while the tree in memory is still intact.
+     */
     private void restartIfCovered(Set<PeerId> linked, List<RepairSource> others) throws IOException {
         if (!areAllLinked(linked)) {
             return;
