@@ -19,14 +19,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * While access control lists are not enforced: tells the host what they would refuse to this peer's clients, or hide
- * from them, so that an operator knows it before switching them on.
+ * Dry run for ACLs. While ACLs are not enforced, reports what they would deny to this peer's clients or hide from them,
+ * so that an operator can see the effect before enabling enforcement.
  */
 final class AccessTrial {
-    /** So many refusals are told apart by client, permission and path; further ones count, and are told as known. */
+    /** The most distinct denials (by client, permission and path) to remember. Further ones are reported as repeats. */
     static final int TOLD_MAX = 1_000;
 
-    /** Of each identity of a client. */
+    /** The most characters to log of each client identity. */
     private static final int LOGGED_CHARACTERS_MAX = 100;
 
     private final ReplicaContext context;
@@ -36,7 +36,7 @@ final class AccessTrial {
         this.context = context;
     }
 
-    /** A client is about to be shown a znode. */
+    /** Checks a read that is about to be answered. */
     void read(ReadRequest request, List<Identity> who) {
         if (request instanceof ClientRequest.MultiRead several) {
             several.reads().forEach(each -> read(each.alone(), who));
@@ -44,7 +44,7 @@ final class AccessTrial {
         }
         ZnodePath path = request.subject();
         if (path == null || !context.state.tree().hasAcls() || context.state.enforcesAcls()) {
-            return; // nearly always
+            return; // the common case
         }
         check(path.value(), request.permission(), who);
         String used = QuotaPaths.usedIn(path.value());
@@ -56,7 +56,7 @@ final class AccessTrial {
         }
     }
 
-    /** Of a child that its client may not read, a list would have the name alone. */
+    /** Checks each listed child: with enforcement, a listing shows only the name of a child the client may not read. */
     private void listed(ClientRequest.ListChildren list, List<Identity> who) {
         ZnodeTree tree = context.state.tree();
         if (tree.get(list.path().value()) == null) {
@@ -70,7 +70,7 @@ final class AccessTrial {
         }
     }
 
-    /** A client begins to watch a znode, which may not change for as long as the trial lasts. */
+    /** Checks a watch when it is registered, since the znode may never change during the dry run. */
     void watches(String path, List<Identity> who) {
         if (!context.state.enforcesAcls()) {
             check(path, Acl.READ, who);
@@ -87,12 +87,12 @@ final class AccessTrial {
         }
     }
 
-    /** A client is told of a znode, or of its change, that it could not read. */
+    /** Reports that a client was shown a znode, or a change to it, without having READ permission. */
     void shown(String path, List<Identity> who) {
         denied("READ on " + path, who);
     }
 
-    /** A write has passed its checks. */
+    /** Reports a write that passed validation only because ACLs are not enforced. */
     void checked(WriteChecks checks, List<Identity> who) {
         String path = checks.invalidOnceEnforced();
         if (path != null) {
@@ -100,7 +100,7 @@ final class AccessTrial {
         }
     }
 
-    /** A client lacked that permission, and got what it wanted. */
+    /** Reports that a request succeeded although its client lacked the permission. */
     void denied(String what, List<Identity> who) {
         String client = who.stream()
                 .map(Identity::withoutSecret)

@@ -25,7 +25,7 @@ final class AddressBook {
     private final PeerId self;
     private final SortedMap<PeerId, String> configured;
 
-    /** By connected peer. */
+    /** The latest announcement from each connected peer. */
     private final SortedMap<PeerId, AddressAnnouncement> announced = new TreeMap<>();
 
     AddressBook(Ensemble ensemble) {
@@ -100,7 +100,7 @@ final class AddressBook {
         return trusts(list) ? listed.address() : configured.get(peer);
     }
 
-    /** Why a new list must be refused: it gives a running peer an address other than its real one. Null if it does not. */
+    /** Returns an error if the new list gives a running peer an address other than its real one; otherwise null. */
     @Nullable String conflictWith(MemberList next, @Nullable MemberList present) {
         for (Map.Entry<PeerId, String> running : misplacedIn(next).entrySet()) {
             PeerId peer = running.getKey();
@@ -116,7 +116,7 @@ final class AddressBook {
         return null;
     }
 
-    /** Null if every running peer is where the list says. */
+    /** Describes the running peers that are not at their listed address; null if there are none. */
     @Nullable String mismatchWarning(MemberList list) {
         StringJoiner facts = new StringJoiner(", ");
         StringJoiner arguments = new StringJoiner(" ");
@@ -134,7 +134,7 @@ final class AddressBook {
                 + (arguments.length() == 0 ? "" : ", or update the list with `fluxkeeper ensemble " + arguments + "`");
     }
 
-    /** The real addresses of this peer and the connected ones, where the list has others for them. */
+    /** The real addresses of this peer and the connected peers, for those whose listed address differs. */
     private SortedMap<PeerId, String> misplacedIn(MemberList list) {
         SortedMap<PeerId, String> running = new TreeMap<>();
         announced.forEach((peer, announcement) -> running.put(peer, announcement.address()));

@@ -12,16 +12,17 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Bounds the answers that clients have not taken: of each connection, and of all together. A larger one is made only when
- * there is room for it, and until then its request waits here, which takes next to nothing. So answers are made as fast as
- * they are taken. Small ones, and those to writes, never wait. The reserve of the budget ({@link FairShare}) is for
- * answers of some KiB, such as the listing of a lock, to connections that have read their earlier ones.
+ * Applies back-pressure to reads by limiting unread response bytes, per connection and in total. A large response is
+ * built only when the budget has room; until then its request waits here, which takes almost no memory. Responses are
+ * thus built only as fast as clients read them. Small responses and responses to writes never wait. The budget's
+ * reserve ({@link FairShare}) is for responses of a few KiB, such as a lock's children, on connections that have read
+ * their earlier responses.
  */
 final class AnswerRoom implements Desk {
-    /** A connection with so many untaken bytes gets its next larger answer when it has taken some. */
+    /** A connection with this many unread bytes must read some before it gets another large response. */
     static final int CONNECTION_BYTES_MAX = 512 << 10;
 
-    /** While others wait for room, a connection that takes nothing of what it has for so long is closed. */
+    /** While other connections wait for the budget, a connection that reads nothing for this long is closed. */
     static final int STALL_MILLIS = 20_000;
 
     private static final class Untaken {
@@ -42,12 +43,12 @@ final class AnswerRoom implements Desk {
     private final ScanThrottle scans;
     private final Map<Long, Untaken> connections = new HashMap<>();
 
-    /** Those with few untaken bytes of their own, which others leave no room; who has waited for longest is first. */
+    /** Connections that are under their own limit but blocked by the shared budget, longest waiting first. */
     private final Set<Untaken> crowdedOut = new LinkedHashSet<>();
 
     private long bytes;
 
-    /** The part of {@link #bytes} of connections that hold little enough to draw on the reserve. */
+    /** The part of {@link #bytes} held by connections that are small enough to draw on the reserve. */
     private long smallHoldings;
 
     private int waiting;
@@ -60,23 +61,23 @@ final class AnswerRoom implements Desk {
         this.max = context.config.bounds().answerBytesMax();
     }
 
-    /** Requests that wait. */
+    /** The number of waiting requests. */
     int size() {
         return waiting;
     }
 
-    /** Bytes that were answered and not taken. */
+    /** The response bytes that clients have not read yet. */
     long untaken() {
         return bytes;
     }
 
-    /** Requests of one connection that wait. */
+    /** The number of waiting requests on one connection. */
     int sizeOf(long connection) {
         Untaken untaken = connections.get(connection);
         return untaken == null ? 0 : untaken.waiting.size();
     }
 
-    /** Whether a read has to wait while {@link #isFor} is false. */
+    /** Whether this read must wait, given that {@link #isFor} is false. Small responses need not. */
     boolean mustWait(long connection, ClientRequest.ReadRequest request) {
         if (!estimate.mayExceed(request, AnswerSize.UNCOUNTED_BYTES_MAX)) {
             return false;
@@ -84,7 +85,7 @@ final class AnswerRoom implements Desk {
         Untaken untaken = connections.get(connection);
         long held = untaken == null ? 0 : untaken.bytes;
         long wanted = FairShare.smallHolding(max) - held;
-        // The last large answer may have overshot, since its size was not known. That does not shrink the reserve.
+        // The last large response may have overshot, since its size was unknown. That does not shrink the reserve.
         long used = Math.min(bytes - smallHoldings, FairShare.unreserved(max)) + smallHoldings;
         return wanted <= 0
                 || !values.hasRoom()
@@ -92,19 +93,19 @@ final class AnswerRoom implements Desk {
                 || estimate.mayExceed(request, (int) Math.min(wanted, CONNECTION_BYTES_MAX));
     }
 
-    /** Whether a larger answer may be made now. */
+    /** Whether a large response may be built for this connection now. */
     boolean isFor(long connection) {
         if (!values.hasRoom() || scans.isThrottled(connection)) {
             return false;
         }
         if (bytes == 0) {
-            return true; // nearly always
+            return true; // the common case
         }
         Untaken untaken = connections.get(connection);
         return bytes < FairShare.unreserved(max) && (untaken == null || untaken.bytes < CONNECTION_BYTES_MAX);
     }
 
-    /** @param then done when there is room; never if the connection is closed before */
+    /** @param then runs when the budget has room; never runs if the connection closes first */
     void await(long connection, Runnable then) {
         Untaken untaken = connections.computeIfAbsent(connection, Untaken::new);
         untaken.waiting.add(then);
@@ -126,7 +127,7 @@ final class AnswerRoom implements Desk {
         bytes += size;
     }
 
-    /** The answer leaves for its client. */
+    /** Charges a response that is being sent to its client. */
     void answered(long connection, ServerReply reply) {
         scans.record(connection, reply);
         long size = AnswerSize.counted(reply);
@@ -139,11 +140,11 @@ final class AnswerRoom implements Desk {
         }
     }
 
-    /** The client has taken that much of its answers. */
+    /** Releases the response bytes that the client has read. */
     void taken(long connection, long size) {
         Untaken untaken = connections.get(connection);
         if (untaken == null) {
-            return; // the connection was closed meanwhile
+            return; // the connection has been closed
         }
         add(untaken, -Math.min(size, untaken.bytes));
         untaken.progressTick = context.tick;
@@ -151,7 +152,7 @@ final class AnswerRoom implements Desk {
         letIn(untaken);
     }
 
-    /** There may be room again. */
+    /** Resumes waiting requests while the budget has room. */
     void letIn() {
         while (bytes < FairShare.unreserved(max) && values.hasRoom() && !crowdedOut.isEmpty()) {
             Untaken first = crowdedOut.iterator().next();
@@ -186,7 +187,7 @@ final class AnswerRoom implements Desk {
         }
     }
 
-    /** Nobody keeps others from their answers by not taking its own. */
+    /** Resumes throttled scans, and closes a connection that blocks others by not reading its responses. */
     @Override
     public void tick() {
         for (long connection : scans.reset()) {
@@ -207,7 +208,7 @@ final class AnswerRoom implements Desk {
     }
 
     private void giveUp(Untaken untaken) {
-        untaken.progressTick = context.tick; // it is closed soon
+        untaken.progressTick = context.tick; // do not pick it again while the close is pending
         context.output.closeConnection(
                 untaken.connection,
                 "it takes nothing of the " + untaken.bytes

@@ -13,8 +13,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which session is attached on which connection of this peer, and which of them were heard of since the leader was
- * told last. Not replicated: a session is attached here when the entry that attached it had its origin here.
+ * Maps sessions to this peer's connections, and tracks which sessions were active since the last report to the leader.
+ * Not replicated: a session is attached here if the log entry that attached it originated here.
  */
 final class Attachments {
     /** A session attached at this peer. */
@@ -22,7 +22,7 @@ final class Attachments {
         final SessionId session;
         final long connection;
 
-        /** The zxid of the entry that attached it. */
+        /** The zxid of the log entry that attached the session. */
         final long generation;
 
         private long touchedAtTick = -1;
@@ -42,7 +42,7 @@ final class Attachments {
         return bySession.size();
     }
 
-    /** @return the connection it was attached on before, if another; null for none */
+    /** @return the session's previous connection, if it had a different one; otherwise null */
     @Nullable Long attach(SessionId session, long connection, long generation) {
         Attachment before = bySession.put(session, new Attachment(session, connection, generation));
         Invariant.check(
@@ -58,7 +58,7 @@ final class Attachments {
         return before.connection;
     }
 
-    /** @return the connection it was attached on; null when it was not attached here */
+    /** @return the session's connection; null if the session was not attached here */
     @Nullable Long detach(SessionId session) {
         Attachment before = bySession.remove(session);
         if (before == null) {
@@ -79,12 +79,12 @@ final class Attachments {
         return bySession.get(session);
     }
 
-    /** Those attached on that connection. */
+    /** The sessions attached on that connection. */
     List<SessionId> on(long connection) {
         return List.copyOf(byConnection.getOrDefault(connection, Set.of()));
     }
 
-    /** Connections with sessions. */
+    /** The connections that have at least one session. */
     Set<Long> connections() {
         return Collections.unmodifiableSet(byConnection.keySet());
     }
@@ -93,7 +93,7 @@ final class Attachments {
         return new ArrayList<>(bySession.values());
     }
 
-    /** The session was heard of; costs next to nothing the second time in a tick. */
+    /** Marks the session as active. Repeated calls in the same tick are almost free. */
     void touch(Attachment attachment, long tick) {
         if (attachment.touchedAtTick != tick) {
             attachment.touchedAtTick = tick;
@@ -101,7 +101,7 @@ final class Attachments {
         }
     }
 
-    /** Sessions heard of since the last call, in id order. */
+    /** Returns the sessions that were active since the last call, in id order. */
     Set<SessionId> takeTouched() {
         Set<SessionId> taken = touched;
         touched = new TreeSet<>();

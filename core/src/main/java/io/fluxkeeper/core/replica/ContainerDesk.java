@@ -8,11 +8,11 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import org.jspecify.annotations.Nullable;
 
 /**
- * At the leader: looks now and then for containers that have had children and have none any more, and has them deleted.
- * What was proposed and not carried out, by this leader or the one before, comes up again with a later look.
+ * On the leader, periodically scans for container znodes that have lost their last child, and proposes their deletion.
+ * If a proposal is lost, for example in a leader change, a later scan finds the container again.
  */
 final class ContainerDesk implements Desk {
-    /** Deletions proposed with each tick: what clients write comes first. */
+    /** Limits the deletions proposed per tick, so that client writes have priority. */
     static final int DELETIONS_PER_TICK_MAX = 16;
 
     private static final String FROM_THE_FIRST = "";
@@ -20,10 +20,10 @@ final class ContainerDesk implements Desk {
     private final ReplicaContext context;
     private final LeaderDesk leaderDesk;
 
-    /** When the last look began, or this peer began to lead. */
+    /** When the last scan started, or when this peer became leader. */
     private long lookedAtTick;
 
-    /** How far the present look has come; null between looks. */
+    /** The last path that the current scan has handled; null between scans. */
     private @Nullable String lookedAt;
 
     ContainerDesk(ReplicaContext context, LeaderDesk leaderDesk) {
@@ -52,13 +52,13 @@ final class ContainerDesk implements Desk {
         }
     }
 
-    /** @return where to go on with the next tick; null when there are no more */
+    /** @return the path after which to resume on the next tick; null when the scan is complete */
     private @Nullable String deleteSome(String after) {
         String last = after;
         int left = DELETIONS_PER_TICK_MAX;
         for (String path : context.state.tree().leftContainers(after, DELETIONS_PER_TICK_MAX)) {
             if (!propose(context.state, path)) {
-                return last; // no room now
+                return last; // the leader cannot accept more proposals now
             }
             last = path;
             left--;

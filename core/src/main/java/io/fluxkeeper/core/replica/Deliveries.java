@@ -13,15 +13,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Executes what the broadcast delivers, in order, and tells all whom it concerns. What a drain delivers is executed by
- * the next one: its messages and its records leave first, so that the other peers and the disk are at work while this
- * peer executes.
+ * Applies committed log entries to the state machine in order, and notifies the processors. Entries committed in one
+ * input batch are applied in the next. The batch's peer messages and journal records go out first, so the other peers
+ * and the disk work in parallel with this peer.
  */
 final class Deliveries {
 
     /**
-     * A small transaction can change far more rows than its size suggests, so execution pauses when this many bytes wait to be
-     * passed to the store.
+     * A small transaction can change far more rows than its size suggests, so applying pauses when this many bytes of
+     * dirty rows are waiting to be flushed to the store.
      */
     private static final long SLICE_BYTES = MemoryBudgets.ofThisJvm().dirtyRows();
 
@@ -36,18 +36,18 @@ final class Deliveries {
     private final ValueDesk values;
     private final Folds folds;
 
-    /** Of this drain. */
+    /** Entries committed in the current input batch. */
     private List<Entry> delivered = new ArrayList<>();
 
-    /** Of the drain before. */
+    /** Entries committed in earlier input batches and not yet applied. */
     private List<Entry> due = new ArrayList<>();
 
-    /** Whether the last slice left entries unexecuted. */
+    /** Whether the last slice left entries unapplied. */
     private boolean backlog;
 
     private boolean storeBehind;
 
-    /** The last transaction of which the host has been told that it is applied. */
+    /** The last zxid reported to the host as applied. */
     private Zxid told;
 
     Deliveries(
@@ -78,7 +78,7 @@ final class Deliveries {
         delivered.add(entry);
     }
 
-    /** Whether there is something for the next drain to execute. */
+    /** Whether the next input batch has entries to apply. */
     boolean areDue() {
         return !due.isEmpty() && !waitsForStore();
     }
@@ -91,7 +91,7 @@ final class Deliveries {
         return backlog && storeBehind;
     }
 
-    /** Executes one slice of the entries that earlier drains delivered. */
+    /** Applies one slice of the entries committed in earlier input batches. */
     void executeDue(List<ReplicaEffect> effects) {
         if (waitsForStore()) {
             return;
@@ -104,21 +104,21 @@ final class Deliveries {
         due.subList(0, executed).clear();
     }
 
-    /** The same, including the entries that this drain delivered. */
+    /** Like {@link #executeDue}, but includes the entries committed in the current input batch. */
     void executeSlice(List<ReplicaEffect> effects) {
         due.addAll(delivered);
         delivered.clear();
         executeDue(effects);
     }
 
-    /** All that was delivered so far, for what must find it executed. */
+    /** Applies every committed entry, for callers that need a fully up-to-date state. */
     void executeAll(List<ReplicaEffect> effects) {
         execute(due, effects);
         execute(delivered, effects);
         backlog = false;
     }
 
-    /** Says what was executed, and leaves what was delivered to the next drain. */
+    /** Reports the applied zxid, and queues this batch's committed entries for the next batch. */
     void endOfDrain(List<ReplicaEffect> effects) {
         Zxid applied = context.state.applied();
         if (!applied.equals(told)) {

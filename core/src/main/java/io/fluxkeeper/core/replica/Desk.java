@@ -1,22 +1,22 @@
 package io.fluxkeeper.core.replica;
 
 /**
- * What takes one kind of requests, or cares for one kind of thing, in a {@link Replica}. These are the moments that all are
- * told of, in the order of the replica's list; most desks care for some.
+ * A component of a {@link Replica} that handles one kind of request or one background job. The replica calls these
+ * lifecycle hooks on every processor, in a fixed order. Most processors override only a few.
  */
 interface Desk {
     default void tick() {}
 
-    /** Every waiting input has been handled. */
+    /** Called after all inputs of a batch have been handled. */
     default void endOfDrain() {}
 
-    /** This peer's place in the ensemble is taken: it leads or follows, and serves. */
+    /** Called when this peer starts serving, as leader or follower. */
     default void leaderFound() {}
 
-    /** It serves no more, or in another epoch, role or link. */
+    /** Called when this peer stops serving, or when its epoch, role or link to the leader changes. */
     default void leaderLost() {}
 
-    /** The state was replaced as a whole by a leader's. */
+    /** Called after a snapshot has replaced the whole state. */
     default void stateReplaced() {}
 
     default void connectionClosed(long connection) {}

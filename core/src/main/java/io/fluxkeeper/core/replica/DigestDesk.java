@@ -13,28 +13,28 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the peers' states: whoever applied the same transactions has the same digest. Each peer notes its own each
- * {@link #INTERVAL} transactions, and followers tell the leader. What a quorum has is right, and a peer that has
- * something else serves nothing from then on and takes the state anew. ZooKeeper compares as often (ZOOKEEPER-3114), and
- * then only counts.
+ * Detects state divergence: peers that applied the same transactions must have the same digest. Each peer records its
+ * digest every {@link #INTERVAL} transactions, and followers report theirs to the leader. The quorum's digest is taken
+ * as correct; a peer with a different one stops serving and fetches a snapshot. ZooKeeper compares at the same interval
+ * (ZOOKEEPER-3114) but only counts mismatches.
  */
 final class DigestDesk implements Desk {
     static final int INTERVAL = 128;
-    /** Digests that are kept: a follower that is further behind, or ahead, is not compared. */
+    /** How many digests to keep. A follower that is further behind or ahead is not compared. */
     private static final int KEPT_MAX = 64;
 
-    /** @param link by which it came */
+    /** @param link the link on which the digest arrived */
     private record Told(long link, long digest) {}
 
     private final ReplicaContext context;
     private final Consumer<ReplicaEffect> effects;
     private final TreeMap<Zxid, Long> own = new TreeMap<>();
-    /** At the leader: what the others have. */
+    /** On the leader: the digests that followers have reported. */
     private final TreeMap<Zxid, TreeMap<PeerId, Told>> others = new TreeMap<>();
-    /** Whether it was said, since this peer leads, that states differ and nobody can tell which is right. */
+    /** Whether this leader has already reported a mismatch that no quorum could resolve. */
     private boolean undecidedSaid;
 
-    /** Whether this peer's state was found wrong; said once. */
+    /** Whether this peer's state has been found to diverge. That is reported only once. */
     private boolean diverged;
 
     DigestDesk(ReplicaContext context, Consumer<ReplicaEffect> effects) {
@@ -42,7 +42,7 @@ final class DigestDesk implements Desk {
         this.effects = effects;
     }
 
-    /** This transaction was applied here. */
+    /** Records the digest after an applied transaction, once per interval. */
     void executed(Zxid zxid) {
         if (zxid.counter() % INTERVAL != 0) {
             return;
@@ -57,14 +57,14 @@ final class DigestDesk implements Desk {
         }
     }
 
-    /** At the leader: a follower has applied it. */
+    /** On the leader: handles a follower's digest. */
     void told(PeerId from, long link, DigestTold told) {
         others.computeIfAbsent(told.zxid(), zxid -> new TreeMap<>()).put(from, new Told(link, told.digest()));
         keepNewest(others);
         compare(told.zxid());
     }
 
-    /** At a follower: a quorum has another digest than the one told. */
+    /** On a follower: handles the leader's notice that a quorum has a different digest. */
     void refuted(DigestRefuted refuted) {
         Long mine = own.get(refuted.zxid());
         if (mine != null && mine != refuted.digest()) {
@@ -72,7 +72,7 @@ final class DigestDesk implements Desk {
         }
     }
 
-    /** What was told belonged to that leader's time. */
+    /** Reported digests are only valid within one leader's term. */
     @Override
     public void leaderLost() {
         others.clear();
@@ -105,7 +105,7 @@ final class DigestDesk implements Desk {
         }
     }
 
-    /** The digest that a quorum has; null when none does, or not yet. */
+    /** The digest that a quorum agrees on; null if there is none so far. */
     private @Nullable Long quorums(long mine, Map<PeerId, Told> theirs) {
         Map<PeerId, Long> all = new TreeMap<>(Map.of(context.config.ensemble().self(), mine));
         theirs.forEach((peer, told) -> all.put(peer, told.digest()));

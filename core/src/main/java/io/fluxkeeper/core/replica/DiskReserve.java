@@ -6,19 +6,21 @@ import io.fluxkeeper.core.state.Draft;
 import io.fluxkeeper.core.state.Transaction;
 
 /**
- * Decides which requests the leader still proposes when free disk space is below {@code journal.freeBytesMin}: deletes, and what a
- * client needs in order to delete. They take journal space even if they fail, so their rate is limited to what checkpoints give back
- * with ease.
+ * Decides which requests the leader still proposes when free disk space is below {@code journal.freeBytesMin}: deletes,
+ * and the session requests that a client needs in order to delete. They use journal space even if they fail, so their
+ * rate is limited to what checkpoints can easily reclaim.
  */
 final class DiskReserve {
 
-    /** For each budget: 320 KiB per second with the default tick. */
+    /** The refill rate of each of the two budgets: 320 KiB per second with the default tick. */
     static final int BYTES_PER_TICK = 16 << 10;
 
-    /** What the journal adds to each transaction, about. */
+    /** The journal's approximate overhead per transaction. */
     private static final int ENTRY_OVERHEAD_BYTES = 64;
 
-    /** Sessions have a separate budget, so that reconnecting clients cannot crowd out deletes. A large request leaves a debt. */
+    /**
+     * Sessions have a separate budget, so that reconnects cannot starve deletes. A large request can overdraw a budget.
+     */
     private long deleteBytes = BYTES_PER_TICK;
 
     private long sessionBytes = BYTES_PER_TICK;
@@ -28,7 +30,7 @@ final class DiskReserve {
         sessionBytes = Math.min(BYTES_PER_TICK, sessionBytes + BYTES_PER_TICK);
     }
 
-    /** @return whether the transaction may be proposed; it has then been charged */
+    /** @return whether the transaction may be proposed; if so, it has been charged to its budget */
     boolean admit(Draft draft) {
         Transaction.Body body;
         try {
@@ -42,7 +44,7 @@ final class DiskReserve {
             deleteBytes -= admitted ? cost : 0;
             return admitted;
         }
-        // The rest opens, attaches or closes a session, consumes the cxid of a rejected write, or changes settings.
+        // Other transactions open, attach or close a session, consume a rejected write's cxid, or change settings.
         boolean admitted = sessionBytes > 0;
         sessionBytes -= admitted ? cost : 0;
         return admitted;

@@ -17,8 +17,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Numbers the journal's batches and holds each message back until what it promises is on disk.
- * A lane is first in, first out: a message that may leave at once does not overtake one that waits.
+ * Numbers journal batches, and holds each peer message until the records it acknowledges are on disk. Each lane is
+ * FIFO: a message that could be sent at once does not overtake one that is waiting.
  */
 final class DurabilityGate {
     private record Waiting(PeerMessage message, long batch, long read) {}
@@ -60,7 +60,7 @@ final class DurabilityGate {
         open.add(record);
     }
 
-    /** That batch and all before it are durable: what waited for them may leave. */
+    /** Marks all batches up to this one as durable, and releases the messages that waited for them. */
     void persisted(long batch) {
         if (batch <= persisted) {
             return;
@@ -69,13 +69,13 @@ final class DurabilityGate {
         releaseAll();
     }
 
-    /** That read of a value has ended, and all before it: likewise. */
+    /** Marks all blob reads up to this one as complete, and releases the messages that waited for them. */
     void filled(long read) {
         filled = read;
         releaseAll();
     }
 
-    /** That read has failed: closes the links with a message that may contain its unfilled array. */
+    /** Handles a failed blob read by closing each link whose queued messages may contain the unfilled array. */
     void failed(long read, List<ReplicaEffect> effects) {
         new TreeMap<>(links).forEach((peer, queues) -> {
             if (queues.lanes.values().stream()
@@ -108,7 +108,7 @@ final class DurabilityGate {
         return queuesOf(peer, link) != null;
     }
 
-    /** Null when that link is not up. */
+    /** Returns null if that link is not up. */
     private @Nullable LinkQueues queuesOf(PeerId peer, long link) {
         LinkQueues queues = links.get(peer);
         return queues != null && queues.link == link ? queues : null;
@@ -118,11 +118,11 @@ final class DurabilityGate {
         send(to, link, message, when, 0);
     }
 
-    /** @param read the one that fills the payloads in the message; 0 for none */
+    /** @param read the number of the blob read that fills the message's payloads; 0 for none */
     void send(PeerId to, long link, PeerMessage message, Effect.When when, long read) {
         LinkQueues queues = queuesOf(to, link);
         if (queues == null) {
-            return; // the link went down while the message was made
+            return; // the link went down while the message was being built
         }
         LaneQueue lane = queues.lanes.get(message.lane());
         if (lane == null) {
@@ -133,9 +133,9 @@ final class DurabilityGate {
     }
 
     /**
-     * Closes the open batch, if it holds anything, and gives what may leave now: batch first, then frames by peer.
+     * Closes the open journal batch, unless it is empty, and emits it, followed by each peer's sendable frames.
      *
-     * @param format of the batch
+     * @param format the journal format of the batch
      */
     void flush(Zxid committed, int format, List<ReplicaEffect> effects) {
         if (!open.isEmpty()) {

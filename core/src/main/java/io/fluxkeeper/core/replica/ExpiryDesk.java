@@ -7,11 +7,11 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
 
 /**
- * At the leader: has znodes deleted whose time to live is over. It looks once a second; what was proposed and not carried out
- * comes up again with the next look.
+ * On the leader, scans once a second for znodes whose TTL has expired, and proposes their deletion. If a proposal is
+ * lost, the next scan finds the znode again.
  */
 final class ExpiryDesk implements Desk {
-    /** Deletions proposed with each tick: what clients write comes first. */
+    /** Limits the deletions proposed per tick, so that client writes have priority. */
     static final int DELETIONS_PER_TICK_MAX = 16;
 
     private static final int LOOK_MILLIS = 1_000;
@@ -20,7 +20,7 @@ final class ExpiryDesk implements Desk {
     private final LeaderDesk leaderDesk;
     private long nextLookTick;
 
-    /** How far the present look has come. */
+    /** The position of the current scan. */
     private Expiry last = Expiry.FIRST;
 
     ExpiryDesk(ReplicaContext context, LeaderDesk leaderDesk) {
@@ -39,7 +39,7 @@ final class ExpiryDesk implements Desk {
         List<Expiry> expired = context.state.tree().expired(context.nowMillis, last, DELETIONS_PER_TICK_MAX);
         for (Expiry expiry : expired) {
             if (!propose(expiry)) {
-                return; // no room now
+                return; // the leader cannot accept more proposals now
             }
             last = expiry;
         }

@@ -12,26 +12,30 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the store what has changed. Under load the same rows change again and again, so they wait; the change log, which
- * only grows, goes ahead of them in full blocks.
+ * Drives checkpointing: decides when to flush dirty rows to the store, which then commits them as a checkpoint. Under
+ * load the same rows change repeatedly, so flushes are delayed to coalesce the writes. The change log is append-only
+ * and gains nothing from a delay, so its full blocks are flushed ahead of the rows.
  */
 final class Folds {
-    /** Time between two times that the store is told of few rows; a tick, if that is longer. */
+    /** The flush interval while few rows are dirty; at least one tick. */
     static final int FOLD_MILLIS = 500;
 
-    /** And of many. */
+    /** The flush interval while many rows are dirty. */
     static final int WAIT_MILLIS = 10_000;
 
     private final ReplicaContext context;
     private final FoldBounds bounds;
 
-    /** The last transaction of which the store has got what it changed. */
+    /** The last transaction whose changes have been flushed to the store. */
     private Zxid folded;
 
-    /** That state, if blocks may go ahead of it: older programs would take them for damage. */
+    /**
+     * The last flushed state. Null if blocks must not be flushed ahead of it, because older releases would treat them
+     * as corruption.
+     */
     private @Nullable StateMeta behindBlocks;
 
-    /** The chain at the last entry executed. */
+    /** The chain hash of the last applied entry. */
     private long chain;
 
     private long loggedBytes;
@@ -49,7 +53,7 @@ final class Folds {
         loggedBytes += entry.payload().length;
     }
 
-    /** The state is another from now on: what executing changed in the one before is in it, and in the store. */
+    /** Resets after a snapshot is installed, since the store already has all of the new state. */
     void stateReplaced() {
         folded = context.state.applied();
         behindBlocks = null;
@@ -66,7 +70,7 @@ final class Folds {
         }
     }
 
-    /** A peer that is about to stop keeps nothing back. */
+    /** Whether to flush all dirty rows now. Always true during shutdown. */
     private boolean areRowsDue() {
         int rows = context.state.untoldChanges();
         return context.tick >= (rows <= bounds.fewRows() ? fewDueTick : manyDueTick)
@@ -75,14 +79,17 @@ final class Folds {
                 || loggedBytes >= bounds.loggedBytesMax();
     }
 
-    /** Another peer is to get the state: an old one would leave it much to catch up with, or be no newer than its own. */
+    /**
+     * Flushes before a snapshot is sent. A stale checkpoint would leave the receiver far behind, or be no newer than
+     * the receiver's own state.
+     */
     void stopWaiting(List<ReplicaEffect> effects) {
         if (context.state.untoldChanges() > bounds.fewRows()) {
             tellAll(effects);
         }
     }
 
-    /** Of all that was executed, if it does not know of it. */
+    /** Flushes all applied changes that the store does not have yet. */
     void tellAll(List<ReplicaEffect> effects) {
         StateMachine state = context.state;
         if (state.applied().equals(folded)) {

@@ -9,9 +9,9 @@ import io.fluxkeeper.core.state.Draft;
 import java.util.ArrayDeque;
 
 /**
- * At the leader: the requests that followers forward. Each gets its place, or its refusal goes back, also from a peer
- * that leads no more: what nobody answers for may have a place. What comes before the leader has applied its initial
- * history waits.
+ * On the leader, handles writes forwarded by followers. Each is either proposed or explicitly rejected, even after this
+ * peer has lost leadership, because a follower must assume that an unanswered write may have been proposed. Writes that
+ * arrive before a new leader has applied its initial history are queued.
  */
 final class ForwardDesk implements Desk {
     private record Early(PeerId from, long link, ForwardedRequest request) {}
@@ -46,7 +46,7 @@ final class ForwardDesk implements Desk {
         }
     }
 
-    /** After each drain: what waited goes in as soon as it may, before this peer's own. */
+    /** Submits queued writes as soon as the leader is ready, ahead of writes from this peer's own clients. */
     @Override
     public void endOfDrain() {
         while (!early.isEmpty() && leaderDesk.isOpen(context.state)) {
@@ -55,7 +55,7 @@ final class ForwardDesk implements Desk {
         }
     }
 
-    /** This peer leads no more: whoever forwarded what waits here keeps it for the next leader. */
+    /** Rejects the queued writes, so that their followers keep them for the next leader. */
     @Override
     public void leaderLost() {
         early.forEach(each -> tellRefused(each.from, each.link, each.request, LEADS_NO_MORE));

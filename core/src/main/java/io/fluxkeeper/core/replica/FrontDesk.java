@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Where clients' requests come in: checks what every request must meet and brings each to its desk. */
+/** The entry point for client requests: runs the common checks and dispatches each request to its processor. */
 final class FrontDesk implements ClientRequest.Handler<Requested> {
     static final String SHUTTING_DOWN = "this peer is shutting down; try another peer";
 
@@ -86,7 +86,7 @@ final class FrontDesk implements ClientRequest.Handler<Requested> {
         }
     }
 
-    /** Refuses a member list that has a running peer at a wrong address. Missing permissions are reported first. */
+    /** Rejects a member list that gives a running peer a wrong address. A missing permission is reported first. */
     private boolean rejectsAddresses(
             Caller caller, @Nullable WriteStamp stamp, @Nullable Attachment attachment, List<Operation> operations) {
         String conflict = members.addressConflict(operations);
@@ -163,7 +163,7 @@ final class FrontDesk implements ClientRequest.Handler<Requested> {
         }
         if (context.status.serving()) {
             context.output.reply(from.handle(), members.toReply());
-        } else { // it may not know who belongs to the ensemble by now
+        } else { // this peer's view of the membership may be stale
             refuse(from.handle(), ErrorCode.NOT_SERVING, ReadDesk.NOT_SERVING);
         }
     }
@@ -191,7 +191,7 @@ final class FrontDesk implements ClientRequest.Handler<Requested> {
         }
     }
 
-    /** Refuses the request unless its client may perform the action. */
+    /** Rejects the request unless its client may perform the action. */
     private boolean authorize(Requested from, Action action) {
         OperatorPolicy.Denial denial = context.operators.whyNot(action, from.identities());
         if (denial != null) {
@@ -200,7 +200,7 @@ final class FrontDesk implements ClientRequest.Handler<Requested> {
         return denial == null;
     }
 
-    /** What is proved is the connection's matter, and settled by now. */
+    /** The connection has already checked the credential, so this only reports the client's identities. */
     @Override
     public void onAuthenticate(Requested from, ClientRequest.Authenticate request) {
         tellWho(from);
@@ -224,7 +224,7 @@ final class FrontDesk implements ClientRequest.Handler<Requested> {
         }
     }
 
-    /** A numbered write that its connection could not accept: it keeps its number. */
+    /** Handles a sequenced write that failed validation on its connection. The write still consumes its cxid. */
     void invalidWrite(ReplicaInput.InvalidWrite invalid) {
         Attachment attachment = attachedOrRefuse(
                 invalid.connection(), invalid.handle(), invalid.stamp().session());
@@ -233,7 +233,7 @@ final class FrontDesk implements ClientRequest.Handler<Requested> {
         }
     }
 
-    /** Whether this peer takes requests; one that shuts down refuses them. */
+    /** Whether this peer accepts requests. During shutdown, rejects the request and returns false. */
     private boolean isOpen(Requested from) {
         if (context.shuttingDown) {
             refuse(from.handle(), ErrorCode.SHUTTING_DOWN, SHUTTING_DOWN);
@@ -241,7 +241,7 @@ final class FrontDesk implements ClientRequest.Handler<Requested> {
         return !context.shuttingDown;
     }
 
-    // What LineDesk has brought into order. It was let in when it came, so it goes on while this peer shuts down.
+    // Requests from the FIFO queues. They were admitted on arrival, so they proceed even during shutdown.
 
     void open(Caller caller, ClientRequest.OpenSession request, byte[] freshPassword) {
         writes.open(caller, request, freshPassword);
@@ -279,7 +279,7 @@ final class FrontDesk implements ClientRequest.Handler<Requested> {
         return attached(connection, session) != null;
     }
 
-    /** Whether the session is attached on that connection; then its client has been heard of. */
+    /** Whether the session is attached on that connection. If so, also marks the session as active. */
     boolean hears(long connection, SessionId session) {
         Attachment attachment = attached(connection, session);
         if (attachment != null) {
@@ -288,11 +288,11 @@ final class FrontDesk implements ClientRequest.Handler<Requested> {
         return attachment != null;
     }
 
-    // What is the same for all.
+    // Checks shared by all requests.
 
     /**
-     * Whether a numbered write is answered here and now: it was executed before, or this peer takes none. In that order,
-     * since what was executed cannot be refused as not applied.
+     * Answers a sequenced write at once if it is a retry of an applied write, or if this peer is shutting down, and
+     * returns whether it did. Retries are checked first: an applied write must never be reported as not applied.
      */
     private boolean isAnswered(long connection, ReplyHandle handle, WriteStamp stamp) {
         boolean throttled = repeats.isThrottled(connection);
@@ -314,7 +314,7 @@ final class FrontDesk implements ClientRequest.Handler<Requested> {
         return context.shuttingDown;
     }
 
-    /** Then its reply is repeated. */
+    /** If the write has already been applied, resends its recorded reply and returns true. */
     private boolean wasExecuted(ReplyHandle handle, WriteStamp stamp) {
         ServerReply recorded = context.state.recordedReply(stamp.session(), stamp.cxid());
         if (recorded != null) {
@@ -328,7 +328,7 @@ final class FrontDesk implements ClientRequest.Handler<Requested> {
         return attachment != null && attachment.connection == connection ? attachment : null;
     }
 
-    /** A request may name only a session attached on its own connection. */
+    /** A request may only use a session that is attached on the request's connection. */
     private @Nullable Attachment attachedOrRefuse(long connection, ReplyHandle handle, SessionId session) {
         Attachment attachment = attached(connection, session);
         if (attachment != null) {

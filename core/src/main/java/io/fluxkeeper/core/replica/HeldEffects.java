@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
-/** Effects that wait for values from the disk, and those behind them: each receiver gets its own in order, and waits for nobody else's. */
+/**
+ * Queues effects that wait for blob reads, and the effects that follow them. Each receiver gets its effects in order
+ * and is never delayed by another receiver.
+ */
 final class HeldEffects {
     private record Held(ReplicaEffect effect, long read) {}
 
@@ -21,7 +24,7 @@ final class HeldEffects {
         this.out = out;
     }
 
-    /** @param read the number of the one that fills its arrays; 0 for none */
+    /** @param read the number of the blob read that fills the effect's arrays; 0 for none */
     void send(long receiver, ReplicaEffect effect, long read) {
         if (read <= filled && countOf(receiver) == 0) {
             out.accept(effect);
@@ -36,7 +39,7 @@ final class HeldEffects {
     }
 
     /**
-     * That read has failed. Drops everything for the receivers of an effect that may contain its unfilled array.
+     * Handles a failed blob read: drops the whole queue of each receiver that may hold the unfilled array.
      *
      * @return the first dropped effect of each such receiver
      */
@@ -51,7 +54,11 @@ final class HeldEffects {
         return dropped;
     }
 
-    /** That read has ended, and all before it. @return the receivers for which nothing waits any more */
+    /**
+     * Marks all blob reads up to this one as complete.
+     *
+     * @return the receivers whose queues are now empty
+     */
     List<Long> filled(long read) {
         filled = read;
         List<Long> served = new ArrayList<>();

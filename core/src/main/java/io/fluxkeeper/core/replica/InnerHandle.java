@@ -3,7 +3,8 @@ package io.fluxkeeper.core.replica;
 import io.fluxkeeper.core.replica.contract.ReplyHandle;
 
 /**
- * A desk that asks another one: the reply stays inside the replica, and is delivered at once. A class, since whether a
- * handle is one is asked for every reply, and of a class that costs next to nothing.
+ * The reply handle of a request from one processor to another. The reply stays inside the replica and is delivered
+ * synchronously. This is a class because every reply is tested with {@code instanceof}, which is cheaper for a class
+ * than for an interface.
  */
 abstract class InnerHandle implements ReplyHandle {}

@@ -6,11 +6,11 @@ import io.fluxkeeper.core.znode.Acl;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Operations that a semantics version has no rule for: peers that know no later one could not execute them. */
+/** Rejects operations that need a newer semantics version than the ensemble's: older peers could not apply them. */
 final class LaterWrites {
     private LaterWrites() {}
 
-    /** Why an ensemble with that version cannot do it, in words; null where it can. */
+    /** Returns an error message if that semantics version does not support the operation; otherwise null. */
     static @Nullable String whyNot(Operation operation, int version) {
         if (operation instanceof Operation.Create create && create.options() != null) {
             return whyNot("options of create", SemanticsVersion.CREATE_OPTIONS, version);
@@ -27,7 +27,7 @@ final class LaterWrites {
                 : null;
     }
 
-    /** Likewise, for one thing or another. */
+    /** The same check for {@code znode.when}. */
     static @Nullable String whyNotWhen(int version) {
         return whyNot("conditions", SemanticsVersion.CONDITIONS, version);
     }

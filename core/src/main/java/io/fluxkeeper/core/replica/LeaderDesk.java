@@ -17,20 +17,24 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a leader gives requests their place in the log. It knows what it has proposed for each session, so a
- * gap is answered without an entry; {@code apply} remains the rule.
+ * Sequences requests into the log on the leader. It tracks the cxids proposed for each session, so it can reject a cxid
+ * gap without writing a log entry. The check in {@code apply} remains authoritative.
  */
 final class LeaderDesk {
-    /** Why a request got no place. @param expected the next cxid for a GAP, else 0 */
+    /**
+     * Why a request was not proposed.
+     *
+     * @param expected the next expected cxid for a GAP; otherwise 0
+     */
     record Refusal(ErrorCode code, long expected, String message) {}
 
     /**
-     * What is under way of a session. It counts for one generation only: what was handed in by an attachment before
-     * will be refused as moved and take no number.
+     * A session's writes that are proposed but not yet applied. Valid for one generation only: writes from an earlier
+     * attachment will be rejected as moved and consume no cxid.
      *
-     * @param cxid the highest
-     * @param since where the first of them was proposed, or the last one that came again: what was proposed before may
-     *     be refused for the gap that it fills
+     * @param cxid the highest proposed cxid
+     * @param since the zxid of the first such write, or of the latest retry that fills a gap; writes proposed before
+     *     that retry may still be rejected because of the gap
      */
     private record UnderWay(long generation, long cxid, Zxid since) {}
 
@@ -61,7 +65,7 @@ final class LeaderDesk {
     private Zxid openAfter = Zxid.ZERO;
     private boolean open;
     private boolean storeBehind;
-    /** Of the last transaction that this leader gave a place; null for none. */
+    /** The timestamp of this leader's last proposal; null before the first. */
     private @Nullable Long lastTimeMillis;
 
     LeaderDesk(AtomicBroadcast broadcast, TreeSizeLimit treeLimit, VersionDesk versions) {
@@ -70,7 +74,7 @@ final class LeaderDesk {
         this.versions = versions;
     }
 
-    /** Leadership is established; requests are taken once everything up to {@code lastLogged} has been applied. */
+    /** Starts a term as leader. Requests are accepted once everything up to {@code lastLogged} has been applied. */
     void established(Zxid lastLogged) {
         underWay.clear();
         lastTimeMillis = null;
@@ -90,20 +94,21 @@ final class LeaderDesk {
         storeBehind = behind;
     }
 
-    /** Whether requests are taken now. What comes earlier waits, what comes to a peer that does not lead is not for it. */
+    /** Whether this peer is the leader and is ready for requests. Until it is, callers must hold them. */
     boolean isOpen(StateMachine state) {
         if (!open || state.applied().compareTo(openAfter) < 0) {
             return false;
         }
-        AtomicBroadcast.Availability now = broadcast.availability(); // which counts what is under way
+        AtomicBroadcast.Availability now = broadcast.availability(); // takes in-flight proposals into account
         return now == AtomicBroadcast.Availability.READY || now == AtomicBroadcast.Availability.FULL;
     }
 
     /**
-     * Also what is under way already gets a place when it comes again: where its origin is ahead of this peer it may have
-     * seen the first copy refused, and nobody would answer the second. {@code apply} executes one of them.
+     * Proposes a request. A retry is proposed even if its first copy is still in flight: an origin that is ahead of
+     * this peer may have seen the first copy rejected, and the retry would then never be answered. {@code apply}
+     * executes only one copy.
      *
-     * @return null when the request has its place, or goes to the next leader since this one is on its way out
+     * @return null if the request was proposed, or is left to the next leader because this one is stepping down
      */
     @Nullable Refusal submit(
             SessionId session,
@@ -159,7 +164,7 @@ final class LeaderDesk {
         return null;
     }
 
-    /** It takes its number all the same: whoever is to make room may have to write behind it in the same session. */
+    /** A rejected write still consumes its cxid, so that the session's later deletes are not blocked by a gap. */
     private static Draft refusedFor(Draft draft, String treeFull) {
         Transaction transaction = draft.decode();
         Transaction.Body body = transaction.body();
@@ -170,8 +175,8 @@ final class LeaderDesk {
     }
 
     /**
-     * A numbered write was executed. If it was refused without taking its number, then so will be what is under way
-     * behind it, and its number may come again.
+     * Updates the in-flight record after a sequenced write is applied. If the write was rejected without consuming its
+     * cxid, the writes behind it will be rejected too, and the cxid may be reused.
      */
     void executed(Zxid zxid, WriteStamp stamp, long generation, StateMachine state) {
         UnderWay of = underWay.get(stamp.session());
@@ -185,9 +190,9 @@ final class LeaderDesk {
     }
 
     /**
-     * Gives a transaction its time and its place. Only while {@link #isOpen}.
+     * Timestamps a transaction and proposes it. Call only while {@link #isOpen}.
      *
-     * @return its place; null when there is no room, or this leader is on its way out
+     * @return its zxid; null if too many proposals are in flight or this leader is stepping down
      */
     @Nullable Zxid propose(Draft draft, long nowMillis, StateMachine state, Effects effects) {
         long last = lastTimeMillis == null ? state.lastTimeMillis() : lastTimeMillis;

@@ -15,17 +15,17 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** The requests of one connection in the order in which they came, and the numbers of its session's writes. */
+/** The requests of one ZooKeeper connection in arrival order, and the cxids assigned to its session's writes. */
 final class Line {
-    /** A request in its line; for the other desks, whoever waits for the reply. */
+    /** A queued request. Other processors see it as the caller and deliver the reply to it. */
     static final class Place extends InnerHandle implements Caller {
         final Line line;
         final ReplicaInput.InLine input;
 
-        /** Null until it is known. */
+        /** Null until the reply is known. */
         @Nullable ServerReply answer;
 
-        /** Of a write: its number in the session, from the first time that it is handed in. */
+        /** A write's cxid, assigned when the write is first submitted. */
         private long cxid;
 
         private Place(Line line, ReplicaInput.InLine input) {
@@ -56,22 +56,22 @@ final class Line {
 
     final long connection;
 
-    /** Takes what the other desks answer. */
+    /** Receives the replies from other processors. */
     private final BiConsumer<Place, ServerReply> answers;
 
     private final ArrayDeque<Place> places = new ArrayDeque<>();
     private List<Place> held = new ArrayList<>();
     private int triesInVain;
-    /** Everything that was proved of its client by now. */
+    /** The client's authenticated identities, as of its latest request. */
     List<Identity> who = List.of(Identity.ANYONE);
 
     private @Nullable SessionId session;
     private long lastCxid;
 
-    /** The replies up to this number have left the line. */
+    /** The replies up to this cxid have been sent. */
     private long acked;
 
-    /** Whether its head waits for the client to take earlier answers. */
+    /** Whether the first request is waiting for the client to read earlier responses. */
     boolean awaitsRoom;
 
     private boolean closed;
@@ -94,7 +94,7 @@ final class Line {
         return places.peek();
     }
 
-    /** The head's answer goes out. */
+    /** Removes the first request and returns its reply. */
     ServerReply leave() {
         Place head = places.remove();
         ServerReply answer = Invariant.present(head.answer, "a reply leaves before it is known");
@@ -102,7 +102,7 @@ final class Line {
         if (answer instanceof ServerReply.SessionOpened opened) {
             session = opened.session();
             lastCxid = opened.lastCxid();
-            acked = lastCxid; // replies of an earlier connection are not asked for again
+            acked = lastCxid; // replies to an earlier connection are never requested again
         }
         if (head.cxid != 0) {
             Invariant.check(head.cxid == acked + 1, "reply %s leaves behind %s", head.cxid, acked);
@@ -112,7 +112,7 @@ final class Line {
         return answer;
     }
 
-    /** The write's number, the same each time, and how far its client has been answered by now. */
+    /** Returns the write's cxid, which is the same on every retry, and the last cxid answered so far. */
     WriteStamp stamp(Place place) {
         if (place.cxid == 0) {
             place.cxid = ++lastCxid;
@@ -124,7 +124,7 @@ final class Line {
         return session != null;
     }
 
-    /** NONE before the session is attached. */
+    /** Returns {@code SessionId.NONE} until the session is attached. */
     SessionId session() {
         return session == null ? SessionId.NONE : session;
     }
@@ -142,12 +142,12 @@ final class Line {
         return !held.isEmpty();
     }
 
-    /** How often what is held was handed in again since a reply last left. */
+    /** How often the held writes have been resubmitted since the last reply was sent. */
     int triesInVain() {
         return triesInVain;
     }
 
-    /** In their order, whatever order they were refused in. */
+    /** Removes and returns the held writes in cxid order, regardless of the order in which they were rejected. */
     List<Place> takeHeld() {
         triesInVain++;
         List<Place> taken = held;
@@ -156,7 +156,7 @@ final class Line {
         return taken;
     }
 
-    /** Those without a number came last. */
+    /** Requests that have no cxid yet arrived last. */
     private static long order(Place place) {
         return place.cxid == 0 ? Long.MAX_VALUE : place.cxid;
     }

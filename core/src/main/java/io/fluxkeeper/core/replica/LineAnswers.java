@@ -18,12 +18,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers what does not go into the log, from the present state and the connection's watches. A watch beyond the budget is
- * refused. ZooKeeper's clients ignore errors of {@code setWatches}, so that request gets no answer, and the connection is
- * closed: a watch that was not registered must not look as if it were.
+ * Answers the ZooKeeper requests that need no log entry, from the current state and the connection's watches. A watch
+ * that exceeds the budget is rejected. ZooKeeper clients ignore errors from {@code setWatches}, so in that case the
+ * connection is closed instead: the client must not believe in a watch that was never registered.
  */
 final class LineAnswers implements LineRequest.Answerer<Line> {
-    /** Bytes of a listing, or of several reads together; ZooKeeper has no bound, and its clients take 1 to 4 MiB. */
+    /** The size limit for a listing or a multi-read. ZooKeeper has none, and its clients accept 1 to 4 MiB. */
     private static final int REPLY_BYTES_MAX = 16 << 20;
 
     private final ReplicaContext context;
@@ -54,7 +54,7 @@ final class LineAnswers implements LineRequest.Answerer<Line> {
         return registrations.add(line.connection, watched, request.path()) ? reply : noRoomForWatch();
     }
 
-    /** Those for which the others leave no room are refused. */
+    /** The reads share one size limit; a read that no longer fits is rejected. */
     @Override
     public ServerReply readAll(Line line, LineRequest.ReadAll request) {
         List<ServerReply> replies = new ArrayList<>();
@@ -68,8 +68,8 @@ final class LineAnswers implements LineRequest.Answerer<Line> {
 
     @Override
     public ServerReply lookUp(Line line, LineRequest.LookUp request) {
-        boolean exists = context.state.tree().get(request.path()) != null; // and so is a path
-        if (exists && request.subject() == LineRequest.Subject.DESCENDANTS) { // needs the same as this
+        boolean exists = context.state.tree().get(request.path()) != null; // if so, the path is also well-formed
+        if (exists && request.subject() == LineRequest.Subject.DESCENDANTS) { // needs the same permission as exists
             ZnodePath path = new ZnodePath(request.path());
             context.accessTrial.read(new ClientRequest.Exists(path, ReadStamp.NONE), line.who);
         }
@@ -87,7 +87,10 @@ final class LineAnswers implements LineRequest.Answerer<Line> {
         return registrations.add(line.connection, request.subject(), request.path()) ? done() : noRoomForWatch();
     }
 
-    /** Whether a watch was used up would tell of a change that its client may not know of: there it is always found. */
+    /**
+     * On a znode that the client may not read, a watch is always reported as found. Otherwise a fired watch would
+     * reveal that the znode has changed.
+     */
     @Override
     public ServerReply findWatches(Line line, LineRequest.FindWatches request) {
         boolean found = request.ends()
@@ -95,7 +98,7 @@ final class LineAnswers implements LineRequest.Answerer<Line> {
                 : registrations.has(line.connection, request.subjects(), request.path());
         Znode znode = context.state.tree().get(request.path());
         boolean hidden = znode == null
-                ? Users.isWithin(request.path()) && !AccessRules.isSuper(line.who) // who is no user is hidden too
+                ? Users.isWithin(request.path()) && !AccessRules.isSuper(line.who) // also hide which users do not exist
                 : !context.state.shows(znode, line.who);
         return new ServerReply.WatchesFound(context.state.applied(), found || hidden);
     }

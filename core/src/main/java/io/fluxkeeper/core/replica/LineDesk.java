@@ -30,12 +30,13 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Serves clients that count on the order of their requests: each connection has a {@link Line}. A write is numbered and
- * handed in as soon as it comes, so that pipelines stay full. A read is executed when everything before it is answered:
- * in the very step that executed the write before it. Replies leave from the head alone.
+ * Serves ZooKeeper clients, which rely on FIFO order; each connection has a {@link Line}. A write gets its cxid and is
+ * submitted on arrival, which keeps the pipeline full. A read runs once all earlier requests are answered, in the same
+ * step that applied the preceding write. Replies are sent only from the head of the queue.
  *
- * <p>Such clients know no "not now": a write that finds no room is handed in again, in order and under its number, with
- * each tick. A connection that cannot be served any more is closed, and its client goes to the next peer.
+ * <p>ZooKeeper's protocol has no "try again later" error. A write that meets back-pressure is therefore resubmitted on
+ * every tick, in order and with the same cxid. A connection that can no longer be served is closed, and its client
+ * moves to another peer.
  */
 final class LineDesk implements Desk, LineRequest.Handler<Place>, LineRequest.Submitter<Place> {
     private final ReplicaContext context;
@@ -49,7 +50,7 @@ final class LineDesk implements Desk, LineRequest.Handler<Place>, LineRequest.Su
     private final Map<Long, Line> lines = new HashMap<>();
     private final Map<SessionId, Line> bySession = new HashMap<>();
 
-    /** With writes to submit again. */
+    /** The queues that have writes to resubmit. */
     private final Set<Line> held = new LinkedHashSet<>();
 
     LineDesk(
@@ -69,7 +70,7 @@ final class LineDesk implements Desk, LineRequest.Handler<Place>, LineRequest.Su
         this.answers = new LineAnswers(context, registrations, watchBudget);
     }
 
-    // A request comes.
+    // Incoming requests.
 
     void requested(ReplicaInput.InLine input) {
         Line line = lines.computeIfAbsent(input.connection(), connection -> new Line(connection, this::answered));
@@ -123,7 +124,7 @@ final class LineDesk implements Desk, LineRequest.Handler<Place>, LineRequest.Su
         context.output.replyInLine(place.line.connection, place.input.handle(), reply, context.state.applied());
     }
 
-    /** Sends the events that no reply has followed; the last step of a drain that can execute transactions. */
+    /** Sends the events that no reply has flushed. Call after the last step of a batch that can apply transactions. */
     void flushEvents() {
         events.flushAll();
     }
@@ -154,7 +155,7 @@ final class LineDesk implements Desk, LineRequest.Handler<Place>, LineRequest.Su
         if (goesOn(line)) {
             line.add(place);
             if (line.isHeld()) {
-                hold(place); // behind those before it
+                hold(place); // must not overtake the writes that are already held
             } else {
                 request.submittedBy(this, place);
             }
@@ -176,7 +177,7 @@ final class LineDesk implements Desk, LineRequest.Handler<Place>, LineRequest.Su
         return !line.isOver();
     }
 
-    /** Whether its session is still attached here; then its client has been heard of. */
+    /** Whether the queue's session is still attached here. If so, marks it as active; if not, closes the connection. */
     private boolean goesOn(Line line) {
         if (isOpen(line) && !front.hears(line.connection, line.session())) {
             end(line, "its session is not attached here");
@@ -184,7 +185,7 @@ final class LineDesk implements Desk, LineRequest.Handler<Place>, LineRequest.Su
         return !line.isOver();
     }
 
-    // It goes to the log, and again if there was no room for it.
+    // Submission to the log, including retries.
 
     @Override
     public void open(Place place, LineRequest.Connect connect) {
@@ -207,12 +208,12 @@ final class LineDesk implements Desk, LineRequest.Handler<Place>, LineRequest.Su
         front.close(place, place.line.stamp(place));
     }
 
-    // Its answer comes from there.
+    // Replies from the log.
 
     private void answered(Place place, ServerReply reply) {
         Line line = place.line;
         if (line.isOver() || place.answer != null) {
-            return; // a copy of it was answered before
+            return; // an earlier copy of this request was already answered
         }
         ErrorCode refused = reply instanceof Refused why ? why.code() : null;
         if (refused != null && isForNow(refused, line)) {
@@ -227,7 +228,7 @@ final class LineDesk implements Desk, LineRequest.Handler<Place>, LineRequest.Su
         }
     }
 
-    /** Refusals that take no number: the same write may be submitted again. */
+    /** Whether the rejection is temporary and consumed no cxid, so that the same write may be resubmitted. */
     private boolean isForNow(ErrorCode code, Line line) {
         return switch (code) {
             case TOO_BUSY, DISK_FULL, GAP, WINDOW_FULL -> true;
@@ -236,7 +237,9 @@ final class LineDesk implements Desk, LineRequest.Handler<Place>, LineRequest.Su
         };
     }
 
-    /** Refusals that ZooKeeper's protocol has no word for: there the connection ends, and the client goes elsewhere. */
+    /**
+     * Whether the error has no ZooKeeper equivalent. The connection is then closed, and the client tries another peer.
+     */
     private static boolean isOfThisPeer(ErrorCode code) {
         return switch (code) {
             case NOT_SERVING,
@@ -255,7 +258,7 @@ final class LineDesk implements Desk, LineRequest.Handler<Place>, LineRequest.Su
         held.add(place.line);
     }
 
-    // Whoever is at the head is answered.
+    // Answering from the head of the queue.
 
     private void advance(Line line) {
         Place head = line.head();
@@ -265,7 +268,7 @@ final class LineDesk implements Desk, LineRequest.Handler<Place>, LineRequest.Su
         }
     }
 
-    /** What does not go to the log is answered here and now, if there is room for the answer. */
+    /** Whether the request has its reply. Answers a local request now if the response budget allows. */
     private boolean isAnswered(Place head) {
         if (head.answer == null && head.input.request() instanceof LineRequest.InTurn request) {
             answer(head, request);
@@ -311,20 +314,23 @@ final class LineDesk implements Desk, LineRequest.Handler<Place>, LineRequest.Su
         reply(head, answer);
     }
 
-    /** Its client has seen what comes later than its own attachment: it cannot have seen it here. */
+    /** Whether the client has seen a zxid at or after its own attachment, which must come from a different history. */
     private static boolean isOfAnotherHistory(Place place, ServerReply.SessionOpened opened) {
         return place.input.request() instanceof LineRequest.Connect connect
                 && !opened.zxid().isAfter(connect.seen());
     }
 
-    // The world around changes.
+    // Notifications from the replica.
 
-    /** A transaction was applied; before any reply that could show it. */
+    /** Fires the watches for an applied transaction. Call before any reply that could reveal the changes. */
     void applied(List<Change> changes) {
         registrations.applied(changes, context.state.tree(), context.state.changes());
     }
 
-    /** The same transaction has been answered by now: whoever loses a session it did not close, loses its connection. */
+    /**
+     * Called after the transaction's reply. Closes the connection of a session that ended without its client closing
+     * it.
+     */
     void executed(Applied applied) {
         SessionId ended = applied.ended();
         Line line = ended == null ? null : bySession.remove(ended);
@@ -333,7 +339,7 @@ final class LineDesk implements Desk, LineRequest.Handler<Place>, LineRequest.Su
         }
     }
 
-    /** Submits again what there was no room for, and gives up connections that have waited for too long. */
+    /** Resubmits held writes, and closes connections that have waited too long. */
     @Override
     public void tick() {
         if (!context.mayRead()) {
@@ -347,15 +353,15 @@ final class LineDesk implements Desk, LineRequest.Handler<Place>, LineRequest.Su
             }
             for (Place place : line.takeHeld()) {
                 if (line.isHeld()) {
-                    hold(place); // the one before it found no room: it keeps its place behind that
+                    hold(place); // the previous write was held again; keep the order
                 } else if (!line.isOver()) {
-                    ((LineRequest.Logged) place.input.request()).submittedBy(this, place); // others are never held
+                    ((LineRequest.Logged) place.input.request()).submittedBy(this, place); // only logged requests are held
                 }
             }
         }
     }
 
-    /** What was registered and read here was of another state: clients find out at the next peer, or here again. */
+    /** Watches and reads referred to the old state, so all clients must reconnect, here or to another peer. */
     @Override
     public void stateReplaced() {
         endAll("this peer took over another state");
@@ -378,7 +384,7 @@ final class LineDesk implements Desk, LineRequest.Handler<Place>, LineRequest.Su
         }
     }
 
-    /** Nothing is answered any more; the host closes the connection and says so. */
+    /** Stops answering. The host closes the connection and then reports the close. */
     private void end(Line line, String reason) {
         if (!line.isOver()) {
             line.end();

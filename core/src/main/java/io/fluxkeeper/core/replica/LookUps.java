@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Answers what clients of ZooKeeper look up, and the API has no request for. */
+/** Answers the ZooKeeper queries that have no equivalent in the native API. */
 final class LookUps {
-    /** More would keep this peer from everything else for too long. */
+    /** Counting more znodes would block the replica for too long. */
     static final int COUNTED_MAX = 100_000;
 
     private LookUps() {}
@@ -30,7 +30,9 @@ final class LookUps {
         };
     }
 
-    /** As many as its client could list; below the root, as many as the peer's status shows to everybody. */
+    /**
+     * Counts the descendants that the client could list. For the root, returns the total from the peer's public status.
+     */
     private static ServerReply descendants(StateMachine state, String path, List<Identity> who) {
         boolean ofUsers = Users.isWithin(path);
         if (!ofUsers && state.tree().get(path) == null) {

@@ -9,15 +9,15 @@ import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.MemberList;
 import org.jspecify.annotations.Nullable;
 
-/** Validates a write to the member list: peers act on it as soon as it is in the log. */
+/** Validates a write to the member list before it is logged, because peers act on the list as soon as it is there. */
 final class MemberChecks {
     private MemberChecks() {}
 
-    /** Null for a valid change, and for an operation on another znode. */
+    /** Returns null for a valid change, and for an operation on any other znode. */
     static @Nullable Refusal whyNot(Operation operation, StateMachine state) {
         String path = operation.target();
         if (!path.startsWith(MemberList.PATH)) {
-            return null; // nearly always
+            return null; // the common case
         }
         if (path.length() > MemberList.PATH.length()) {
             return path.charAt(MemberList.PATH.length()) == '/'
@@ -25,7 +25,7 @@ final class MemberChecks {
                     : null;
         }
         boolean creates = operation instanceof Operation.Create;
-        if (state.semanticsVersion() < SemanticsVersion.MEMBERS) { // what somebody has planted can still be deleted
+        if (state.semanticsVersion() < SemanticsVersion.MEMBERS) { // an ordinary znode at this path must stay deletable
             return creates
                     ? new Refusal(
                             ErrorCode.UNIMPLEMENTED,

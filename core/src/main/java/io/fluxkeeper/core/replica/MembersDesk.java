@@ -27,25 +27,25 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks into the tree for who should belong to the ensemble. The broadcast then makes it so, in its own time, and the host
- * links with all that belong to it now or will.
+ * Reads the desired membership from the member list znode. Passes it to consensus, which carries out the membership
+ * change asynchronously, and tells the host to connect to all current and future members.
  */
 final class MembersDesk implements Desk {
 
     /** How long a peer without a leader dials one of two possible addresses before it tries the other. */
     private static final int ADDRESS_TURN_MILLIS = 3_000;
 
-    /** How long a refused connection with another ensemble counts; several times the longest pause between dials. */
+    /** How long to remember a rejected connection with another ensemble; several times the longest redial delay. */
     private static final int FOREIGN_CONTACT_MILLIS = 10_000;
 
     private final ReplicaContext context;
     private final Consumer<ReplicaEffect> effects;
     private final AddressBook addresses;
 
-    /** The links with peers that know announcements. */
+    /** The links to peers that support address announcements. */
     private final SortedMap<PeerId, Long> announcing = new TreeMap<>();
 
-    /** The transaction that wrote the list which was read last; zero for none. */
+    /** The zxid at which the most recently read member list was written; zero for none. */
     private Zxid read = Zxid.ZERO;
 
     private @Nullable MemberList wanted;
@@ -54,7 +54,7 @@ final class MembersDesk implements Desk {
     private @Nullable MemberList learned;
 
     private @Nullable Known told;
-    /** Whether addresses have changed since {@link #told}. */
+    /** Whether any address has changed since {@link #told} was sent to the host. */
     private boolean linksOutdated;
 
     private @Nullable String warning;
@@ -122,7 +122,7 @@ final class MembersDesk implements Desk {
 
     @Override
     public void tick() {
-        if (warning != null) { // contacts expire
+        if (warning != null) { // contacts with other ensembles expire
             updateWarning();
         }
     }
@@ -137,7 +137,7 @@ final class MembersDesk implements Desk {
         return warning;
     }
 
-    /** Why these operations must be refused: they list a running peer at a wrong address. Null if they do not. */
+    /** Returns an error if these operations list a running peer at a wrong address; otherwise null. */
     @Nullable String addressConflict(List<Operation> operations) {
         for (Operation operation : operations) {
             MemberList next = operation.target().equals(MemberList.PATH) ? MemberChecks.listIn(operation) : null;
@@ -155,10 +155,10 @@ final class MembersDesk implements Desk {
         if (znode != null && context.state.semanticsVersion() >= SemanticsVersion.MEMBERS) {
             readList(znode);
         } else if (learned == null && told == null) {
-            return; // nearly always
+            return; // the common case
         }
         boolean serves = context.status.serving();
-        // A peer outside any ensemble may be connected with one that it will never join.
+        // A peer that belongs to no ensemble may be connected to one that it will never join.
         boolean learns = learned != null && !serves && context.status.membership() != Membership.NONE;
         Known now = new Known(
                 learns ? learned : wanted,
@@ -178,7 +178,7 @@ final class MembersDesk implements Desk {
     private void readList(Znode znode) {
         if (!znode.mzxid().equals(read)) {
             read = znode.mzxid();
-            MemberList list = MemberList.of(znode.data()); // it was checked before it was logged
+            MemberList list = MemberList.of(znode.data()); // validated before it was logged
             wanted = list;
             context.config.ensemble().setAtListedAddress(addresses.isSelfAtListedAddress(list));
             context.broadcast.handle(new Input.MembersWritten(list.voters(), list.addresses()), context.effects);
@@ -188,9 +188,9 @@ final class MembersDesk implements Desk {
     }
 
     /**
-     * What links follow from.
+     * The inputs that determine which peers to connect to.
      *
-     * @param fallback whether it is the turn of the second choice among a peer's addresses
+     * @param fallback whether to dial each peer's second-choice address now
      */
     private record Known(
             @Nullable MemberList list,
@@ -198,7 +198,7 @@ final class MembersDesk implements Desk {
             boolean serves,
             @Nullable PeerId followed,
             boolean fallback) {
-        /** Compares what is there, not what it says: this is asked all the time. */
+        /** Compares by identity rather than by value, because this runs after every input batch. */
         @SuppressWarnings("ReferenceEquality")
         boolean isThatOf(@Nullable Known other) {
             return other != null
@@ -211,9 +211,9 @@ final class MembersDesk implements Desk {
     }
 
     /**
-     * A leaving voter stays linked until the change is committed, and a leader until it has handed over; both keep the address
-     * that the host has. A peer that does not serve may have missed changes, so it also tries the peers in its
-     * {@code --ensemble}.
+     * The peers to connect to. A leaving voter stays connected until the membership change commits, and a leaving
+     * leader until its leader transfer ends; both keep the address that the host already has. A peer that is not
+     * serving may have missed changes, so it also tries the peers in its {@code --ensemble}.
      */
     private SortedMap<PeerId, String> links(Known known) {
         TreeSet<PeerId> peers = new TreeSet<>();
@@ -237,7 +237,7 @@ final class MembersDesk implements Desk {
         return links;
     }
 
-    /** For a client that asks. */
+    /** Builds the response to a client's request for the member list. */
     ServerReply.Members toReply() {
         Ensemble ensemble = context.config.ensemble();
         Members members = context.broadcast.members();

@@ -15,8 +15,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides who may perform each administrative action, for all ports. Operators may perform all of them; other clients may
- * perform some, as long as the ensemble is open. The peer that a client talks to decides before anything is logged.
+ * Authorizes administrative actions on all ports. Operators may perform all of them; other clients may perform some, as
+ * long as the ensemble is open. The client's peer decides before anything is logged.
  */
 final class OperatorPolicy {
     private static final String EXPOSED_PEER_PORT = "access control is in use, but the peer port accepts connections"
@@ -26,7 +26,7 @@ final class OperatorPolicy {
     private static final String HOW_TO_AUTHENTICATE =
             "; authenticate with operator.token or as an identity in access.super";
 
-    /** From when an action is reserved for operators. */
+    /** The condition under which an action is reserved for operators. */
     private enum Reserved {
         ALWAYS,
         ONCE_ACCESS_CONTROL_IS_USED,
@@ -66,7 +66,7 @@ final class OperatorPolicy {
         this.caughtUp = caughtUp;
     }
 
-    /** Null if a client with these identities may perform the action. */
+    /** Returns null if a client with these identities may perform the action. */
     @Nullable Denial whyNot(Action action, List<Identity> who) {
         if (AccessRules.isSuper(who)) {
             return null;
@@ -92,7 +92,7 @@ final class OperatorPolicy {
         return whyNot(action, who) == null;
     }
 
-    /** Null unless access control is in use and the peer port bypasses it. */
+    /** Returns a warning if access control is in use but the peer port bypasses it; otherwise null. */
     @Nullable String warning() {
         return local.peerPortExposed() && whyAccessControlled() != null ? EXPOSED_PEER_PORT : null;
     }

@@ -15,14 +15,14 @@ import java.util.function.LongToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What people who look after the ensemble ask of this peer. The host adds what it knows itself: of connections everything but
- * their sessions and watches, and how long the disk takes.
+ * Handles administrative requests about this peer, such as listing clients and leader transfer. The replica knows only
+ * each connection's sessions and watches; the host adds the other connection details and the disk latency.
  */
 final class PeerDesk {
     private final ReplicaContext context;
     private final Attachments attachments;
 
-    /** Those who want to know when this peer leads no more. */
+    /** The requests that wait for the leader transfer to finish. */
     private final List<ReplyHandle> handingOver = new ArrayList<>();
 
     private @Nullable Watches watches;
@@ -33,7 +33,7 @@ final class PeerDesk {
         this.attachments = attachments;
     }
 
-    /** @param ofLine watches of a connection whose requests stand in a line */
+    /** @param ofLine gives the number of watches on a ZooKeeper connection */
     void count(Watches streams, LongToIntFunction ofLine) {
         watches = streams;
         linesWatches = ofLine;
@@ -53,7 +53,7 @@ final class PeerDesk {
         return context.config.ensemble().self();
     }
 
-    /** Only connections that have a session or a watch. */
+    /** Lists only the connections that have a session or a watch. */
     private ServerReply.Clients clients(ClientRequest.ListClients page) {
         long after = page.after() == null ? 0 : page.after();
         int limit = page.limit() == null ? ClientRequest.ListClients.LIMIT_MAX : page.limit();
@@ -76,7 +76,7 @@ final class PeerDesk {
         return new ServerReply.ConnectedClient(number, "", null, List.of(), 0, attachments.on(number), 0, watched);
     }
 
-    /** Writes wait until another peer leads, as they do when the leader stops. */
+    /** Starts a leader transfer. Writes wait for the new leader, as they do when a leader shuts down. */
     private void handOver(ReplyHandle handle, @Nullable PeerId to) {
         PeerId leader = context.status.leader();
         String whyNot = context.isLeading()

@@ -12,8 +12,8 @@ import io.fluxkeeper.core.replica.contract.ReplicaMessage.Touches;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage.TouchesCounted;
 
 /**
- * Brings what other replicas say to its desk. What belongs to another epoch, or to a role this peer has not now, is
- * dropped: its sender asks again. Not so a request, which cannot always be sent again.
+ * Dispatches messages from other replicas to their processors. A message for another epoch or role is dropped, and its
+ * sender retries. Forwarded writes are never dropped, because they cannot always be retried safely.
  */
 final class PeerMail implements ReplicaMessage.Handler {
     private final ReplicaContext context;

@@ -27,27 +27,27 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Listings whose pages are all of one state. A pin copies nothing: it remembers which children were created and which
- * were deleted since, and a page is the present names without the former and with the latter. So beginning one costs
- * nothing, however many children there are, and holding it costs as much as changes meanwhile.
+ * Paginated child listings whose pages all reflect the same zxid. A pin copies nothing: it records the children created
+ * and deleted since, and each page is the current listing with those changes undone. Starting a pin is therefore cheap
+ * for any number of children, and its memory grows only with later changes.
  */
 final class PinnedListings {
-    /** Pinned listings of one connection; a further one is {@code LIMIT_REACHED}. */
+    /** The most pins per connection; another one fails with {@code LIMIT_REACHED}. */
     static final int PINS_MAX = 8;
 
-    /** Pinned listings of all connections, shared by {@link FairShare}. */
+    /** The most pins on all connections together, shared by {@link FairShare}. */
     static final int PEER_PINS_MAX = 128;
 
-    /** Heap for the names that all pins remember. Beyond it, the pin that remembers most is ended. */
+    /** The heap budget for the names recorded by all pins. When it is exceeded, the largest pin is dropped. */
     static final int NAME_BYTES_MAX = (int) MemoryBudgets.PINNED_NAMES;
 
-    /** A string and its entry in a set, without the characters. */
+    /** The heap overhead of a string and its set entry, excluding the characters. */
     private static final int NAME_OVERHEAD_BYTES = 88;
 
-    /** How long a pin holds; then its next page is {@code PIN_ENDED}. */
+    /** The lifetime of a pin. After that, its next page fails with {@code PIN_ENDED}. */
     static final int PIN_MILLIS_MAX = 60_000;
 
-    /** Children created or deleted since, by net effect; with one more its next page is {@code PIN_ENDED}. */
+    /** The most net child creations and deletions per pin. Beyond that, its next page fails with {@code PIN_ENDED}. */
     static final int PIN_CHANGES_MAX = 50_000;
 
     private static final class Pin {
@@ -85,12 +85,12 @@ final class PinnedListings {
         return byId.size();
     }
 
-    /** A page of a pinned listing: of a new one, or the next of one that its connection has. */
+    /** Returns the first page of a new pinned listing, or the next page of one that the connection holds. */
     ServerReply page(Caller from, ClientRequest.Children request, long wanted) {
         return wanted == ClientRequest.Children.NEW_PIN ? begin(from, request) : next(from, request, wanted);
     }
 
-    /** One transaction was applied. */
+    /** Records an applied transaction's child creations and deletions in the affected pins. */
     void applied(List<Change> changes) {
         if (byId.isEmpty()) {
             return;
@@ -111,7 +111,7 @@ final class PinnedListings {
         }
     }
 
-    /** The state was replaced: what lies between is not known here. */
+    /** Drops all pins, because the changes that a snapshot skips are unknown. */
     void stateReplaced() {
         byId.clear();
         byPath.clear();
@@ -126,7 +126,7 @@ final class PinnedListings {
         endAll(pin -> pin.endTick <= context.tick);
     }
 
-    /** The client does not want the rest. */
+    /** Releases a pin whose client does not want the remaining pages. */
     void unpin(long connection, long id) {
         endAll(pin -> pin.id == id && pin.connection == connection);
     }
@@ -134,7 +134,7 @@ final class PinnedListings {
     private ServerReply begin(Caller from, ClientRequest.Children request) {
         ServerReply first = context.state.read(withLimit(request), replyBytesMax(), from.identities());
         if (!(first instanceof ServerReply.ChildNames names) || !names.more()) {
-            return first; // it is whole already, or refused
+            return first; // complete in one page, or rejected
         }
         long held = byId.values().stream()
                 .filter(pin -> pin.connection == from.connection())
@@ -147,7 +147,7 @@ final class PinnedListings {
                             + " per peer); try again later, or list without a pin");
         }
         Pin pin = new Pin(
-                ++pinsMade << 8 | context.config.ensemble().self().value(), // not to be taken for another peer's
+                ++pinsMade << 8 | context.config.ensemble().self().value(), // the peer id makes pin ids unique across peers
                 from.connection(),
                 request.path(),
                 names.zxid(),
@@ -164,7 +164,7 @@ final class PinnedListings {
             return ended(request);
         }
         ServerReply denied =
-                context.state.whyNotRead(pin.path, Acl.READ, from.identities()); // it may have changed since
+                context.state.whyNotRead(pin.path, Acl.READ, from.identities()); // the ACL may have changed
         if (denied != null) {
             end(pin);
             return denied;
@@ -184,7 +184,7 @@ final class PinnedListings {
     }
 
     private void changed(Pin pin, String name, boolean created) {
-        // A change that undoes an earlier one leaves nothing to remember.
+        // A change that undoes an earlier one cancels it out.
         boolean undone = (created ? pin.deleted : pin.created).remove(name);
         if (!undone) {
             (created ? pin.created : pin.deleted).add(name);
@@ -230,7 +230,7 @@ final class PinnedListings {
         return context.config.bounds().replyBytesMax();
     }
 
-    /** A page is cut where it must be, never refused as too large. */
+    /** Adds a default limit, so that a page is truncated rather than rejected as too large. */
     private static ClientRequest.Children withLimit(ClientRequest.Children request) {
         return request.limit() != null
                 ? request

@@ -9,18 +9,18 @@ import io.fluxkeeper.core.znode.QuotaPaths;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Refuses limits that nobody would heed, before they are logged: they must not look as if they were in force. */
+/** Rejects quotas that would not be enforced before they are logged, so that they never appear to be in effect. */
 final class QuotaChecks {
     private static final String EXAMPLE =
             new String(new QuotaLimits(80L, null, 100L, null).toBytes(), StandardCharsets.UTF_8);
 
     private QuotaChecks() {}
 
-    /** Null for whatever sets no limits, or good ones. */
+    /** Returns null if the operation sets valid limits or none. */
     static WriteChecks.@Nullable Refusal whyNot(Operation operation, StateMachine state) {
         String path = operation.target();
         if (!QuotaPaths.isLimits(path)) {
-            return null; // nearly always
+            return null; // the common case
         }
         byte[] data;
         if (operation instanceof Operation.SetData set) {

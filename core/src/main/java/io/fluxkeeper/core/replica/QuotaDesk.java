@@ -11,14 +11,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * At the leader: has it logged when there is more than a soft limit allows, or a hard one refuses writes. Each quota is worth
- * a line now and then, however many writes there are.
+ * On the leader, logs a warning when a soft quota is exceeded or a hard quota rejects writes. Warnings are rate-limited
+ * per quota.
  */
 final class QuotaDesk implements Desk {
-    /** From one line about a quota to the next, as long as it goes on. */
+    /** The interval between repeated warnings about the same quota. */
     static final int REPEAT_MILLIS = 600_000;
 
-    /** Most lines in that time; the meter counts every quota. */
+    /** The most warnings per interval. The metric still counts every quota. */
     static final int TOLD_MAX = 100;
 
     private static final int LOOK_MILLIS = 1_000;
@@ -26,7 +26,7 @@ final class QuotaDesk implements Desk {
 
     private final ReplicaContext context;
 
-    /** When each line may come again. */
+    /** The tick at which each warning may be repeated. */
     private final Map<String, Long> quietUntilTick = new HashMap<>();
 
     private long nextLookTick;
@@ -59,14 +59,14 @@ final class QuotaDesk implements Desk {
         }
     }
 
-    /** A transaction was executed, or refused. */
+    /** Logs a warning if a hard quota rejected the transaction. */
     void executed(Applied applied) {
         if (applied.reply() instanceof Refused refused
                 && refused.code() == ErrorCode.QUOTA_EXCEEDED
                 && refused.path() != null
                 && context.isLeading()) {
             Quotas.Quota quota = context.state.tree().quotas().refusing(refused.path(), refused.message());
-            if (quota != null) { // else the transaction set it, and came to nothing
+            if (quota != null) { // null if the rejected transaction itself created the quota
                 QuotaUse use = quota.use();
                 tell(
                         quota,

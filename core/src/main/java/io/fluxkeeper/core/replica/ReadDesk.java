@@ -25,9 +25,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads at this peer. One that the state is fresh enough for is answered at once; others wait, with a bound on their
- * number and on their time. A linearizable one, and a sync is one that shows nothing, asks the leader for a read index
- * first.
+ * Serves reads. A read is answered at once if the local state is fresh enough; otherwise it waits, subject to a timeout
+ * and a limit on waiting reads. A linearizable read first gets a read index from the leader. A sync is a linearizable
+ * read that returns no data.
  */
 final class ReadDesk implements Desk {
     static final String NOT_SERVING = "this peer is not part of a quorum now; try another peer";
@@ -37,7 +37,11 @@ final class ReadDesk implements Desk {
     /** A linearizable read whose read index is not known yet. */
     private record Asked(Caller from, ReadRequest request, long deadlineTick) {}
 
-    /** At a leader: whom to tell. @param from null for a read of a client of this peer */
+    /**
+     * On the leader: who requested a read index.
+     *
+     * @param from null for a client of this peer
+     */
     private record Asker(@Nullable PeerId from, long link, long token) {}
 
     private final ReplicaContext context;
@@ -47,7 +51,7 @@ final class ReadDesk implements Desk {
     private final Map<Long, Asked> asked = new LinkedHashMap<>();
     private final Map<Long, Asker> askers = new LinkedHashMap<>();
 
-    /** At a leader: what is to be done once a quorum has confirmed that it still led when it was asked. */
+    /** On the leader: callbacks that wait for a quorum to confirm its leadership. */
     private final Map<Long, Runnable> proofs = new HashMap<>();
 
     /** How many entries of {@link #asked} each connection has. */
@@ -65,7 +69,7 @@ final class ReadDesk implements Desk {
         return waiting.size() + asked.size() + room.size();
     }
 
-    /** Listings that are pinned here. */
+    /** This peer's pinned listings. */
     PinnedListings pins() {
         return pins;
     }
@@ -75,7 +79,7 @@ final class ReadDesk implements Desk {
         context.output.reply(handle, new ServerReply.Unpinned(context.state.applied()));
     }
 
-    /** What this peer asks itself: its answer leaves for no client. */
+    /** The reply handle of an internal read, whose reply goes to no client. */
     private static final class Own extends InnerHandle {
         private final Consumer<ServerReply> then;
 
@@ -89,7 +93,7 @@ final class ReadDesk implements Desk {
         }
     }
 
-    /** Says how far the service is, as a client's sync does; null when nobody could say in time. */
+    /** Gets the latest committed zxid, as a client's sync does. Passes null on failure or timeout. */
     void whenSynced(Consumer<@Nullable Zxid> then) {
         ReplyHandle own = new Own(reply -> then.accept(reply instanceof ServerReply.Synced ? reply.zxid() : null));
         ClientRequest.Sync sync = new ClientRequest.Sync(ReadStamp.NONE);
@@ -114,14 +118,14 @@ final class ReadDesk implements Desk {
         }
     }
 
-    /** The state moved on. */
+    /** Answers the waiting reads that the applied zxid now satisfies. */
     void applied() {
         if (waiting.size() > 0) {
             waiting.applied(context.state, this::answer);
         }
     }
 
-    /** A write of that session was executed, or the session ended. */
+    /** Rechecks the session's waiting reads after one of its writes was applied or the session ended. */
     void executed(SessionId session) {
         if (waiting.size() > 0) {
             waiting.executed(session, context.state, this::answer);
@@ -137,7 +141,7 @@ final class ReadDesk implements Desk {
     @Override
     public void connectionClosed(long connection) {
         pins.connectionClosed(connection);
-        // The host stops charging a closed connection for its reads, so none may stay behind.
+        // The host stops charging a closed connection for its reads, so all of them must be dropped.
         waiting.connectionClosed(connection);
         if (askedByConnection.remove(connection) != null) {
             asked.values().removeIf(read -> read.from().connection() == connection);
@@ -158,7 +162,7 @@ final class ReadDesk implements Desk {
         }
     }
 
-    /** There is a leader to ask, a new one or the same by a new link. */
+    /** Resends the pending read index requests to the new leader, or over the new link. */
     @Override
     public void leaderFound() {
         for (Map.Entry<Long, Asked> entry : List.copyOf(asked.entrySet())) {
@@ -166,28 +170,28 @@ final class ReadDesk implements Desk {
         }
     }
 
-    /** What others asked of this leader is void: they ask the next one. */
+    /** Drops the read index requests that this peer had as leader. Their senders retry with the next leader. */
     @Override
     public void leaderLost() {
         askers.clear();
         proofs.clear();
     }
 
-    /** At the leader: a follower asks. */
+    /** On the leader: handles a follower's read index request. */
     void asked(PeerId from, long link, ReadIndexAsked message) {
         long token = ++lastToken;
         askers.put(token, new Asker(from, link, message.token()));
         context.broadcast.requestReadIndex(token, context.effects);
     }
 
-    /** At the leader: does it once a quorum has confirmed that no other leader came before now; never if one did. */
+    /** On the leader: runs the callback once a quorum confirms this peer's leadership; never if it was deposed. */
     void whenProven(Runnable then) {
         long token = ++lastToken;
         proofs.put(token, then);
         context.broadcast.requestReadIndex(token, context.effects);
     }
 
-    /** At a leader: a quorum has confirmed the index. */
+    /** On the leader: handles a read index that a quorum has confirmed. */
     void indexReady(long token, Zxid zxid) {
         Runnable proven = proofs.remove(token);
         if (proven != null) {
@@ -196,7 +200,7 @@ final class ReadDesk implements Desk {
         }
         Asker asker = askers.remove(token);
         if (asker == null) {
-            return; // leadership was lost and won again meanwhile
+            return; // leadership was lost and regained in the meantime
         }
         if (asker.from() == null) {
             answered(asker.token(), zxid);
@@ -206,11 +210,11 @@ final class ReadDesk implements Desk {
         }
     }
 
-    /** At the asker: everything committed when it asked has this zxid or a lower one. */
+    /** Continues a read with its read index, which covers everything committed before the read arrived. */
     void answered(long token, Zxid zxid) {
         Asked read = removeAsked(token);
         if (read == null) {
-            return; // it came too late
+            return; // the read has timed out or was already answered
         }
         Zxid seen = read.request().stamp().atLeast();
         Zxid atLeast = seen == null ? zxid : Zxid.max(zxid, seen);
@@ -283,7 +287,7 @@ final class ReadDesk implements Desk {
         }
     }
 
-    /** The client has taken what was before it; the state may have moved on, and is fresh enough all the more. */
+    /** Answers a read that waited for the response budget. The state can only have become fresher since. */
     private void answerLate(Caller from, ReadRequest request) {
         if (context.mayRead()) {
             answerNow(from, request);

@@ -13,8 +13,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the bytes of recorded replies that are repeated per tick. A resent write of a few bytes gets a fresh copy of its
- * recorded reply, which may take a megabyte.
+ * Limits the bytes of recorded replies that are resent per tick. A retried write of a few bytes gets a new copy of its
+ * recorded reply, which can take a megabyte.
  */
 final class RepeatedReplies {
     private final ReplicaContext context;
@@ -27,7 +27,7 @@ final class RepeatedReplies {
         this.context = context;
     }
 
-    /** Whether the connection was refused in this tick; its further writes are then refused without a look-up. */
+    /** Whether the connection hit the limit in this tick. Its further writes are then rejected without a lookup. */
     boolean isThrottled(long connection) {
         return !throttled.isEmpty() && tick == context.tick && throttled.contains(connection);
     }
@@ -61,7 +61,7 @@ final class RepeatedReplies {
         } else if (reply instanceof ServerReply.Created created) {
             return created.path().value().length();
         } else if (reply instanceof ServerReply.Refused refused) {
-            return 2L * refused.message().length(); // a path is there twice
+            return 2L * refused.message().length(); // the path appears twice
         }
         return 0;
     }

@@ -35,12 +35,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One peer: a broadcast that orders transactions, the state they are executed on, and the desks that take clients'
- * requests. A deterministic state machine without threads, clocks, sockets or disks: the same inputs give the same
- * effects. The host calls {@link #handle} for each waiting input and then {@link #endOfDrain} once.
+ * The core of one peer: an atomic broadcast that orders transactions, the state they are applied to, and the processors
+ * that handle client requests. It is a deterministic state machine without threads, clocks, sockets or disks, so the
+ * same inputs give the same effects. The host (the server or the simulator) calls {@link #handle} for each input of a
+ * batch, and then {@link #endOfDrain} once.
  */
 public final class Replica {
-    /** How long a connection may leave watch items unread while others wait for their memory. */
+    /** How long a connection may leave watch items unread while other connections wait for that memory. */
     private static final int UNSENT_STALL_MILLIS = 2_000;
 
     private final ReplicaContext context;
@@ -63,7 +64,7 @@ public final class Replica {
     private final Folds folds;
     private final Deliveries deliveries;
 
-    /** In the order in which they are told what concerns all. */
+    /** All processors, in the order in which their lifecycle hooks are called. */
     private final List<Desk> desks;
 
     private final PeerMail mail;
@@ -72,21 +73,21 @@ public final class Replica {
 
     private List<ReplicaEffect> effects = List.of();
     private @Nullable Zxid trimmable;
-    /** The newest version of the store. Should it be damaged, the journal has to lead on from the one before. */
+    /** The newest checkpoint. It may turn out damaged, so the journal is trimmed only up to the previous one. */
     private @Nullable Zxid stored;
 
     private long heldBackBatch;
     private boolean storeBehind;
 
     /**
-     * @param state loaded, as of the zxid that the broadcast was told is applied
+     * @param state the loaded state, at the zxid that the broadcast was given as applied
      * @param lastBatch the number of the last batch in the journal; 0 for none
      */
     public Replica(ReplicaConfig config, AtomicBroadcast broadcast, StateMachine state, long lastBatch) {
         this(config, broadcast, state, lastBatch, state.semanticsVersion());
     }
 
-    /** @param versionNeeded by what is in the journal, or in the state */
+    /** @param versionNeeded the semantics version required by the journal and the state */
     public Replica(
             ReplicaConfig config, AtomicBroadcast broadcast, StateMachine state, long lastBatch, int versionNeeded) {
         this(config, broadcast, state, lastBatch, versionNeeded, WatchBudget.ofDefaultSize());
@@ -163,8 +164,8 @@ public final class Replica {
     /**
      * Handles one input.
      *
-     * @param nowMillis the host's clock; a leader's gives transactions their time, nothing else depends on it
-     * @param effects where to add what is to be done
+     * @param nowMillis the host's clock; used only by the leader, to timestamp transactions
+     * @param effects the list to which the resulting effects are added
      */
     public void handle(ReplicaInput input, long nowMillis, List<ReplicaEffect> effects) {
         this.effects = effects;
@@ -173,8 +174,8 @@ public final class Replica {
     }
 
     /**
-     * Every waiting input has been handled: executes what the drain before delivered; sends, persists, folds and answers
-     * what has gathered.
+     * Ends an input batch. Applies the entries committed in the previous batch, then emits the accumulated peer
+     * messages, journal records, dirty rows and replies.
      */
     public void endOfDrain(List<ReplicaEffect> effects) {
         this.effects = effects;
@@ -193,7 +194,7 @@ public final class Replica {
         }
     }
 
-    /** Whether work is left that wants another turn even without an input: fan-out and executing go in slices. */
+    /** Whether the host must run another batch even without input: applying and watch fan-out work in slices. */
     public boolean hasMoreToDo() {
         return deliveries.areDue() || watches.hasMoreToDo() || context.broadcast.hasMoreToDo();
     }
@@ -202,27 +203,27 @@ public final class Replica {
         return context.state.znodeCount();
     }
 
-    /** What they take of the heap, about. */
+    /** The approximate heap size of the tree. */
     public long treeBytes() {
         return context.state.treeBytes();
     }
 
-    /** Live sessions of the ensemble. */
+    /** The number of live sessions in the ensemble. */
     public int sessions() {
         return context.state.sessionCount();
     }
 
-    /** Sessions that have expired since this peer started. */
+    /** The number of sessions that have expired since this peer started. */
     public long sessionsExpired() {
         return sessions.expired();
     }
 
-    /** How many paths have more than a soft limit allows. */
+    /** The number of paths that exceed their soft quota. */
     public int quotasExceeded() {
         return context.state.quotasExceeded();
     }
 
-    /** How it stands; on the thread that calls {@link #handle}. */
+    /** The replica's current figures. Call only on the thread that calls {@link #handle}. */
     public ReplicaView view() {
         return new ReplicaView(
                 context.status,
@@ -238,12 +239,12 @@ public final class Replica {
                 lines.watches());
     }
 
-    /** Throws unless the state is sound. It looks at all of it: for tests. */
+    /** Throws if the state is inconsistent. Scans the whole state, so it is meant for tests. */
     public void audit() {
         context.state.audit();
     }
 
-    /** For a client that asks how this peer stands. */
+    /** Builds the response to a client's status request. */
     private ServerReply.Status status() {
         Effect.Status status = context.status;
         boolean learning = status.membership() == Membership.LEARNER;
@@ -267,7 +268,10 @@ public final class Replica {
         return warning == null ? note : note == null || note.isEmpty() ? warning : note + "; " + warning;
     }
 
-    /** Null unless this peer meets another ensemble, or a running peer is not where the member list says. */
+    /**
+     * Returns a warning if this peer has met another ensemble, or a running peer is not at its listed address;
+     * otherwise null.
+     */
     public @Nullable String membershipWarning() {
         return members.warning();
     }
@@ -277,7 +281,7 @@ public final class Replica {
         return context.config.ensemble().foreign().count();
     }
 
-    /** Null unless access control is in use and the peer port bypasses it. */
+    /** Returns a warning if access control is in use but the peer port bypasses it; otherwise null. */
     public @Nullable String securityWarning() {
         return context.operators.warning();
     }
@@ -303,7 +307,7 @@ public final class Replica {
             return;
         }
         if (input instanceof Input.Received received && received.message() instanceof ReplicaMessage message) {
-            if (gate.isUp(received.from(), received.link())) { // else its sender has given it up
+            if (gate.isUp(received.from(), received.link())) { // ignore messages from a closed link
                 message.handledBy(received.from(), received.link(), mail);
             }
             return;
@@ -342,7 +346,9 @@ public final class Replica {
         versions.tick(leaderDesk);
     }
 
-    /** While the store is behind, nothing counts as durable here: acks wait, and with them the leader's commits. */
+    /**
+     * Applies back-pressure: while the store is behind, journal acks are withheld, which delays the leader's commits.
+     */
     private void persisted(long batch) {
         if (storeBehind) {
             heldBackBatch = batch;
@@ -397,7 +403,7 @@ public final class Replica {
                 && before.epoch() == next.epoch()
                 && before.link() == next.link();
         if (!sameTerm) {
-            deliveries.executeSlice(effects); // else a write that is delivered would hear that its leader was lost
+            deliveries.executeSlice(effects); // or committed writes would fail with "leader lost"
         }
         context.status = next;
         effects.add(new ReplicaEffect.StatusChanged(next));
@@ -414,7 +420,7 @@ public final class Replica {
             if (context.isLeading()) {
                 leaderDesk.established(context.broadcast.lastLogged());
                 versions.leading(context.broadcast.lastLogged());
-                versions.tick(leaderDesk); // a new ensemble has its version before its first session
+                versions.tick(leaderDesk); // raise a new ensemble's version before its first session opens
             }
             desks.forEach(Desk::leaderFound);
         }
@@ -431,7 +437,7 @@ public final class Replica {
         consensus(input.of(state.lineageSince(context.state)));
     }
 
-    /** From now on the state is the leader's; what this peer had before is of the past. */
+    /** Replaces this peer's state with the fetched snapshot. */
     private void installState(Effect.InstallState install) {
         deliveries.executeAll(effects);
         StateMachine state = Invariant.present(
@@ -444,18 +450,18 @@ public final class Replica {
                 state.applied(),
                 install.zxid());
         if (install.keepOld()) {
-            folds.tellAll(effects); // the state that is kept is to have its last changes too
+            folds.tellAll(effects); // the old state file is kept, so it must be complete
         }
         context.state = state;
         versions.stateReplaced(gate, effects);
-        transfer(install); // before what shows the new state
+        transfer(install); // must precede any effect that exposes the new state
         folds.stateReplaced();
         watches.stateReplaced(state.changes(), state.tree(), state.applied());
         watches.enforcesAcls(state.enforcesAcls());
         desks.forEach(Desk::stateReplaced);
     }
 
-    /** Brings each input to where it belongs. */
+    /** Dispatches each input to its processor. */
     private final class Inputs implements ReplicaInput.Handler {
         @Override
         public void onConsensus(ReplicaInput.Consensus input) {
@@ -586,7 +592,7 @@ public final class Replica {
         }
     }
 
-    /** Takes the broadcast's effects, in order. */
+    /** Handles the broadcast's effects, in order. */
     private final class Sink implements Effects, Effect.Handler {
         @Override
         public long openBatch() {
@@ -641,12 +647,12 @@ public final class Replica {
 
         @Override
         public void onReadIndexLost(Effect.ReadIndexLost lost) {
-            // whoever asked asks the next leader
+            // The requester retries with the next leader.
         }
 
         @Override
         public void onHandOverDone(Effect.HandOverDone done) {
-            deliveries.executeAll(effects); // before the peer stops, whoever waits for them is answered
+            deliveries.executeAll(effects); // answer committed writes before the peer stops
             peer.handedOver();
             if (context.shuttingDown) {
                 writes.shutDown();
@@ -667,7 +673,7 @@ public final class Replica {
 
         @Override
         public void onFetchState(Effect.FetchState fetch) {
-            deliveries.executeAll(effects); // what this peer knows to be committed is to be in what comes
+            deliveries.executeAll(effects); // the snapshot must cover every entry known to be committed
             transfer(fetch);
         }
 
@@ -683,7 +689,7 @@ public final class Replica {
         }
     }
 
-    /** Turns what the desks say into effects. */
+    /** Turns the processors' output into effects. */
     private final class Output implements ReplicaOutput, WatchOutput {
         @Override
         public void reply(ReplyHandle handle, ServerReply reply) {

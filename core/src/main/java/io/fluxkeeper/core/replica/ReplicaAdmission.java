@@ -14,7 +14,7 @@ final class ReplicaAdmission implements WriteAdmission.Peer {
     private final ReplicaContext context;
     private final Attachments attachments;
 
-    /** By the name of the limit, of which there are four. */
+    /** When each limit may be logged again, by name. There are only four limits. */
     private final Map<String, Long> quietUntilTick = new HashMap<>();
 
     ReplicaAdmission(ReplicaContext context, Attachments attachments) {

@@ -10,7 +10,7 @@ import io.fluxkeeper.core.replica.contract.ReplicaMessage;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.state.Transaction;
 
-/** What the parts of one replica share: its state, its standing in the ensemble, and the present moment. */
+/** What all components of a replica share: the state, the peer's role in the ensemble, and the current time. */
 final class ReplicaContext {
     final ReplicaConfig config;
     final AtomicBroadcast broadcast;
@@ -20,23 +20,23 @@ final class ReplicaContext {
     final QuotaDesk quotas = new QuotaDesk(this);
     final OperatorPolicy operators;
 
-    /** Replaced as a whole when a state transfer is installed. */
+    /** Replaced when a snapshot is installed. */
     StateMachine state;
 
     Effect.Status status;
 
-    /** Ticks since this replica was made. */
+    /** Ticks since this replica was created. */
     long tick;
 
-    /** The host's clock at the present input. */
+    /** The host's clock at the current input. */
     long nowMillis;
 
     boolean shuttingDown;
 
-    /** The tick at which this peer stopped serving; only meaningful while it does not serve. */
+    /** The tick at which this peer stopped serving; meaningless while it is serving. */
     long notServingSinceTick;
 
-    /** Whether it has ever served: before, it has nothing to answer reads from. */
+    /** Whether this peer has served since it started. Until it has, its state is not fit to answer reads. */
     boolean everServed;
 
     ReplicaContext(
@@ -54,7 +54,7 @@ final class ReplicaContext {
         this.operators = new OperatorPolicy(config.access(), () -> this.state, () -> everServed);
     }
 
-    /** At least one. */
+    /** Converts milliseconds to ticks; returns at least 1. */
     int ticksOf(int millis) {
         return Math.max(1, millis / config.tickMillis());
     }
@@ -67,12 +67,12 @@ final class ReplicaContext {
         return status.role() == Role.FOLLOWING && status.serving();
     }
 
-    /** Whether an operator has taken this peer off the list of members, and it has left: no leader will come. */
+    /** Whether this peer has been removed from the ensemble, and so will never have a leader again. */
     boolean hasLeft() {
         return !status.serving() && config.ensemble().isSelfRemoved();
     }
 
-    /** Whether waiting for an election is pointless, so that clients must go to another peer at once. */
+    /** Whether waiting for a leader election is pointless, so that clients must go to another peer at once. */
     boolean sendsClientsAway() {
         return status.stalled() || hasLeft();
     }
@@ -82,12 +82,12 @@ final class ReplicaContext {
         return sendsClientsAway() ? 0 : config.bounds().readWaitTicks();
     }
 
-    /** Local reads are answered while serving, and for a while after. */
+    /** Whether local reads are allowed: while serving, and for a grace period afterwards. */
     boolean mayRead() {
         return status.serving() || everServed && !sendsClientsAway() && tick - notServingSinceTick <= leaderWaitTicks();
     }
 
-    /** Of what this peer proposes by itself, and no client waits for. */
+    /** The origin for transactions that this peer proposes itself, with no client waiting. */
     Transaction.Origin ownOrigin() {
         return new Transaction.Origin(config.ensemble().self(), config.incarnation(), 0);
     }

@@ -8,29 +8,29 @@ import io.fluxkeeper.core.replica.contract.Caller;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage;
 import io.fluxkeeper.core.replica.contract.ReplyHandle;
 
-/** What the parts of a replica may say to the outside. */
+/** The outputs available to the components of a replica. */
 interface ReplicaOutput {
     void reply(ReplyHandle handle, ServerReply reply);
 
-    /** To a read: behind earlier ones of that connection, and once the values in it are there. */
+    /** Replies to a read, after the connection's earlier reads and once the reply's blobs are loaded. */
     void answer(Caller to, ServerReply reply);
 
-    /** @param applied what the client may know of by now */
+    /** @param applied the newest zxid that the client may be shown */
     void replyInLine(long connection, ReplyHandle handle, ServerReply reply, Zxid applied);
 
-    /** To a peer by that link, at once; it promises nothing of this disk. */
+    /** Sends a message to a peer over that link, without waiting for the journal to sync. */
     void tell(PeerId to, long link, ReplicaMessage message);
 
-    /** As {@link io.fluxkeeper.core.replica.contract.ReplicaEffect.WouldRefuse} has it. */
+    /** See {@link io.fluxkeeper.core.replica.contract.ReplicaEffect.WouldRefuse}. */
     void wouldRefuse(String who, String what, boolean first);
 
-    /** As {@link io.fluxkeeper.core.replica.contract.ReplicaEffect.QuotaReached} has it. */
+    /** See {@link io.fluxkeeper.core.replica.contract.ReplicaEffect.QuotaReached}. */
     void quotaReached(String path, String what);
 
     /** See {@link io.fluxkeeper.core.replica.contract.ReplicaEffect.LimitReached}. */
     void limitReached(String message);
 
-    /** As {@link io.fluxkeeper.core.replica.contract.ReplicaEffect.SessionExpired} has it. */
+    /** See {@link io.fluxkeeper.core.replica.contract.ReplicaEffect.SessionExpired}. */
     void sessionExpired(SessionId session, Zxid zxid);
 
     void closeConnection(long connection, String reason);

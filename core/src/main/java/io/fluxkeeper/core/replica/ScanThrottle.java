@@ -9,14 +9,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Limits how many znodes one connection may make the replica walk per tick for reads with a small reply: counts of
- * descendants, and listings that turn out too large. Reads with a large reply are paced by the client reading them.
+ * Limits how many znodes one connection can make the replica scan per tick. This covers costly reads with a small
+ * reply: descendant counts, and listings that turn out too large. Reads with a large reply are already paced by how
+ * fast the client reads them.
  */
 final class ScanThrottle {
-    /** Some milliseconds of work. */
+    /** A few milliseconds of work. */
     static final int ZNODES_PER_TICK = 20_000;
 
-    /** What a read is charged that ended at a size limit. */
+    /** The charge for a read that was aborted at a size limit. */
     static final int ABANDONED_SCAN_ZNODES = 10_000;
 
     private final ReplicaContext context;
@@ -47,7 +48,7 @@ final class ScanThrottle {
                                 && refused.code() == ErrorCode.REPLY_TOO_LARGE);
     }
 
-    /** Refusing a large value costs nothing, and clients then read it in parts, which must not be delayed. */
+    /** Rejecting a large value is cheap, and the client then reads it in parts, which must not be delayed. */
     private boolean isAboutValue(ServerReply.Refused refused) {
         String path = refused.path();
         Znode znode = path == null ? null : context.state.tree().get(path);
@@ -58,7 +59,11 @@ final class ScanThrottle {
         return !scannedByConnection.isEmpty() && scannedByConnection.getOrDefault(connection, 0) >= ZNODES_PER_TICK;
     }
 
-    /** Starts the next tick; what a connection has overdrawn counts against it. @return the connections that were throttled */
+    /**
+     * Starts the next tick, carrying over each connection's excess.
+     *
+     * @return the connections that were throttled
+     */
     List<Long> reset() {
         if (scannedByConnection.isEmpty()) {
             return List.of();

@@ -20,21 +20,22 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps sessions alive and ends those nobody hears of. A heartbeat is answered after the leader has counted it and a
- * quorum has confirmed since that it still leads: any later leader starts the session's full timeout after that, so the
- * client's lease is never longer than the ensemble's. The expiry of that session may have been
- * on its way when the heartbeat came: the answer waits until this peer has executed all that the leader had logged when it
- * counted, and says which of the two it was.
+ * Handles heartbeats and session expiry. A heartbeat is answered only after the leader has counted it and a quorum has
+ * then confirmed the leadership. Any later leader restarts the full timeout after that point, so the client's lease
+ * never outlasts the ensemble's.
+ *
+ * <p>The session's expiry may already be in flight when the heartbeat arrives. The response therefore waits until this
+ * peer has applied everything the leader had logged at the time, and then says whether the session is alive.
  */
 final class SessionDesk implements Desk {
-    /** @param sequence of the touches that carry it; 0 until they are sent */
+    /** @param sequence the sequence number of the {@code Touches} message that reports it; 0 until that is sent */
     private record Heartbeat(ReplyHandle handle, SessionId session, long sequence, long takenAtTick) {
         Heartbeat with(long newSequence) {
             return new Heartbeat(handle, session, newSequence, takenAtTick);
         }
     }
 
-    /** @param upTo what has to be executed here before it is answered */
+    /** @param upTo the zxid that this peer must apply before it answers the heartbeat */
     private record Counted(Heartbeat heartbeat, Zxid upTo) {}
 
     private final ReplicaContext context;
@@ -42,15 +43,17 @@ final class SessionDesk implements Desk {
     private final LeaderDesk leaderDesk;
     private final ReadDesk reads;
     private final SessionExpiry expiry = new SessionExpiry();
-    /** Not counted by the leader, in the order in which they came; as many as requests may be outstanding. */
+    /**
+     * Heartbeats that the leader has not counted yet, in arrival order. Bounded by the limit on outstanding requests.
+     */
     private ArrayDeque<Heartbeat> heartbeats = new ArrayDeque<>();
 
-    /** Came before all of {@link #heartbeats}. */
+    /** Heartbeats that the leader has counted. All are older than those in {@link #heartbeats}. */
     private final ArrayDeque<Counted> counted = new ArrayDeque<>();
 
     private long lastSequence;
 
-    /** Whether a tick has passed since silent sessions were last looked for. */
+    /** Whether a tick has passed since the last check for expired sessions. */
     private boolean ticked;
 
     private long expired;
@@ -62,7 +65,7 @@ final class SessionDesk implements Desk {
         this.reads = reads;
     }
 
-    /** Every request of an attached session says that its client lives. */
+    /** Marks a session as active. Every request of an attached session does so. */
     void touch(Attachment attachment) {
         if (context.isLeading()) {
             expiry.touch(attachment.session, context.tick);
@@ -79,7 +82,7 @@ final class SessionDesk implements Desk {
         }
     }
 
-    /** At a follower: tells the leader whom this peer has heard of. */
+    /** On a follower: reports the active sessions to the leader. */
     @Override
     public void tick() {
         ticked = true;
@@ -94,7 +97,7 @@ final class SessionDesk implements Desk {
         refuseLateHeartbeats();
     }
 
-    /** At the leader: a session is silent only if nothing that waited when its time passed was a word of it. */
+    /** On the leader: expires sessions only after the whole batch, since a queued input may still renew a session. */
     @Override
     public void endOfDrain() {
         if (ticked && context.isLeading()) {
@@ -103,7 +106,7 @@ final class SessionDesk implements Desk {
         ticked = false;
     }
 
-    /** At the leader: a follower has heard of these. */
+    /** On the leader: renews the sessions that a follower reports as active. */
     void touched(PeerId from, long link, Touches touches) {
         for (SessionId session : touches.sessions()) {
             expiry.touch(session, context.tick);
@@ -113,13 +116,15 @@ final class SessionDesk implements Desk {
         reads.whenProven(() -> context.output.tell(from, link, counted));
     }
 
-    /** At the leader: of its own clients, a heartbeat is counted as soon as it is there. */
+    /**
+     * On the leader: counts a local client's heartbeat on arrival, and answers once a quorum confirms the leadership.
+     */
     private void countWhenProven(long sequence) {
         Zxid upTo = context.broadcast.lastLogged();
         reads.whenProven(() -> counted(sequence, upTo));
     }
 
-    /** The leader has counted them, and had logged so much by then. */
+    /** The leader has counted the heartbeats up to {@code sequence}, when its log ended at {@code upTo}. */
     void counted(long sequence, Zxid upTo) {
         while (!heartbeats.isEmpty()
                 && heartbeats.peek().sequence() != 0
@@ -141,7 +146,7 @@ final class SessionDesk implements Desk {
         }
     }
 
-    /** When this peer leads, every session starts with its full timeout. */
+    /** A new leader restarts the full timeout of every session. */
     @Override
     public void leaderFound() {
         if (!context.isLeading()) {
@@ -158,7 +163,7 @@ final class SessionDesk implements Desk {
         }
     }
 
-    /** There is another leader, or none: what the last one was told and did not confirm is told again. */
+    /** Requeues all unanswered heartbeats, and marks all sessions as active, for the report to the next leader. */
     @Override
     public void leaderLost() {
         expiry.clear();
@@ -177,7 +182,7 @@ final class SessionDesk implements Desk {
         return expired;
     }
 
-    /** A transaction was executed. */
+    /** Updates attachments and expiry timers after a transaction is applied. */
     void executed(Applied applied) {
         SessionId attached = applied.attached();
         if (attached != null) {
@@ -198,7 +203,7 @@ final class SessionDesk implements Desk {
         answerCounted();
     }
 
-    /** The state was replaced: what was attached here and has moved on or ended meanwhile is not here any more. */
+    /** After a snapshot is installed, detaches the sessions that have moved or ended in the meantime. */
     @Override
     public void stateReplaced() {
         for (Attachment attachment : attachments.all()) {
@@ -232,7 +237,7 @@ final class SessionDesk implements Desk {
         if (!ours) {
             moved(session);
         } else if (here.generation != applied.reply().zxid().value()) {
-            // another copy of an attachment that was handed in twice: the same connection, a newer generation
+            // A resubmitted attach request was applied twice: same connection, newer generation.
             attachments.attach(session, here.connection, applied.reply().zxid().value());
         }
     }
@@ -252,7 +257,7 @@ final class SessionDesk implements Desk {
             StateMachine.SessionView view = context.state.session(session);
             if (view != null) {
                 if (proposeEnd(view) == null) {
-                    return; // no room now: it and those behind it are due with the next tick too
+                    return; // the leader is full; the remaining sessions are due again on the next tick
                 }
                 expiry.touch(session, context.tick);
             }
@@ -273,7 +278,7 @@ final class SessionDesk implements Desk {
         heartbeats = stamped;
     }
 
-    /** A client whose heartbeats are not confirmed is better off at another peer. */
+    /** Rejects heartbeats that were not confirmed in time, so that their clients try another peer. */
     private void refuseLateHeartbeats() {
         long before = context.tick - context.leaderWaitTicks();
         while (!counted.isEmpty() && counted.peek().heartbeat().takenAtTick() <= before) {

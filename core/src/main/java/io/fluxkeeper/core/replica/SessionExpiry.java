@@ -10,14 +10,14 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * A leader's memory of when it last heard of each session. Volatile: a new leader starts every session with its full
- * timeout. Deadlines are kept by tick and looked at lazily, so a touch costs one map access.
+ * The leader's timers for session expiry. They are not persisted: a new leader restarts every session's full timeout.
+ * Deadlines are bucketed by tick and rechecked lazily, so renewing a session costs one map lookup.
  */
 final class SessionExpiry {
     private static final class Lease {
         long timeoutTicks;
 
-        /** When it was heard of, or its end proposed, whichever came last. */
+        /** When the session was last active, or its expiry was last proposed, whichever is later. */
         long beganAtTick;
 
         Lease(long timeoutTicks, long beganAtTick) {
@@ -38,14 +38,14 @@ final class SessionExpiry {
         byDeadline.clear();
     }
 
-    /** A session was opened or attached again, or its leader is new. */
+    /** Starts a session's timer when the session is opened or reattached, or the leader changes. */
     void start(SessionId session, long timeoutTicks, long tick) {
         Lease lease = leases.get(session);
         if (lease == null) {
             leases.put(session, new Lease(timeoutTicks, tick));
             schedule(session, tick + timeoutTicks);
         } else {
-            lease.timeoutTicks = timeoutTicks; // its place among the deadlines is looked at when it comes up
+            lease.timeoutTicks = timeoutTicks; // rescheduled lazily, when the old deadline comes up
             lease.beganAtTick = tick;
         }
     }
@@ -54,7 +54,7 @@ final class SessionExpiry {
         leases.remove(session);
     }
 
-    /** The session was heard of, or its end was proposed: its timeout begins anew. */
+    /** Restarts the session's timeout, because the session was active or its expiry was proposed. */
     void touch(SessionId session, long tick) {
         Lease lease = leases.get(session);
         if (lease != null) {
@@ -63,10 +63,10 @@ final class SessionExpiry {
     }
 
     /**
-     * Sessions whose deadline passed before {@code heardTick}, in the order in which they were due. Each comes again with
-     * the next tick until its end is proposed ({@link #touch}), and a timeout after that if it lives on.
+     * Returns the sessions whose deadline passed before {@code heardTick}, earliest first. Each is returned again on
+     * every tick until its expiry is proposed ({@link #touch}), and one timeout later if it is still alive.
      *
-     * @param heardTick a quorum has been heard at or after this tick, so what it had to say about its sessions is known
+     * @param heardTick a quorum was heard at or after this tick, so its session activity up to then is known
      */
     List<SessionId> due(long tick, long heardTick) {
         List<SessionId> due = new ArrayList<>();
@@ -74,7 +74,7 @@ final class SessionExpiry {
             for (SessionId session : byDeadline.pollFirstEntry().getValue()) {
                 Lease lease = leases.get(session);
                 if (lease == null) {
-                    continue; // ended
+                    continue; // the session has ended
                 }
                 boolean isDue = lease.deadline() < Math.min(tick, heardTick);
                 if (isDue) {

@@ -11,16 +11,20 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What is logged of a session's password: a hash of it and of the user that opened the session, or else of its certificate, so
- * that nobody else can take it over, even with the password. Without either, the password alone must do: clients of ZooKeeper
- * only say who they are once they have a session.
+ * Derives the key that is logged in place of a session's password. The key hashes the password together with the user,
+ * or else the certificate, that opened the session, so nobody else can take the session over even with the password.
+ * Without either, it hashes the password alone: ZooKeeper clients authenticate only after they have a session.
  */
 final class SessionKeys {
     private static final String CERTIFICATE = "x509";
 
     private SessionKeys() {}
 
-    /** For a new session. @param semanticsVersion that every peer knows */
+    /**
+     * The key for a new session.
+     *
+     * @param semanticsVersion a version that every peer supports
+     */
     static byte[] toOpen(byte[] password, List<Identity> who, int semanticsVersion) {
         return owners(who, semanticsVersion)
                 .findFirst()
@@ -28,7 +32,7 @@ final class SessionKeys {
                 .orElseGet(() -> ofPassword(password));
     }
 
-    /** For a session that is there: one behind the other all that it may have, since nobody here knows who opened it. */
+    /** All candidate keys for an existing session, concatenated, since this peer does not know who opened it. */
     static byte[] toAttach(byte[] password, List<Identity> who, int semanticsVersion) {
         ByteArrayOutputStream keys = new ByteArrayOutputStream();
         keys.writeBytes(ofPassword(password));
@@ -37,8 +41,9 @@ final class SessionKeys {
     }
 
     /**
-     * Users first. Peers of earlier versions take one key only: there are no users before all know of them, even where that has
-     * not been executed yet, but there are certificates.
+     * The identities that may own a session, users first. Peers of earlier versions accept only one key, so
+     * certificates depend on the version. Users do not: none can exist until every peer supports them, even if this
+     * peer has not yet applied the upgrade.
      */
     private static Stream<Identity> owners(List<Identity> who, int semanticsVersion) {
         Stream<Identity> users = withScheme(who, Users.SCHEME);
@@ -53,11 +58,11 @@ final class SessionKeys {
         return digest("SHA-256").digest(password);
     }
 
-    /** Another algorithm, or a longer password could stand for a shorter one with an owner. */
+    /** Uses a different algorithm, so that a longer password cannot collide with an owner plus a shorter password. */
     private static byte[] ofOwner(byte[] password, Identity owner) {
         MessageDigest digest = digest("SHA-512/256");
         digest.update((owner.scheme() + ":" + owner.id()).getBytes(StandardCharsets.UTF_8));
-        digest.update((byte) 0); // which no name has
+        digest.update((byte) 0); // a separator that no name contains
         return digest.digest(password);
     }
 

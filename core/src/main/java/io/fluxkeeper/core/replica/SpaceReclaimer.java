@@ -5,12 +5,15 @@ import io.fluxkeeper.core.state.Draft;
 import io.fluxkeeper.core.state.Transaction;
 
 /**
- * At the leader: makes deletes free space while the disks are full. The change log keeps the values of deleted znodes on disk, and
- * without writes nothing would push them out, so the leader has the change log truncated.
+ * On the leader, makes deletes free disk space while the disks are full. The change log keeps the values of deleted
+ * znodes on disk, and without new writes they would never age out, so the leader proposes truncating it.
  */
 final class SpaceReclaimer implements Desk {
 
-    /** The journal is trimmed one checkpoint late, and only a transaction causes a checkpoint. So each delete is followed by several. */
+    /**
+     * The journal is trimmed one checkpoint late, and only a transaction triggers a checkpoint. A delete is therefore
+     * followed by several truncations.
+     */
     private static final int TRUNCATIONS = 3;
 
     /** Longer than the default interval between checkpoints. */

@@ -8,52 +8,52 @@ import io.fluxkeeper.core.znode.Identity;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A request taken from a client here that needs a place in the log, until it is answered. */
+/** A request from a local client that must go through the log. It is kept until it is answered. */
 final class Submission {
-    /** Of the place it is to get: unique at this origin, and another each time it is handed in again. */
+    /** Identifies the proposal at this origin. A sequenced write gets a new number each time it is resubmitted. */
     long number;
 
     final long connection;
     final ReplyHandle handle;
 
-    /** Whose write it is; NONE for a request without a number in a session. */
+    /** The session of a sequenced write; {@code SessionId.NONE} for any other request. */
     final SessionId session;
 
-    /** In which the session was attached here when the request came; 0 without a session. */
+    /** The session's generation when the request arrived; 0 without a session. */
     final long generation;
 
-    /** 0 without a session. */
+    /** The write's sequence number in its session; 0 without a session. */
     final long cxid;
 
     /**
-     * Whether it may be handed in again to another leader: a numbered write, since its cxid makes it exactly-once; an
-     * opening or attachment of a session, since one too many does no harm.
+     * Whether the request may be resubmitted to a new leader. True for a sequenced write, whose cxid makes it
+     * exactly-once, and for opening or attaching a session, where a duplicate is harmless.
      */
     final boolean repeatable;
 
     final Draft draft;
 
-    /** For a session that is opened or attached: the password to answer with; empty for a write. */
+    /** The password to return when a session is opened or attached; empty for a write. */
     final byte[] password;
 
     final long takenAtTick;
 
-    /** What it holds of the budgets until it is answered. */
+    /** What the request holds of the admission budgets until it is answered. */
     Verdict.Cost cost = Verdict.Cost.NONE;
 
     /** The client's identities, if the request opens or attaches a session. */
     List<Identity> opener = List.of();
 
-    /** A request here for the same number of the same session, older and not answered either; null for none. */
+    /** An older pending request with the same session and cxid; null for none. */
     @Nullable Submission older;
 
-    /** Whether the present leader was given it. */
+    /** Whether the request has been submitted to the current leader. */
     boolean handedIn;
 
-    /** How often a leader was given it and may have given it a place. */
+    /** The number of submissions that a leader may have proposed. */
     private int timesHandedIn;
 
-    /** Since when the leader has had no room for it, although it may have a place; -1 while that is not so. */
+    /** The tick since which the leader has rejected resubmissions for lack of capacity; -1 if it has not. */
     long withoutRoomSinceTick = -1;
 
     Submission(
@@ -79,7 +79,7 @@ final class Submission {
         this.takenAtTick = takenAtTick;
     }
 
-    /** It is to be handed in again: what comes of the place it may have got already is not for it. */
+    /** Assigns a new number before a resubmission, so that the result of an earlier proposal is not matched to it. */
     void renumber(long next) {
         number = next;
         draft.renumber(next);
@@ -90,23 +90,23 @@ final class Submission {
         timesHandedIn++;
     }
 
-    /** The leader it was given has no place for it, nor will have: it is as if it had not been handed in. */
+    /** Undoes {@link #handedIn()}: the leader has confirmed that it will never propose this submission. */
     void givenBack() {
         handedIn = false;
         timesHandedIn--;
     }
 
-    /** Whether any leader was given it, so that it may have got a place. */
+    /** Whether the request was submitted to any leader, and so may have been proposed. */
     boolean wasEverHandedIn() {
         return timesHandedIn > 0;
     }
 
-    /** Whether it may have got a place before the one it was handed in for last. */
+    /** Whether the request may have been proposed before its latest submission. */
     boolean wasHandedInAgain() {
         return timesHandedIn > 1;
     }
 
-    /** The next leader has room for it, as far as anybody knows. */
+    /** Resets the request for submission to the next leader. */
     void leaderLost() {
         handedIn = false;
         withoutRoomSinceTick = -1;

@@ -15,12 +15,12 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The requests taken here and not answered yet, in the order they came; found by number, or by session and cxid. */
+/** This peer's pending writes in arrival order, indexed by request number and by session and cxid. */
 final class Submissions {
     private final LinkedHashMap<Long, Submission> byNumber = new LinkedHashMap<>();
     private final Map<SessionId, TreeMap<Long, Submission>> bySession = new HashMap<>();
 
-    /** Those that have no cxid. */
+    /** The requests that have no cxid, by connection. */
     private final Map<Long, Set<Submission>> unnumberedByConnection = new HashMap<>();
 
     private final WriteAdmission admission;
@@ -48,7 +48,7 @@ final class Submissions {
         }
     }
 
-    /** @return null when it was answered already */
+    /** @return null if the request has already been answered */
     @Nullable Submission remove(long number) {
         Submission submission = byNumber.remove(number);
         if (submission != null) {
@@ -57,7 +57,7 @@ final class Submissions {
         return submission;
     }
 
-    /** Puts it behind all others, under that number, unless it was answered meanwhile. */
+    /** Gives the request a new number and moves it to the end, unless it has already been answered. */
     void renumber(Submission submission, long number) {
         if (byNumber.remove(submission.number) != null) {
             submission.renumber(number);
@@ -65,12 +65,12 @@ final class Submissions {
         }
     }
 
-    /** Null when it was answered already. */
+    /** Returns null if the request has already been answered. */
     @Nullable Submission get(long number) {
         return byNumber.get(number);
     }
 
-    /** All requests for that number, newest first. */
+    /** All requests with that session and cxid, newest first. */
     List<Submission> of(SessionId session, long cxid) {
         TreeMap<Long, Submission> of = bySession.get(session);
         Submission newest = of == null ? null : of.get(cxid);
@@ -84,12 +84,12 @@ final class Submissions {
         return found;
     }
 
-    /** All, in the order they came. */
+    /** All requests, in arrival order. */
     List<Submission> all() {
         return new ArrayList<>(byNumber.values());
     }
 
-    /** Takes out those that match, in the order they came. */
+    /** Removes and returns the matching requests, in arrival order. */
     List<Submission> removeIf(Predicate<Submission> matches) {
         List<Submission> removed = new ArrayList<>();
         for (Iterator<Submission> all = byNumber.values().iterator(); all.hasNext(); ) {
@@ -103,7 +103,7 @@ final class Submissions {
         return removed;
     }
 
-    /** Takes out the requests of a connection that have no cxid. */
+    /** Removes a connection's requests that have no cxid. */
     void removeUnnumbered(long connection) {
         Set<Submission> gone = unnumberedByConnection.remove(connection);
         if (gone != null) {

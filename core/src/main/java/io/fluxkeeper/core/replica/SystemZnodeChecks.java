@@ -25,14 +25,14 @@ final class SystemZnodeChecks {
 
     private SystemZnodeChecks() {}
 
-    /** Null for an operation that ACLs alone decide. */
+    /** Returns null for an operation that is governed by ACLs alone. */
     static @Nullable Action actionOf(Operation operation, StateMachine state, List<Identity> who) {
         String path = operation.target();
         if (!isAtOrBelow(path, TOP)) {
             return null;
         }
         if (Users.isWithin(path)) {
-            // Until the ensemble has users, whatever was created there is an ordinary znode that must be deletable.
+            // Before the semantics version with users, a znode there is an ordinary one and must be deletable.
             return state.semanticsVersion() < SemanticsVersion.USERS ? Action.WRITE_SYSTEM_ZNODES : Action.ACCESS_USERS;
         }
         if (operation instanceof Operation.Check || failsOnBuiltInZnode(operation)) {
@@ -69,8 +69,8 @@ final class SystemZnodeChecks {
     }
 
     /**
-     * Whether the operation is a step of setting or removing a quota that the client administers. The znodes on the way to a
-     * quota are shared, so no client may give one an ACL, an owner or a lifetime.
+     * Whether the operation is a step in setting or removing a quota that the client administers. The parent znodes of
+     * a quota are shared, so no client may give them an ACL, an ephemeral owner or a TTL.
      */
     private static boolean managesOwnQuota(Operation operation, StateMachine state, List<Identity> who) {
         if (operation instanceof Operation.SetAcl || !OperatorPolicy.isOpen(operation.newAcl())) {
@@ -86,7 +86,7 @@ final class SystemZnodeChecks {
             emptyCreate = create.data() == null || create.data().length == 0;
         }
         if (limited == null && (emptyCreate || operation instanceof Operation.Delete)) {
-            return true; // adds a znode on the way to a quota, or prunes one that is empty
+            return true; // creates a parent of a quota, or prunes an empty one
         }
         String subject = limited == null ? path.substring(QuotaPaths.TOP.length()) : limited;
         List<Identity> current = Standing.of(who, state.tree());

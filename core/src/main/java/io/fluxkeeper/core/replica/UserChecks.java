@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 final class UserChecks {
     private UserChecks() {}
 
-    /** Why an operation there is refused; null when it is not. */
+    /** Returns why the operation is rejected; null if it is valid. */
     static @Nullable Refusal whyNot(Operation operation, int semanticsVersion) {
-        if (semanticsVersion < SemanticsVersion.USERS) { // what somebody has planted can still be deleted
+        if (semanticsVersion < SemanticsVersion.USERS) { // an ordinary znode here must stay deletable
             return operation instanceof Operation.Create
                     ? refusal(
                             ErrorCode.UNIMPLEMENTED,

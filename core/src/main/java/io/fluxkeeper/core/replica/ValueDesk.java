@@ -16,18 +16,18 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gets large values from the disk without anybody waiting for it. An answer is made at its moment, of the state as it is
- * then, with empty arrays for what is not at hand; it leaves when the host has filled them. Asking again when the value is
- * there would show a client of ZooKeeper the writes that it sent behind its read.
+ * Loads blobs from disk without blocking the replica. A response is built immediately from the current state, with
+ * empty arrays for uncached blobs, and is sent once the host has filled them. Repeating the read after the load would
+ * be wrong: a ZooKeeper client could see writes that it sent after the read.
  */
 final class ValueDesk implements Desk {
-    /** With so many bytes on their way from the disk, answers and streams that could need more wait. */
+    /** While this many bytes are being read from disk, responses and streams that might need more blobs wait. */
     static final long UNDER_WAY_BYTES_MAX = 8 << 20;
 
-    /** A connection is closed for which so many answers and events wait behind a read. */
+    /** A connection is closed when this many of its responses and events are queued behind a blob read. */
     static final int HELD_MAX = 100_000;
 
-    /** No connection has this number. */
+    /** A pseudo-connection for replies that need no ordering. No real connection has this number. */
     private static final long ANYBODY = -1;
 
     private static final String READ_FAILED = "A value is damaged, and no reachable peer has a copy; try again";
@@ -40,10 +40,10 @@ final class ValueDesk implements Desk {
     private final HeldEffects connections;
     private final HeldEffects subscriptions;
 
-    /** The read for which everything to clients waits. */
+    /** The blob read that all output to clients must wait for. */
     private long awaitedByAll;
 
-    /** As the host was told; null while the history has all its payloads itself. */
+    /** The last evicted entry reported to the host; null while the log history holds all payloads in memory. */
     private @Nullable Zxid forgotten;
 
     ValueDesk(ReplicaContext context, Consumer<ReplicaEffect> out) {
@@ -93,7 +93,7 @@ final class ValueDesk implements Desk {
         return cache.bytesUnderWay() < UNDER_WAY_BYTES_MAX;
     }
 
-    /** Takes what was just made for a connection. */
+    /** Sends an effect that was just built for a connection, once its blobs are loaded. */
     void toConnection(long connection, ReplicaEffect effect) {
         connections.send(connection, effect, takeAwaited());
         if (connections.countOf(connection) == HELD_MAX) {
@@ -102,17 +102,17 @@ final class ValueDesk implements Desk {
         }
     }
 
-    /** Takes what was just made for a subscription. */
+    /** Sends an effect that was just built for a subscription, once its blobs are loaded. */
     void toSubscription(long subscription, ReplicaEffect effect) {
         subscriptions.send(subscription, effect, takeAwaited());
     }
 
-    /** Takes a reply that has no value in it, and may overtake those that do. */
+    /** Sends a reply that contains no blob. It may overtake replies that do. */
     void toAnybody(ReplicaEffect effect) {
         connections.send(ANYBODY, effect, awaitedByAll);
     }
 
-    /** Nothing leaves for any client before the values that were just asked for are there. */
+    /** Holds all output to clients until the blobs that were just requested are loaded. */
     void holdAll() {
         awaitedByAll = takeAwaited();
     }
@@ -125,16 +125,16 @@ final class ValueDesk implements Desk {
         return subscriptions.countOf(subscription) > 0;
     }
 
-    /** The read that a message has to wait for which was just made for a peer; 0 for none. */
+    /** The blob read that a newly built peer message must wait for; 0 for none. */
     long awaitedBy(PeerMessage message) {
         return message.lane() == PeerMessage.Lane.LOG ? forPeers.takeAwaited() : 0;
     }
 
     /**
-     * That read has failed. Answers that were made with its array cannot be taken back singly, so their connections are closed;
-     * a client that retries gets an error that explains it.
+     * Handles a failed blob read. Responses built with its array cannot be withdrawn individually, so their connections
+     * are closed. A client that retries gets an explanatory error.
      *
-     * @param cancel takes the subscriptions that have ended
+     * @param cancel receives the subscriptions that were ended
      */
     void failed(long read, LongConsumer cancel) {
         cache.failed(read);
@@ -151,10 +151,14 @@ final class ValueDesk implements Desk {
         closed.forEach(connection -> out.accept(new ReplicaEffect.CloseConnection(connection, READ_FAILED)));
     }
 
-    /** That read has ended, and all before it. @return the subscriptions that may go on */
+    /**
+     * Marks all blob reads up to this one as complete.
+     *
+     * @return the subscriptions that may resume
+     */
     List<Long> filled(long read) {
         cache.filled(read);
-        List<Long> served = subscriptions.filled(read); // events come before the replies that show them
+        List<Long> served = subscriptions.filled(read); // events must precede replies that reveal the changes
         connections.filled(read);
         return served;
     }

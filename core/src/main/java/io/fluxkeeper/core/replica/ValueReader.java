@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The host's side of {@link ReplicaEffect.ReadValue}: reads values in order, and holds a read back while its value is being
- * repaired. The replica bounds the reads in flight. One thread reads; any may {@link #add}.
+ * The host's side of {@link ReplicaEffect.ReadValue}: reads blobs in order, and pauses while a blob is being repaired.
+ * The replica bounds the reads in flight. One thread reads; any thread may call {@link #add}.
  */
 public final class ValueReader {
     private record Pending(ReplicaEffect.ReadValue read, long hold) {}
@@ -20,13 +20,13 @@ public final class ValueReader {
     private final ValueFiles values;
     private final Consumer<ReplicaInput> mailbox;
 
-    /** Its own lock. */
+    /** Guarded by its own monitor. */
     private final ArrayDeque<Pending> pending = new ArrayDeque<>();
 
-    /** Whether the first read has found its value damaged. */
+    /** Whether the first pending read has found its blob damaged. */
     private boolean awaitsRepair;
 
-    /** @param wakeUp called on any thread when {@link #readNext} may have something to do again */
+    /** @param wakeUp called, on any thread, when {@link #readNext} may have work again */
     public ValueReader(ValueFiles values, Consumer<ReplicaInput> mailbox, Runnable wakeUp) {
         this.values = values;
         this.mailbox = mailbox;
@@ -54,7 +54,7 @@ public final class ValueReader {
         }
     }
 
-    /** @return whether a read has ended; false if there is none, or if it waits for a repair */
+    /** @return whether a read has completed; false if none is pending, or the first is waiting for a repair */
     public boolean readNext() throws IOException {
         Pending first = first();
         if (first == null) {
@@ -78,7 +78,7 @@ public final class ValueReader {
         return true;
     }
 
-    /** A value for another peer; null if there is no intact copy here. If there should be one, this peer repairs it too. */
+    /** Reads a blob for another peer; null if there is no intact local copy. A damaged copy is queued for repair. */
     public byte @Nullable [] readForPeer(ValueName name) throws IOException {
         if (!values.shouldHave(name)) {
             return null;

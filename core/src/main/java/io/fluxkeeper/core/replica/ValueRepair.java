@@ -19,24 +19,25 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Decides which peer is asked for a damaged value, and when to give it up. A value's name includes its checksum, so a copy from
- * any linked peer will do, whatever that peer's role, and repair needs no leader.
+ * Decides which peer to ask for a damaged blob, and when to declare the blob lost. A blob reference includes a
+ * checksum, so a copy from any connected peer will do, and repair needs no leader.
  *
- * <p>Giving a value up changes neither the replicated state nor the disk. So it is not final: every new link is asked again.
+ * <p>Declaring a blob lost changes neither the replicated state nor the disk. It is therefore not final: every peer
+ * that connects later is asked again.
  */
 final class ValueRepair implements Desk {
     static final int FETCH_VALUES_MAX = 256;
 
-    /** A fetch ends with the value that reaches this size. */
+    /** A fetch ends with the blob that reaches this size. */
     static final int FETCH_BYTES_MAX = 8 << 20;
 
-    /** While a member is not linked, nothing is given up until the links have been unchanged for this long. */
+    /** While a member is disconnected, no blob is declared lost until the links have been stable for this long. */
     static final int ABSENT_PEER_WAIT_MILLIS = 5_000;
 
-    /** How often linked peers are asked again for lost values: they may have repaired theirs since. */
+    /** How often connected peers are asked again for lost blobs, since they may have repaired their copies. */
     static final int RETRY_MILLIS = 30_000;
 
-    /** @param unasked values that this peer has not been asked for; some may have been repaired since */
+    /** @param unasked the blobs not yet requested from this source; some may have been repaired since */
     private record Source(long link, ArrayDeque<ValueName> unasked) {}
 
     private final ReplicaContext context;
@@ -44,10 +45,10 @@ final class ValueRepair implements Desk {
     private final Set<ValueName> damaged = new TreeSet<>();
     private final Set<ValueName> lost = new TreeSet<>();
 
-    /** The linked peers that can be asked. */
+    /** The connected peers that support blob repair. */
     private final Map<PeerId, Source> sources = new TreeMap<>();
 
-    /** All linked peers, including those of older releases. */
+    /** All connected peers, including those of older releases. */
     private final Map<PeerId, Long> links = new TreeMap<>();
 
     private long linksChangedTick;
@@ -98,7 +99,7 @@ final class ValueRepair implements Desk {
         fetching = false;
     }
 
-    /** A snapshot says what its sender had lost. What counts is the condition on this disk. */
+    /** A snapshot marks the blobs that its sender had lost. Replaces those marks with the ones for this disk. */
     @Override
     public void stateReplaced() {
         context.state.tree().values().loseOnly(lost);
@@ -143,7 +144,7 @@ final class ValueRepair implements Desk {
         return new ArrayList<>(batch);
     }
 
-    /** Without a quorum the peer serves nobody, so waiting for more peers costs nothing. */
+    /** Without a quorum this peer serves no clients, so waiting for more peers costs nothing. */
     private boolean hasAskedEnoughPeers() {
         if (links.keySet().containsAll(context.config.ensemble().others())) {
             return true;
@@ -155,7 +156,9 @@ final class ValueRepair implements Desk {
                 && context.tick - linksChangedTick >= context.ticksOf(ABSENT_PEER_WAIT_MILLIS);
     }
 
-    /** The host confirms each value as lost, unless it has repaired it meanwhile; either way it reports the condition. */
+    /**
+     * Declares the damaged blobs lost. The host reports each blob's final condition, since it may have been repaired.
+     */
     private void giveUp() {
         Set<ValueName> names = new TreeSet<>(damaged);
         lost.addAll(names);

@@ -22,9 +22,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sees to it that no peer gets what it cannot execute. The leader raises the semantics version only while it is linked
- * with every configured peer and all of them know it; and from the moment that a peer has anything of that version in its
- * log, committed or not, it has no link with one that knows less.
+ * Gates features during rolling upgrades, so that no peer receives an entry it cannot apply. The leader raises the
+ * semantics version only while every configured peer is connected and supports the new version. Once a peer's log has
+ * an entry of that version, committed or not, the peer disconnects from all peers that do not support it.
  */
 final class VersionDesk {
     private static final String HOW_TO_RAISE = "`fluxkeeper settings " + SemanticsVersion.SETTING + "="
@@ -36,16 +36,16 @@ final class VersionDesk {
     private final ReplicaContext context;
     private final Map<PeerId, Linked> linked = new TreeMap<>();
 
-    /** What whoever reads this peer's log and state must know; never falls. */
+    /** The semantics version required to read this peer's log and state. Never decreases. */
     private int needed;
 
-    /** What the host has been told of that. */
+    /** The value of {@link #needed} last reported to the host. */
     private int told = SemanticsVersion.FOUNDING;
 
-    /** Whether this is the first leader of a new ensemble, and has not raised its version yet. */
+    /** Whether this peer is the first leader of a new ensemble and has not raised the version yet. */
     private boolean founds;
 
-    /** @param needed by what the log and the state had when this process began */
+    /** @param needed the semantics version required by the log and the state at startup */
     VersionDesk(ReplicaContext context, int needed) {
         this.context = context;
         this.needed = needed;
@@ -55,7 +55,7 @@ final class VersionDesk {
         return needed;
     }
 
-    /** @return false if there must be no such link: it is to be closed, and nobody else is to hear of it */
+    /** @return false if the peer is too old; the link is then being closed, and no other component may use it */
     boolean linkUp(PeerId peer, long link, int knows, List<ReplicaEffect> effects) {
         if (knows < needed) {
             effects.add(new ReplicaEffect.Disconnect(peer, link, tooOld(peer, knows)));
@@ -72,31 +72,35 @@ final class VersionDesk {
         }
     }
 
-    /** This peer leads now. @param lastLogged zero if nobody has led before */
+    /**
+     * Called when this peer becomes leader.
+     *
+     * @param lastLogged zero if the ensemble has never had a leader
+     */
     void leading(Zxid lastLogged) {
         founds = context.config.raisesNew() && lastLogged.equals(Zxid.ZERO);
     }
 
-    /** Raises the version of a new ensemble, once all its peers are linked. */
+    /** Raises the version of a new ensemble once all its peers are connected. */
     void tick(LeaderDesk desk) {
         int newest = context.state.knows();
         if (founds && context.isLeading() && desk.isOpen(context.state) && whyNotRaise(newest) == null) {
             Transaction.Origin origin = context.ownOrigin();
             SortedMap<String, Long> changes = new TreeMap<>(Map.of(SemanticsVersion.SETTING, (long) newest));
             if (newest >= SemanticsVersion.ACCESS_CONTROL) {
-                changes.put(Setting.ENFORCE_ACLS, 1L); // nobody can have relied on lists that do not count
+                changes.put(Setting.ENFORCE_ACLS, 1L); // no client of a new ensemble relies on unenforced ACLs
             }
             Transaction.Body raise = new Transaction.ChangeSettings(changes);
             founds = desk.propose(Draft.of(origin, raise), context.nowMillis, context.state, context.effects) == null;
         }
     }
 
-    /** The state is another now. */
+    /** Raises the required version to that of a newly installed snapshot. */
     void stateReplaced(DurabilityGate gate, List<ReplicaEffect> effects) {
         need(context.state.semanticsVersion(), gate, effects);
     }
 
-    /** That is about to be written here; what is sent with it leaves later. */
+    /** Raises the required version for a record about to be journaled, before any message about it is sent. */
     void logged(DurableRecord record, DurabilityGate gate, List<ReplicaEffect> effects) {
         byte[] payload = record instanceof DurableRecord.Append append
                 ? append.entry().payload()
@@ -113,13 +117,13 @@ final class VersionDesk {
         needed = version;
         linked.forEach((peer, of) -> {
             if (of.knows < version) {
-                gate.linkDown(peer, of.link); // with all that has not left
+                gate.linkDown(peer, of.link); // also drops the unsent messages
                 effects.add(new ReplicaEffect.Disconnect(peer, of.link, tooOld(peer, of.knows)));
             }
         });
     }
 
-    /** Tells the host, which can refuse such a peer in words, before there is a link. */
+    /** Reports the required version to the host, which can then reject old peers in the handshake, with a reason. */
     void endOfDrain(List<ReplicaEffect> effects) {
         if (told != needed) {
             told = needed;
@@ -132,7 +136,7 @@ final class VersionDesk {
                 + ": start a newer version there";
     }
 
-    /** At a follower: why its leader must not be given that; null when it may. */
+    /** On a follower: returns an error if the leader is too old for the transaction; otherwise null. */
     @Nullable String whyNotForward(Draft draft) {
         PeerId leader = context.status.leader();
         Linked of = leader == null ? null : linked.get(leader);
@@ -142,7 +146,7 @@ final class VersionDesk {
                         + ", runs a version that cannot change settings: start a newer one there";
     }
 
-    /** At the leader: why that must not get a place in the log; null when it may. */
+    /** On the leader: returns why the transaction must not be proposed; null if it may be. */
     LeaderDesk.@Nullable Refusal whyNotPropose(Draft draft) {
         if (!draft.isNew()) {
             return null;
@@ -151,7 +155,7 @@ final class VersionDesk {
         try {
             Transaction.Body body = draft.decode().body();
             if (body instanceof Transaction.When) {
-                return null; // its origin has seen that every peer knows it
+                return null; // the origin has checked that every peer supports it
             }
             why = body instanceof Transaction.ChangeSettings change ? whyNotChange(change) : "no leader proposes that";
         } catch (MalformedBytesException unknown) {
@@ -176,7 +180,7 @@ final class VersionDesk {
         return why == null ? whyNotHeedQuotas(inForce, change.semanticsVersion()) : why;
     }
 
-    /** Limits that somebody has written while they counted for nothing must not refuse anybody's writes all at once. */
+    /** Blocks the upgrade if quotas were written while they were not enforced: they must not suddenly reject writes. */
     private @Nullable String whyNotHeedQuotas(int inForce, int version) {
         String limited = context.state.tree().quotas().anyPath();
         return limited == null || inForce >= SemanticsVersion.QUOTAS || version < SemanticsVersion.QUOTAS
@@ -220,7 +224,7 @@ final class VersionDesk {
         return peers;
     }
 
-    /** For a client that asks: the settings, and what each peer knows, as far as this one is told. */
+    /** Builds the response that lists the settings and, where known, the version that each peer supports. */
     ServerReply.Settings toReply() {
         List<ServerReply.PeerVersion> peers = new ArrayList<>();
         peers().forEach(peer -> peers.add(new ServerReply.PeerVersion(peer.peer, peer.knows)));

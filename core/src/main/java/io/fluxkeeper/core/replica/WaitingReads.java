@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads that this peer is not fresh enough for: first until it has applied a zxid, then until their session's writes
- * before them are executed. Each waits until its deadline at most.
+ * Reads that wait for this peer to catch up. A read waits first for a minimum zxid, then for its session's earlier
+ * writes to be applied, and never past its deadline.
  */
 final class WaitingReads {
     static final class WaitingRead {
@@ -56,13 +56,13 @@ final class WaitingReads {
         }
     }
 
-    /** Reads still filed under what they wait for; for tests. */
+    /** The number of reads indexed by zxid or by session; for tests. */
     int filed() {
         return byZxid.values().stream().mapToInt(Set::size).sum()
                 + bySession.values().stream().mapToInt(Set::size).sum();
     }
 
-    /** Whether the state is fresh enough for the stamp; {@code atLeast} overrides the stamp's when higher. */
+    /** Whether the state has reached {@code atLeast} and includes the session's writes that the stamp requires. */
     static boolean isFresh(StateMachine state, ReadStamp stamp, Zxid atLeast) {
         return state.applied().compareTo(atLeast) >= 0 && isAfterOwnWrites(state, stamp);
     }
@@ -78,7 +78,7 @@ final class WaitingReads {
         file(read, state);
     }
 
-    /** The state moved on: gives those that are fresh enough now to {@code ready}. */
+    /** Passes the reads that the applied zxid now satisfies to {@code ready}. */
     void applied(StateMachine state, Consumer<WaitingRead> ready) {
         while (!byZxid.isEmpty() && byZxid.firstKey().compareTo(state.applied()) <= 0) {
             for (WaitingRead read : byZxid.pollFirstEntry().getValue()) {
@@ -91,7 +91,7 @@ final class WaitingReads {
         }
     }
 
-    /** A write of that session was executed, or the session ended. */
+    /** Rechecks the session's reads after one of its writes was applied or the session ended. */
     void executed(SessionId session, StateMachine state, Consumer<WaitingRead> ready) {
         Set<WaitingRead> reads = bySession.remove(session);
         if (reads == null) {
@@ -106,12 +106,12 @@ final class WaitingReads {
         }
     }
 
-    /** The state was replaced: it may contain writes that were never executed here one by one. */
+    /** Rechecks all sessions, since a snapshot may contain writes that were never applied here individually. */
     void stateReplaced(StateMachine state, Consumer<WaitingRead> ready) {
         List.copyOf(bySession.keySet()).forEach(session -> executed(session, state, ready));
     }
 
-    /** Gives those that have waited too long to {@code late}. */
+    /** Passes the reads that have timed out to {@code late}. */
     void expire(long tick, Consumer<WaitingRead> late) {
         while (!byDeadline.isEmpty() && byDeadline.firstKey() <= tick) {
             for (WaitingRead read : byDeadline.pollFirstEntry().getValue()) {
@@ -131,7 +131,7 @@ final class WaitingReads {
         }
     }
 
-    /** What it waited for may never come: it must not stay behind. */
+    /** Removes the read from the zxid and session indexes, where it could otherwise stay forever. */
     private void forget(WaitingRead read) {
         Set<WaitingRead> byPlace = byZxid.get(read.atLeast);
         if (byPlace != null && byPlace.remove(read) && byPlace.isEmpty()) {
@@ -167,6 +167,6 @@ final class WaitingReads {
             return true;
         }
         StateMachine.SessionView view = state.session(session);
-        return view == null || view.lastCxid() >= stamp.after(); // of a session that ended nothing more will come
+        return view == null || view.lastCxid() >= stamp.after(); // an ended session has no more writes
     }
 }

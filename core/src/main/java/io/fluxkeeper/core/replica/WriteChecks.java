@@ -16,14 +16,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is settled before a write is logged: what the semantics version in force has no rule for, and whom {@code auth} in an
- * access control list stands for, since only the peer that its client is connected to knows.
+ * Validates a write before it is logged, and rejects features that the current semantics version lacks. Also expands
+ * the {@code auth} scheme in ACLs, since only the client's own peer knows the client's identities.
  */
 final class WriteChecks {
-    /** Why a write is refused. */
+    /** Why a write is rejected. */
     record Refusal(ErrorCode code, String path, String message) {}
 
-    /** What fits one frame between peers, which is all that programs of earlier semantics versions take. */
+    /** The most that fits in one peer frame. Releases with earlier semantics versions accept no more. */
     private static final int ONE_FRAME_BYTES_MAX = 1_920 << 10;
 
     private final StateMachine state;
@@ -32,14 +32,14 @@ final class WriteChecks {
 
     private @Nullable String invalidOnceEnforced;
 
-    /** @param who everything that was proved of whoever writes */
+    /** @param who the writer's authenticated identities */
     WriteChecks(StateMachine state, OperatorPolicy operators, List<Identity> who) {
         this.state = state;
         this.operators = operators;
         this.who = who;
     }
 
-    /** Null for nothing. */
+    /** Returns why the operations are rejected; null if they are valid. */
     @Nullable Refusal whyNot(List<Operation> operations) {
         for (Operation operation : operations) {
             Refusal refusal = whyNot(operation);
@@ -68,7 +68,7 @@ final class WriteChecks {
                                 + state.semanticsVersion());
     }
 
-    /** Of both lists: what is wrong with one is said even if the other is done. */
+    /** Validates both branches: an invalid branch is rejected even if it would not run. */
     @Nullable Refusal whyNot(ClientRequest.When request) {
         String later = LaterWrites.whyNotWhen(state.semanticsVersion());
         if (later != null) {
@@ -144,24 +144,24 @@ final class WriteChecks {
         try {
             operation.withAcl(Acls.resolved(acl, who));
             return null;
-        } catch (IllegalArgumentException tooLong) { // whoever writes has proved to be too many
+        } catch (IllegalArgumentException tooLong) { // the writer has too many identities
             return "with whoever you are in the place of auth, " + tooLong.getMessage();
         }
     }
 
-    /** The first path whose new list has passed only because lists are not enforced; null for none. */
+    /** The first path whose new ACL passed only because ACLs are not enforced; null for none. */
     @Nullable String invalidOnceEnforced() {
         return invalidOnceEnforced;
     }
 
-    /** The same operations, with whoever writes in the place of {@code auth}. */
+    /** Returns the operations with the {@code auth} scheme replaced by the writer's identities. */
     List<Operation> resolved(List<Operation> operations) {
         boolean named = false;
         for (Operation operation : operations) {
             named |= operation.newAcl() != null || Users.isWithin(operation.target());
         }
         if (!named) {
-            return operations; // nearly always
+            return operations; // the common case
         }
         List<Operation> resolved = new ArrayList<>(operations.size());
         for (Operation operation : operations) {

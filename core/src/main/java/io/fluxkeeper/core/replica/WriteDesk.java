@@ -26,8 +26,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way of a request into the log and of its reply back. At its origin it is kept until it is answered: handed to
- * this peer's own {@link LeaderDesk} or forwarded to the leader, and again to the next leader if that is safe.
+ * Carries a local client's write into the log and returns the reply. The write stays pending here until it is answered.
+ * It is submitted to this peer's {@link LeaderDesk} or forwarded to the leader, and is resubmitted after a leader
+ * change if that is safe.
+ *
+ * <p>A <em>sequenced</em> write has a cxid in a session, which makes it exactly-once.
  */
 final class WriteDesk implements Desk {
     private static final byte[] NO_PASSWORD = {};
@@ -41,15 +44,15 @@ final class WriteDesk implements Desk {
     private final BinaryWriter scratch = new BinaryWriter();
 
     private long lastNumber;
-    /** The end of serving after which clients were last sent away. */
+    /** The start tick of the outage in which clients were last disconnected, so that this happens once per outage. */
     private long sentAwayFor = -1;
 
     private boolean handedInAll = true;
 
-    /** Whether some that may have a place are to be handed in again with the next tick. */
+    /** Whether some writes met back-pressure on resubmission and must be retried on the next tick. */
     private boolean refusedForNow;
 
-    /** Whether the leader that this peer follows hands over, or leads no more: what comes waits for the next one. */
+    /** Whether the leader is transferring leadership or has stepped down. New writes then wait for the next leader. */
     private boolean leaderLeaves;
 
     WriteDesk(ReplicaContext context, Attachments attachments, LeaderDesk leaderDesk, VersionDesk versions) {
@@ -68,7 +71,7 @@ final class WriteDesk implements Desk {
         return submissions.size();
     }
 
-    /** @param freshPassword for a session that is new */
+    /** @param freshPassword the password to use if a new session is opened */
     void open(Caller caller, ClientRequest.OpenSession request, byte[] freshPassword) {
         SessionId session = request.session();
         byte[] password = request.password();
@@ -94,8 +97,8 @@ final class WriteDesk implements Desk {
     }
 
     /**
-     * @param attachment of the stamp's session; null for a write without a stamp
-     * @param multi whether the reply lists what each operation did
+     * @param attachment the attachment of the stamp's session; null for a write without a stamp
+     * @param multi whether the reply lists a result for each operation
      */
     void write(
             Caller caller,
@@ -116,11 +119,11 @@ final class WriteDesk implements Desk {
         context.accessTrial.checked(checks, caller.identities());
         Transaction.Body body = new Transaction.Write(
                         stamp, generation, multi, checks.resolved(operations), caller.identities())
-                .knownTo(context.state.semanticsVersion()); // every peer knows what is in force here
+                .knownTo(context.state.semanticsVersion()); // every peer supports the current version
         admit(caller, body);
     }
 
-    /** Likewise. */
+    /** Like {@link #write}, for a conditional write ({@code znode.when}). */
     void when(Caller caller, ClientRequest.When request, @Nullable Attachment attachment) {
         long generation = attachment == null ? 0 : attachment.generation;
         WriteStamp stamp = request.stamp();
@@ -168,7 +171,9 @@ final class WriteDesk implements Desk {
         reject(caller, stamp, generation, new Verdict.Rejection(why.code(), why.path(), why.message()));
     }
 
-    /** A numbered write that is rejected for good is logged as such: it consumes its cxid, so that the session can go on. */
+    /**
+     * A permanently rejected sequenced write is still logged. It consumes its cxid, so that the session can continue.
+     */
     private void reject(Caller caller, @Nullable WriteStamp stamp, long generation, Verdict.Rejection why) {
         if (stamp == null || why.isTemporary()) {
             String path = why.path().isEmpty() ? null : why.path();
@@ -187,13 +192,13 @@ final class WriteDesk implements Desk {
         take(caller, stamp, generation, true, body, NO_PASSWORD, Verdict.Cost.NONE);
     }
 
-    /** Once at most: another change of the same setting may come between. */
+    /** Never resubmitted, because a retry could overwrite a later change to the same setting. */
     void change(Caller caller, ClientRequest.ChangeSettings request) {
         Transaction.Body body = new Transaction.ChangeSettings(new TreeMap<>(request.changes()));
         take(caller, null, 0, false, body, NO_PASSWORD, Verdict.Cost.NONE);
     }
 
-    /** A numbered write that can never be carried out takes its place in the log, and its number, all the same. */
+    /** Logs the rejection of an invalid sequenced write, so that the write still consumes its cxid. */
     void refuseForGood(ReplicaInput.InvalidWrite invalid, Attachment attachment) {
         Caller caller = new Anonymous(invalid.connection(), invalid.handle());
         reject(
@@ -249,15 +254,15 @@ final class WriteDesk implements Desk {
         submissions.add(submission);
         if (handedInAll || context.isFollowing()) {
             handIn(submission);
-        } // else it goes in behind what waits already
+        } // otherwise it is submitted later, after the writes that are already waiting
     }
 
-    /** Whether this peer leads and takes requests. */
+    /** Whether this peer is the leader and is ready for requests. */
     private boolean deskIsOpen() {
         return context.isLeading() && leaderDesk.isOpen(context.state);
     }
 
-    /** Gives it to the leader, here or elsewhere; without one it waits. */
+    /** Submits the request to the local or remote leader. Without a leader, the request stays pending. */
     private void handIn(Submission submission) {
         if (deskIsOpen()) {
             submission.handedIn();
@@ -292,8 +297,9 @@ final class WriteDesk implements Desk {
     }
 
     /**
-     * A numbered write under a number of its own: if it got a place before, and is refused there without taking its cxid,
-     * it may yet take it in its new place. A session that was opened in an earlier place is open.
+     * Resubmits a request. A sequenced write gets a new request number: its earlier proposal may be rejected without
+     * consuming the cxid while the new one succeeds. A request to open a session keeps its number, since either
+     * proposal gives a usable session.
      */
     private void handInAgain(Submission submission) {
         if (submission.isNumbered()) {
@@ -302,7 +308,7 @@ final class WriteDesk implements Desk {
         handIn(submission);
     }
 
-    /** There is a leader to hand in to, a new one or the same by a new link. */
+    /** Resubmits the pending writes to the new leader, or over the new link. */
     @Override
     public void leaderFound() {
         handedInAll = true;
@@ -318,7 +324,7 @@ final class WriteDesk implements Desk {
         }
     }
 
-    /** The leader is lost: what cannot be handed in again may or may not have got its place. */
+    /** Fails the submitted writes that cannot be retried safely, since their outcome is unknown. */
     @Override
     public void leaderLost() {
         leaderLeaves = false;
@@ -330,7 +336,7 @@ final class WriteDesk implements Desk {
         submissions.all().forEach(Submission::leaderLost);
     }
 
-    /** After each drain: what waited for this leader to have applied its initial history goes in. */
+    /** Submits the writes that waited for this new leader to apply its initial history. */
     @Override
     public void endOfDrain() {
         if (!deskIsOpen()) {
@@ -343,8 +349,8 @@ final class WriteDesk implements Desk {
     }
 
     /**
-     * Hands in again what there was no room for. What no leader was given for so long is refused: another peer may have
-     * one.
+     * Resubmits writes that met back-pressure. Rejects writes that have waited too long for a leader, since another
+     * peer may have one.
      */
     @Override
     public void tick() {
@@ -366,7 +372,10 @@ final class WriteDesk implements Desk {
         }
     }
 
-    /** A removed or stalled peer does not learn the outcome of the writes that it submitted: their clients must ask another peer. */
+    /**
+     * Closes the connections with pending writes. A removed or stalled peer never learns the outcome of those writes,
+     * so their clients must ask another peer.
+     */
     private void sendAway() {
         String reason = context.hasLeft() ? "this peer is no member any more" : StallEvictor.REASON;
         submissions.all().stream()
@@ -376,14 +385,14 @@ final class WriteDesk implements Desk {
                 .forEach(connection -> context.output.closeConnection(connection, reason));
     }
 
-    /** This peer stops: what no leader was given goes elsewhere. */
+    /** Rejects the writes that were never submitted, so that their clients retry at another peer. */
     void shutDown() {
         refuseAll(s -> !s.wasEverHandedIn(), ErrorCode.SHUTTING_DOWN, FrontDesk.SHUTTING_DOWN);
     }
 
     /**
-     * Nobody would have its reply; only what is numbered is carried on, for whoever sends it again. And that is always
-     * answered, here too: the host counts what it holds until then.
+     * Drops the connection's unsequenced writes, whose replies nobody could receive. Sequenced writes continue, since
+     * the client may retry them. They are always answered, because the host charges their memory until then.
      */
     @Override
     public void connectionClosed(long connection) {
@@ -402,14 +411,14 @@ final class WriteDesk implements Desk {
         admission.stateReplaced();
     }
 
-    /** At the origin: the leader gave it no place. */
+    /** Handles the leader's rejection of a write that originated here. */
     void refused(long number, ErrorCode code, long expected, String message) {
         Submission submission = submissions.get(number);
         if (submission == null) {
             return;
         }
         if (code == ErrorCode.NOT_SERVING) {
-            submission.givenBack(); // it certainly has no place: the next leader may be given it, numbered or not
+            submission.givenBack(); // never proposed, so it is safe to resubmit even without a cxid
             leaderLeaves = true;
             return;
         }
@@ -433,8 +442,9 @@ final class WriteDesk implements Desk {
     }
 
     /**
-     * It may have a place by an earlier leader or link, so its client cannot be told that nothing was taken: for a while
-     * it is handed in with each tick, in which what has a place is executed.
+     * Handles back-pressure on a resubmitted write. An earlier copy may have been proposed, so the client must not be
+     * told that nothing was applied. The write is retried on every tick for a while, which gives such a copy time to be
+     * applied.
      */
     private void noRoomAgain(Submission submission, ErrorCode code) {
         if (submission.withoutRoomSinceTick < 0) {
@@ -454,11 +464,11 @@ final class WriteDesk implements Desk {
         }
     }
 
-    /** A transaction was executed: whoever waits here for it is answered. */
+    /** Answers the local requests that wait for this applied transaction. */
     void executed(Applied applied) {
         Transaction transaction = applied.transaction();
         if (transaction == null) {
-            return; // an entry nobody can read was refused; there is no origin to answer
+            return; // an undecodable entry has no origin to answer
         }
         if (applied.ended() != null) {
             admission.sessionEnded(applied.ended());
@@ -481,14 +491,14 @@ final class WriteDesk implements Desk {
     }
 
     /**
-     * The same write may have come in at another peer before its session moved here, twice here, or have been handed in
-     * again. Once it has taken its cxid, or closed its session, all of them have their answer; if it was refused without
-     * taking it, each copy has the place of its own to wait for.
+     * Answers duplicates of a write, which arise when a session moves between peers or a write is retried. Once the
+     * write has consumed its cxid or closed its session, all copies get the same reply. If it was rejected without
+     * consuming the cxid, each copy waits for its own log entry.
      */
     private void answerCopies(WriteStamp stamp, Applied applied) {
         List<Submission> copies = submissions.of(stamp.session(), stamp.cxid());
         if (copies.isEmpty()) {
-            return; // nearly always: the recorded reply need not be read back
+            return; // the common case; avoids decoding the recorded reply
         }
         ServerReply recorded = context.state.recordedReply(stamp.session(), stamp.cxid());
         if (recorded == null && applied.ended() == null) {

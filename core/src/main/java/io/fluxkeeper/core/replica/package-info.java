@@ -1,7 +1,10 @@
 /**
- * One peer as a pure state machine. {@link io.fluxkeeper.core.replica.Replica} takes an input and gives effects: a
- * broadcast orders transactions, the state machine of {@code core.state} executes them, and desks take clients'
- * requests and answer them. The simulator runs these very classes.
+ * One peer as a pure state machine. {@link io.fluxkeeper.core.replica.Replica} turns inputs into effects: an atomic
+ * broadcast orders transactions, the state machine in {@code core.state} applies them, and processors handle client
+ * requests. The simulator runs these same classes.
+ *
+ * <p>For checkpointing, see {@link io.fluxkeeper.core.replica.Folds}. For session expiry, see
+ * {@link io.fluxkeeper.core.replica.SessionDesk} and {@link io.fluxkeeper.core.replica.SessionExpiry}.
  */
 @NullMarked
 package io.fluxkeeper.core.replica;

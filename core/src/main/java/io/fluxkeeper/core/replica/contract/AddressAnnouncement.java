@@ -6,8 +6,8 @@ import io.fluxkeeper.core.znode.MemberList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the sender runs, and its member list. Sent when a link comes up and when the list changes, but not to released
- * versions, which do not know this message.
+ * Announces the sender's address and member list. Sent when a link comes up and when the list changes, except to older
+ * releases that do not support this message.
  *
  * @param address the sender's entry in its {@code --ensemble}, as {@code HOST:PEERPORT:CLIENTPORT}
  * @param listZxid the transaction that wrote the list; zero without a list

@@ -3,14 +3,14 @@ package io.fluxkeeper.core.replica.contract;
 import io.fluxkeeper.core.znode.Identity;
 import java.util.List;
 
-/** Who asks. */
+/** The sender of a request. */
 public interface Caller {
-    /** Where the request came in. */
+    /** The connection on which the request arrived. */
     long connection();
 
-    /** Whoever waits for the one reply. */
+    /** Receives the request's single reply. */
     ReplyHandle handle();
 
-    /** Who the client is. */
+    /** The client's authenticated identities. */
     List<Identity> identities();
 }

@@ -3,12 +3,13 @@ package io.fluxkeeper.core.replica.contract;
 import io.fluxkeeper.core.memory.MemoryBudgets;
 
 /**
- * How much a replica keeps from its store at most. Rows that wait cost nothing when they change again.
+ * Checkpointing thresholds: how much a replica buffers before it flushes to the store. A buffered row can change again
+ * at no extra cost.
  *
- * @param fewRows so few are told twice a second; more wait for ten seconds
- * @param rowsMax so many are told at once, since telling them holds up everything else
- * @param bytesMax likewise, of rows and change log
- * @param loggedBytesMax likewise, of their transactions: a start has those in its heap
+ * @param fewRows up to this many dirty rows are flushed twice a second; more wait for ten seconds
+ * @param rowsMax this many dirty rows are flushed immediately, since a larger flush would block the replica
+ * @param bytesMax the size of dirty rows and change log that triggers a flush
+ * @param loggedBytesMax the size of unflushed transactions that triggers a flush; recovery holds them in the heap
  */
 public record FoldBounds(int fewRows, int rowsMax, long bytesMax, long loggedBytesMax) {
     public static final FoldBounds DEFAULT = new FoldBounds(

@@ -14,20 +14,24 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** A request of a client that counts on the order of its requests and numbers none of them: ZooKeeper's. */
+/** A request from a ZooKeeper client, which relies on FIFO order and assigns no exactly-once sequence numbers. */
 public sealed interface LineRequest {
-    /** The longest one that a peer can be told to take, and so the longest value. */
+    /** The largest request that a peer can be configured to accept, and therefore the largest value. */
     int BYTES_MAX = 64 << 20;
 
-    /** Tells the handler which one this is. @param place goes along, so that one handler serves all who ask */
+    /**
+     * Calls the handler method for this kind of request.
+     *
+     * @param place passed through to the handler, so that one handler can serve all callers
+     */
     <P> void handledBy(Handler<P> handler, P place);
 
-    /** What it comes to where that semantics version is in force. */
+    /** Returns the equivalent request under that semantics version. */
     default LineRequest knownTo(int semanticsVersion) {
         return this;
     }
 
-    /** What is done when one comes: a new kind does not compile until it is handled. */
+    /** A visitor for arriving requests. A new kind does not compile until it is handled. */
     interface Handler<P> {
         void onStatus(P place, Status request);
 
@@ -40,7 +44,7 @@ public sealed interface LineRequest {
         void onInTurn(P place, InTurn request);
     }
 
-    /** Needs a place in the log: it is submitted at once, and answered when it has been executed. */
+    /** A request that goes through the log. It is submitted on arrival and answered once it is applied. */
     sealed interface Logged extends LineRequest {
         <P> void submittedBy(Submitter<P> submitter, P place);
 
@@ -50,7 +54,7 @@ public sealed interface LineRequest {
         }
     }
 
-    /** How each gets into the log. */
+    /** Submits each kind of logged request. */
     interface Submitter<P> {
         void open(P place, Connect request);
 
@@ -59,12 +63,16 @@ public sealed interface LineRequest {
         void close(P place, Close request);
     }
 
-    /** This peer answers it, once all before it have been answered. */
+    /** A request that this peer answers locally, once all earlier requests have been answered. */
     sealed interface InTurn extends LineRequest {
-        /** @return null when the connection is to be closed instead */
+        /** @return null if the connection must be closed instead */
         <C> @Nullable ServerReply answeredBy(Answerer<C> answerer, C client);
 
-        /** Whether the answer may be one that has to wait for room. @param read tells of a single read */
+        /**
+         * Whether the response may be large enough to wait for the response budget.
+         *
+         * @param read decides the same for a single read
+         */
         boolean mayBeLarge(Predicate<ClientRequest.ReadRequest> read);
 
         @Override
@@ -73,7 +81,7 @@ public sealed interface LineRequest {
         }
     }
 
-    /** An answer that is never large. */
+    /** A local request whose response is always small. */
     sealed interface InTurnBriefly extends InTurn {
         @Override
         default boolean mayBeLarge(Predicate<ClientRequest.ReadRequest> read) {
@@ -81,7 +89,7 @@ public sealed interface LineRequest {
         }
     }
 
-    /** How each is answered. */
+    /** Answers each kind of local request. */
     interface Answerer<C> {
         ServerReply refuse(C client, Refuse request);
 
@@ -103,11 +111,11 @@ public sealed interface LineRequest {
     }
 
     /**
-     * The first of a connection: opens a session, or attaches one.
+     * The first request on a connection: opens or attaches a session.
      *
-     * @param seen the last zxid that the client has been told
-     * @param session null to open one
-     * @param password of the session; of a new one, 16 random bytes
+     * @param seen the last zxid that the client has seen
+     * @param session null to open a new session
+     * @param password the session's password; 16 random bytes for a new session
      */
     record Connect(Zxid seen, int timeoutMillis, @Nullable SessionId session, byte[] password) implements Logged {
         @Override
@@ -121,13 +129,13 @@ public sealed interface LineRequest {
         }
     }
 
-    /** @param multi whether the reply lists what each did */
+    /** @param multi whether the reply lists a result for each operation */
     record Write(List<Operation> operations, boolean multi) implements Logged {
         public Write {
             operations = List.copyOf(operations);
         }
 
-        /** Before {@link SemanticsVersion#ACCESS_CONTROL} a client may only say again which list a znode has. */
+        /** Before {@link SemanticsVersion#ACCESS_CONTROL}, a client may only set the ACL that a znode already has. */
         @Override
         public LineRequest knownTo(int semanticsVersion) {
             return semanticsVersion < SemanticsVersion.ACCESS_CONTROL
@@ -143,7 +151,7 @@ public sealed interface LineRequest {
         }
     }
 
-    /** One whose answer is known without the log; it is given in its turn. */
+    /** A request that is already known to fail. Its error is sent in FIFO order. */
     record Refuse(ErrorCode code, String path) implements InTurnBriefly {
         @Override
         public <C> ServerReply answeredBy(Answerer<C> answerer, C client) {
@@ -152,8 +160,8 @@ public sealed interface LineRequest {
     }
 
     /**
-     * @param watched what is watched from the moment of the read on; null for nothing
-     * @param watchAbsent whether the znode is watched also when there is none
+     * @param watched the kind of watch to register with the read; null for none
+     * @param watchAbsent whether to register the watch even if the znode does not exist
      */
     record Read(
             String path,
@@ -172,7 +180,7 @@ public sealed interface LineRequest {
         }
     }
 
-    /** Several reads of one moment, each with an answer of its own. */
+    /** Several reads of the same state, each with its own result. */
     record ReadAll(List<ClientRequest.ReadRequest> requests) implements InTurn {
         public ReadAll {
             requests = List.copyOf(requests);
@@ -189,15 +197,15 @@ public sealed interface LineRequest {
         }
     }
 
-    /** What is looked up that has no request of its own in the API. */
+    /** The queries that have no equivalent in the native API. */
     enum Subject {
-        /** How many znodes are below it. */
+        /** The number of znodes below the path. */
         DESCENDANTS,
-        /** The ephemeral znodes of the session whose paths begin so. */
+        /** The session's ephemeral znodes whose paths start with the prefix. */
         EPHEMERALS
     }
 
-    /** @param path of a znode; of ephemerals, how their paths begin */
+    /** @param path a znode's path, or the path prefix for {@code EPHEMERALS} */
     record LookUp(Subject subject, String path) implements InTurn {
         @Override
         public <C> ServerReply answeredBy(Answerer<C> answerer, C client) {
@@ -206,15 +214,15 @@ public sealed interface LineRequest {
 
         @Override
         public boolean mayBeLarge(Predicate<ClientRequest.ReadRequest> read) {
-            return true; // a count of descendants is small but costly, and is paced in the same way
+            return true; // a descendant count is small but costly, and is throttled in the same way
         }
     }
 
     /**
-     * Asks for an access control list that the znode has already, where none can be changed yet.
+     * A setACL while ACLs cannot be changed yet. It succeeds only if the znode already has that ACL.
      *
-     * @param acl null for open to all
-     * @param version how often it has been changed, or -1 for any
+     * @param acl null for the open ACL
+     * @param version the expected ACL version, or -1 for any
      */
     record KeepAcl(String path, @Nullable List<Acl> acl, int version) implements InTurnBriefly {
         @Override
@@ -223,7 +231,11 @@ public sealed interface LineRequest {
         }
     }
 
-    /** Watches from now on, for good. @param subject {@code PERSISTENT} or {@code RECURSIVE} */
+    /**
+     * Adds a persistent watch.
+     *
+     * @param subject {@code PERSISTENT} or {@code RECURSIVE}
+     */
     record Watch(Registrations.Subject subject, String path) implements InTurnBriefly {
         @Override
         public <C> @Nullable ServerReply answeredBy(Answerer<C> answerer, C client) {
@@ -232,10 +244,10 @@ public sealed interface LineRequest {
     }
 
     /**
-     * Asks after watches of this connection.
+     * Checks for, or removes, watches of this connection.
      *
-     * @param subjects any of these
-     * @param ends whether they end
+     * @param subjects the kinds of watch to match
+     * @param ends whether to remove the matching watches
      */
     record FindWatches(Set<Registrations.Subject> subjects, String path, boolean ends) implements InTurnBriefly {
         @Override
@@ -244,7 +256,7 @@ public sealed interface LineRequest {
         }
     }
 
-    /** Changes and reads nothing: its answer is known, and given in its turn. */
+    /** A no-op whose success is reported in FIFO order. */
     record Pass() implements InTurnBriefly {
         @Override
         public <C> ServerReply answeredBy(Answerer<C> answerer, C client) {
@@ -252,7 +264,7 @@ public sealed interface LineRequest {
         }
     }
 
-    /** What the client watched before it came here. */
+    /** Re-registers the watches that the client had before it reconnected ({@code setWatches}). */
     record Restore(Registrations.Watched watched) implements InTurnBriefly {
         @Override
         public <C> @Nullable ServerReply answeredBy(Answerer<C> answerer, C client) {
@@ -260,7 +272,7 @@ public sealed interface LineRequest {
         }
     }
 
-    /** Keeps the session alive; answered out of turn. */
+    /** Keeps the session alive. Bypasses the FIFO queue. */
     record Heartbeat() implements LineRequest {
         @Override
         public <P> void handledBy(Handler<P> handler, P place) {
@@ -268,7 +280,7 @@ public sealed interface LineRequest {
         }
     }
 
-    /** How this peer stands; needs no session, and is answered out of turn. */
+    /** Requests this peer's status. Needs no session and bypasses the FIFO queue. */
     record Status() implements LineRequest {
         @Override
         public <P> void handledBy(Handler<P> handler, P place) {

@@ -1,7 +1,7 @@
 package io.fluxkeeper.core.replica.contract;
 
 /**
- * What the configuration of one peer says about access control. The rest of it is replicated state.
+ * The access control settings in one peer's configuration. All others are replicated state.
  *
  * @param restricted whether the configuration names operators or requires authentication
  * @param peerPortExposed whether other machines can reach the peer port without a certificate

@@ -9,13 +9,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The byte form of what travels between peers: messages of several families, one after the other, until the bytes
- * end. Two frames put together are a frame again, so whoever waits for a slow link may join them.
+ * The wire format of a peer frame: messages of several families, back to back. Two concatenated frames form a valid
+ * frame, so a sender may merge frames that are queued on a slow link.
  */
 public final class PeerFrameCodec {
     private final List<PeerMessageCodec> families;
 
-    /** @param families no two of them own the same tag */
+    /** @param families the codecs; no two may own the same tag */
     public PeerFrameCodec(List<PeerMessageCodec> families) {
         for (int tag = 0; tag <= 0xff; tag++) {
             int owned = tag;
@@ -29,7 +29,7 @@ public final class PeerFrameCodec {
     /**
      * Appends one message.
      *
-     * @throws IllegalArgumentException if it is of no family known here
+     * @throws IllegalArgumentException if no codec handles the message
      */
     public void write(PeerMessage message, BinaryWriter out) {
         for (PeerMessageCodec family : families) {

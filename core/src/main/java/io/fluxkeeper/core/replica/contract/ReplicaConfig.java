@@ -4,18 +4,18 @@ import io.fluxkeeper.core.consensus.Ensemble;
 import io.fluxkeeper.core.memory.MemoryBudgets;
 
 /**
- * What a replica is told once.
+ * The fixed configuration of a replica.
  *
  * @param ensemble the configured peers
- * @param incarnation of this process: one that no process of this peer had before. What an earlier process took may
- *     still come out of the log, and must not be answered to a client of this one
- * @param tickMillis length of a tick, for what is said in time: sessions' timeouts, and when the store is told
- * @param bounds of its queues
- * @param version of the program, for its status
- * @param raisesNew whether the first leader of a new ensemble raises the semantics version to what all its peers know: nobody
- *     has data yet that an older program should read
- * @param folds when the store is told of changes
- * @param access what this peer's configuration says about access control
+ * @param incarnation unique among all runs of this peer. A write accepted by an earlier run may still be applied, and
+ *     its reply must not go to a client of this run
+ * @param tickMillis the length of a tick, used to convert session timeouts and flush intervals
+ * @param bounds the limits on the replica's queues
+ * @param version the software version, shown in the status
+ * @param raisesNew whether the first leader of a new ensemble raises the semantics version to the newest that all peers
+ *     support; a new ensemble has no data that an older release must read
+ * @param folds when dirty rows are flushed to the store
+ * @param access this peer's access control settings
  */
 public record ReplicaConfig(
         Ensemble ensemble,
@@ -47,24 +47,23 @@ public record ReplicaConfig(
     }
 
     /**
-     * Bounds of a replica's queues; each with what happens there.
+     * The limits on a replica's queues, and what happens at each limit.
      *
-     * @param pendingWritesMax writes taken from clients here and not answered yet; beyond, {@code TOO_BUSY}
-     * @param waitingReadsMax reads that wait for this peer to catch up; beyond, {@code TOO_BUSY}
+     * @param pendingWritesMax unanswered writes from local clients; more fail with {@code TOO_BUSY}
+     * @param waitingReadsMax reads that wait for this peer to catch up; more fail with {@code TOO_BUSY}
      * @param readWaitTicks how long such a read waits before {@code READ_TIMEOUT}
-     * @param subscriptionsMax live watches at this peer; beyond, {@code LIMIT_REACHED}
-     * @param changeLogMemoryBytes bytes of the change log that stay in memory once the store has them; older ones are
-     *     read from it
-     * @param sliceMax items handled before other inputs get their turn
-     * @param bookmarkTicks quiet ticks after which a watch gets a bookmark
-     * @param subscriberStallTicks ticks after which a subscriber that takes nothing, while there is something for it, is
-     *     ended with {@code SUBSCRIBER_STALLED}; 0 for never
-     * @param replyBytesMax bytes of a reply; a longer listing is {@code REPLY_TOO_LARGE}
-     * @param treeBytesMax the estimated heap that the tree may take; writes that would enlarge it further get
-     *     {@code TREE_FULL}. 0 for no bound
-     * @param answerBytesMax bytes of larger answers that clients have not taken; beyond, the next ones are made when some
-     *     have been
-     * @param valueCacheBytes of large values that stay in the heap since they were used last; others are read from the disk
+     * @param subscriptionsMax live watches on this peer; more fail with {@code LIMIT_REACHED}
+     * @param changeLogMemoryBytes bytes of the change log kept in memory after a checkpoint; older changes are read
+     *     from the store
+     * @param sliceMax items handled before yielding to other inputs
+     * @param bookmarkTicks idle ticks after which a watch gets a bookmark
+     * @param subscriberStallTicks ticks after which a subscriber that leaves its items unread is ended with
+     *     {@code SUBSCRIBER_STALLED}; 0 for never
+     * @param replyBytesMax the size of a reply; a longer listing fails with {@code REPLY_TOO_LARGE}
+     * @param treeBytesMax the estimated heap size of the tree; writes that would exceed it fail with {@code TREE_FULL};
+     *     0 for no limit
+     * @param answerBytesMax unread bytes of large responses; further ones wait until clients have read some
+     * @param valueCacheBytes the size of the LRU blob cache; other blobs are read from disk
      */
     public record Bounds(
             int pendingWritesMax,
@@ -91,7 +90,7 @@ public record ReplicaConfig(
                 1 << 20,
                 MemoryBudgets.ofThisJvm().tree());
 
-        /** With the default shares for answers and large values. */
+        /** Uses the default budgets for responses and the blob cache. */
         public Bounds(
                 int pendingWritesMax,
                 int waitingReadsMax,
@@ -134,7 +133,7 @@ public record ReplicaConfig(
                     bytes);
         }
 
-        /** @param memory where answers are until they are taken */
+        /** @param memory the size of the memory that holds unread responses */
         public static long answerShare(long memory) {
             return new MemoryBudgets(memory).responses();
         }

@@ -18,12 +18,12 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What a replica wants its host to do, in this order. */
+/** An action that a replica asks its host to perform. The host must perform effects in order. */
 public sealed interface ReplicaEffect {
-    /** Tells the handler which one this is. */
+    /** Calls the handler method for this kind of effect. */
     void handledBy(Handler handler);
 
-    /** What is done with each: a new kind does not compile until it is handled. */
+    /** A visitor for effects. A new kind does not compile until it is handled. */
     interface Handler {
         void onPersist(Persist effect);
 
@@ -88,7 +88,7 @@ public sealed interface ReplicaEffect {
         void onReadyToStop(ReadyToStop effect);
     }
 
-    /** Make the batch durable and say {@code Persisted} with its number. */
+    /** Make the batch durable, then report {@code Persisted} with its number. */
     record Persist(JournalBatch batch) implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
@@ -96,7 +96,7 @@ public sealed interface ReplicaEffect {
         }
     }
 
-    /** Send the messages, in order, by that link and lane; in silence drop them when the link is gone. */
+    /** Send the messages in order on that link and lane. Drop them silently if the link is gone. */
     record SendFrame(PeerId to, long link, PeerMessage.Lane lane, List<PeerMessage> messages) implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
@@ -112,10 +112,7 @@ public sealed interface ReplicaEffect {
         }
     }
 
-    /**
-     * What this peer logs from now on, or has logged, needs that semantics version: a peer that knows less is to be refused,
-     * best before there is a link.
-     */
+    /** This peer's log now requires that semantics version. Reject older peers, preferably during the handshake. */
     record VersionNeeded(int semanticsVersion) implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
@@ -132,9 +129,9 @@ public sealed interface ReplicaEffect {
     }
 
     /**
-     * Answer a request made in a line.
+     * Answer a ZooKeeper client's request.
      *
-     * @param applied the state that the client may know of by now: all events up to it were told before
+     * @param applied the newest zxid that the client may be shown; all events up to it have been sent
      */
     record ReplyInLine(ReplyHandle handle, ServerReply reply, Zxid applied) implements ReplicaEffect {
         @Override
@@ -151,7 +148,7 @@ public sealed interface ReplicaEffect {
         }
     }
 
-    /** Items for a subscription, within its demand. */
+    /** Send items to a subscription. They never exceed its demand. */
     record Emit(long connection, long subscription, List<WatchItem> items) implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
@@ -159,7 +156,7 @@ public sealed interface ReplicaEffect {
         }
     }
 
-    /** Read rows of the change log from the store, from that key on, and give them as {@code ChangesRead}. */
+    /** Read change log rows from the store, starting at that key, and report them as {@code ChangesRead}. */
     record ReadChanges(String fromKey, int bytesMax) implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
@@ -168,8 +165,9 @@ public sealed interface ReplicaEffect {
     }
 
     /**
-     * Hold the value at once, so that the cleaner leaves it; fill the array with it, behind those asked for before; and say
-     * {@code ValuesRead}. If it is damaged, wait for its repair; if it is lost, say {@code ReadFailed}.
+     * Load a blob. Place a hold on it at once, so that compaction keeps it; fill the array after all earlier reads;
+     * then report {@code ValuesRead}. If the blob is damaged, wait for its repair. If it is lost, report
+     * {@code ReadFailed}.
      */
     record ReadValue(long number, ValueName name, byte[] into) implements ReplicaEffect {
         @Override
@@ -178,7 +176,7 @@ public sealed interface ReplicaEffect {
         }
     }
 
-    /** Ask that peer for these values, make those that it has durable, and say {@code FetchEnded} in any case. */
+    /** Fetch these blobs from that peer, and make the received ones durable. Always report {@code FetchEnded}. */
     record FetchValues(PeerId from, long link, List<ValueName> names) implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
@@ -186,7 +184,11 @@ public sealed interface ReplicaEffect {
         }
     }
 
-    /** No reachable peer has these values: reads must stop waiting for them. @param description whose data they are */
+    /**
+     * No reachable peer has these blobs, so reads must stop waiting for them.
+     *
+     * @param description names the znodes whose data they are
+     */
     record GiveUpValues(Set<ValueName> names, String description) implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
@@ -194,7 +196,7 @@ public sealed interface ReplicaEffect {
         }
     }
 
-    /** No {@link ReadValue} will ask for a whole entry up to there any more: tell the cleaner. */
+    /** Tell compaction that no {@link ReadValue} will request a whole log entry up to this zxid again. */
     record EntriesForgotten(Zxid upTo) implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
@@ -202,7 +204,7 @@ public sealed interface ReplicaEffect {
         }
     }
 
-    /** The stream ends with this error. */
+    /** End the stream with this error. */
     record EndSubscription(long subscription, ServerReply.Refused why) implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
@@ -210,7 +212,7 @@ public sealed interface ReplicaEffect {
         }
     }
 
-    /** Close a client's connection: its session is attached elsewhere by now, or it breaks the rules. */
+    /** Close a client's connection, for example because its session has moved or it has exceeded a limit. */
     record CloseConnection(long connection, String reason) implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
@@ -218,7 +220,7 @@ public sealed interface ReplicaEffect {
         }
     }
 
-    /** The state is that after this transaction, which is committed. */
+    /** Reports the last committed transaction that has been applied to the state. */
     record AppliedUpTo(Zxid zxid) implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
@@ -226,7 +228,7 @@ public sealed interface ReplicaEffect {
         }
     }
 
-    /** Hand the delta to the store thread. */
+    /** Pass the dirty rows to the store thread, for the next checkpoint. */
     record Fold(StateDelta delta) implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
@@ -235,9 +237,9 @@ public sealed interface ReplicaEffect {
     }
 
     /**
-     * Carry out a step of a state transfer.
+     * Perform a step of a snapshot transfer.
      *
-     * @param lastChange of the state in use, with which a fetched one will be compared
+     * @param lastChange the last change in the current state, against which a fetched snapshot is compared
      */
     record StateTransfer(Effect.Transfer step, Zxid lastChange) implements ReplicaEffect {
         @Override
@@ -246,7 +248,7 @@ public sealed interface ReplicaEffect {
         }
     }
 
-    /** Journal segments that hold nothing after this are not needed. */
+    /** Delete the journal segments that contain nothing after this zxid. */
     record TrimJournal(Zxid zxid) implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
@@ -254,7 +256,7 @@ public sealed interface ReplicaEffect {
         }
     }
 
-    /** For metrics, logs and the ready line. */
+    /** Reports a change of role or status, for metrics, logs and the startup message. */
     record StatusChanged(Effect.Status status) implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
@@ -262,7 +264,7 @@ public sealed interface ReplicaEffect {
         }
     }
 
-    /** For metrics and logs: this peer has taken over its leader's history. */
+    /** Reports that this peer has synchronized with its leader, for metrics and logs. */
     record Synchronized(Effect.Synchronized how) implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
@@ -270,7 +272,7 @@ public sealed interface ReplicaEffect {
         }
     }
 
-    /** For logs: majorities of other peers decide from now on, or are about to. */
+    /** Reports that a membership change has started or committed, for logs. */
     record MembersChanged(Members members) implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
@@ -278,7 +280,7 @@ public sealed interface ReplicaEffect {
         }
     }
 
-    /** Executing this transaction met a defect of the program; it was refused on every peer. For log and alarm. */
+    /** Applying this transaction hit an internal error, and every peer rejected it. For logs and alerts. */
     record Defect(Zxid zxid, RuntimeException defect) implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
@@ -287,11 +289,11 @@ public sealed interface ReplicaEffect {
     }
 
     /**
-     * A client was given what access control lists would refuse it, were they enforced. For log and meters.
+     * A request succeeded that ACLs would deny if they were enforced. For logs and metrics.
      *
-     * @param who the client, without what proves it
-     * @param what the permission that it lacks, and where
-     * @param first whether the same was not said before
+     * @param who the client's identities, without secrets
+     * @param what the missing permission and its path
+     * @param first whether this denial is reported for the first time
      */
     record WouldRefuse(String who, String what, boolean first) implements ReplicaEffect {
         @Override
@@ -301,10 +303,10 @@ public sealed interface ReplicaEffect {
     }
 
     /**
-     * At the leader: there is as much at and below a path as its quota allows, or more. For the log.
+     * On the leader: a subtree has reached or exceeded its quota. For logs.
      *
-     * @param path without characters that a log line must not have
-     * @param what it does about that, and how much there is
+     * @param path the quota's path, sanitized for logging
+     * @param what the consequence and the current usage
      */
     record QuotaReached(String path, String what) implements ReplicaEffect {
         @Override
@@ -321,7 +323,11 @@ public sealed interface ReplicaEffect {
         }
     }
 
-    /** A session has ended that this peer, as the leader, had found silent. @param zxid the transaction that has ended it */
+    /**
+     * Reports a session expiry that this peer proposed as leader.
+     *
+     * @param zxid the transaction that ended the session
+     */
     record SessionExpired(SessionId session, Zxid zxid) implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
@@ -330,9 +336,9 @@ public sealed interface ReplicaEffect {
     }
 
     /**
-     * From now on have links with those alone; this peer may be one of them, or not.
+     * From now on, connect only to these peers. This peer may or may not be among them.
      *
-     * @param peers where others reach each, as {@code HOST:PORT}; empty for one that stays where it is until it has gone
+     * @param peers each peer's address as {@code HOST:PORT}; empty to keep the current address of a leaving peer
      */
     record PeersWanted(SortedMap<PeerId, String> peers) implements ReplicaEffect {
         public PeersWanted {
@@ -346,8 +352,8 @@ public sealed interface ReplicaEffect {
     }
 
     /**
-     * This peer's state at that transaction is not the one that a quorum has. Note durably that it must not be used
-     * again, and end the peer: its next start takes the state from the others.
+     * This peer's state at that zxid differs from the quorum's. Durably mark the state as unusable and stop the peer.
+     * On its next start it fetches a snapshot.
      */
     record StateDiverged(Zxid zxid) implements ReplicaEffect {
         @Override
@@ -356,7 +362,7 @@ public sealed interface ReplicaEffect {
         }
     }
 
-    /** The states of those peers differ there from this leader's, and no quorum says whose is right. For log and alarm. */
+    /** These peers' states differ from the leader's at that zxid, and no quorum agrees on one. For logs and alerts. */
     record StatesDiffer(Zxid zxid, List<PeerId> peers) implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
@@ -368,7 +374,7 @@ public sealed interface ReplicaEffect {
         }
     }
 
-    /** After {@code ShutDown}: nothing is left to hand over. */
+    /** Follows {@code ShutDown}: any leader transfer has finished, and the peer may stop. */
     record ReadyToStop() implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {

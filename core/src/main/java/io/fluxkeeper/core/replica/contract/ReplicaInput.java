@@ -16,12 +16,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What the host tells a replica. Connections, subscriptions and links have numbers that are never used again. */
+/** An event that the host passes to a replica. Connection, subscription and link numbers are never reused. */
 public sealed interface ReplicaInput {
-    /** Tells the handler which one this is. */
+    /** Calls the handler method for this kind of input. */
     void handledBy(Handler handler);
 
-    /** What is done with each: a new kind does not compile until it is handled. */
+    /** A visitor for inputs. A new kind does not compile until it is handled. */
     interface Handler {
         void onConsensus(Consensus input);
 
@@ -70,7 +70,7 @@ public sealed interface ReplicaInput {
         void onShutDown(ShutDown input);
     }
 
-    /** For the broadcast: ticks, links, messages, completions of journal and store. */
+    /** An input for the broadcast: a tick, a link event, a peer message, or a completed journal or store write. */
     record Consensus(Input input) implements ReplicaInput {
         @Override
         public void handledBy(Handler handler) {
@@ -79,12 +79,12 @@ public sealed interface ReplicaInput {
     }
 
     /**
-     * A client asks.
+     * A client request.
      *
-     * @param connection where it came in
-     * @param handle comes back with the one reply
-     * @param freshPassword 16 random bytes for a session that may be opened; empty for other requests
-     * @param identities who the client is
+     * @param connection the connection on which it arrived
+     * @param handle returned with the request's single reply
+     * @param freshPassword 16 random bytes if the request may open a session; otherwise empty
+     * @param identities the client's authenticated identities
      */
     record Requested(
             long connection, ReplyHandle handle, ClientRequest request, byte[] freshPassword, List<Identity> identities)
@@ -95,10 +95,14 @@ public sealed interface ReplicaInput {
         }
     }
 
-    /** A client asks in its turn; see {@link LineRequest}. @param handle comes back with the one reply */
+    /**
+     * A request from a ZooKeeper client; see {@link LineRequest}.
+     *
+     * @param handle returned with the request's single reply
+     */
     record InLine(long connection, ReplyHandle handle, LineRequest request, List<Identity> identities)
             implements ReplicaInput {
-        /** The same with another request. */
+        /** Returns a copy with a different request. */
         public InLine with(LineRequest other) {
             return new InLine(connection, handle, other, identities);
         }
@@ -110,9 +114,9 @@ public sealed interface ReplicaInput {
     }
 
     /**
-     * A client's numbered write that can never be carried out: it is refused, and keeps its number.
+     * A sequenced write that can never succeed. It is rejected, but still consumes its cxid.
      *
-     * @param code why, with {@code message}
+     * @param code the error to return, with {@code message}
      */
     record InvalidWrite(long connection, ReplyHandle handle, WriteStamp stamp, ErrorCode code, String message)
             implements ReplicaInput {
@@ -123,10 +127,10 @@ public sealed interface ReplicaInput {
     }
 
     /**
-     * A client wants a stream; nothing is sent before {@link Demanded}.
+     * A client subscribes to a stream. Nothing is sent before {@link Demanded}.
      *
-     * @param flowControlled whether the host reports its items with {@link ItemsSent}; false for a subscriber inside the
-     *     process, which consumes them at once
+     * @param flowControlled whether the host reports sent items with {@link ItemsSent}; false for an in-process
+     *     subscriber, which consumes them at once
      */
     record Subscribed(
             long connection,
@@ -135,7 +139,7 @@ public sealed interface ReplicaInput {
             List<Identity> identities,
             boolean flowControlled)
             implements ReplicaInput {
-        /** Without flow control. */
+        /** Creates a subscription without flow control. */
         public Subscribed(
                 long connection, long subscription, ClientRequest.StreamRequest request, List<Identity> identities) {
             this(connection, subscription, request, identities, false);
@@ -147,7 +151,7 @@ public sealed interface ReplicaInput {
         }
     }
 
-    /** Streams that a client asked for at once, each with its first demand; as if they came one after the other. */
+    /** Several subscriptions in one request, each with its initial demand. Handled as if they arrived one by one. */
     record SubscribedTogether(List<Subscribed> streams, List<Demanded> demands) implements ReplicaInput {
         @Override
         public void handledBy(Handler handler) {
@@ -155,7 +159,7 @@ public sealed interface ReplicaInput {
         }
     }
 
-    /** The subscriber takes that many more items. */
+    /** The subscriber requests that many more items. */
     record Demanded(long subscription, long items) implements ReplicaInput {
         @Override
         public void handledBy(Handler handler) {
@@ -163,7 +167,7 @@ public sealed interface ReplicaInput {
         }
     }
 
-    /** The subscriber wants no more. */
+    /** The subscriber has cancelled its subscription. */
     record Cancelled(long subscription) implements ReplicaInput {
         @Override
         public void handledBy(Handler handler) {
@@ -171,7 +175,7 @@ public sealed interface ReplicaInput {
         }
     }
 
-    /** The connection is gone, with its requests and subscriptions; its sessions live on. */
+    /** The connection has closed, ending its requests and subscriptions. Its sessions stay alive. */
     record ConnectionClosed(long connection) implements ReplicaInput {
         @Override
         public void handledBy(Handler handler) {
@@ -179,7 +183,9 @@ public sealed interface ReplicaInput {
         }
     }
 
-    /** The connection has more unsent bytes than its high-water mark, or again fewer: its streams rest meanwhile. */
+    /**
+     * The connection's unsent bytes rose above the high-water mark, or fell back. Its streams pause while congested.
+     */
     record ConnectionCongested(long connection, boolean congested) implements ReplicaInput {
         @Override
         public void handledBy(Handler handler) {
@@ -187,7 +193,10 @@ public sealed interface ReplicaInput {
         }
     }
 
-    /** The socket has taken watch items of that {@link io.fluxkeeper.core.protocol.ItemSize}; 0 for a part of a large one. */
+    /**
+     * The socket has accepted watch items of this {@link io.fluxkeeper.core.protocol.ItemSize}; 0 for part of a large
+     * item.
+     */
     record ItemsSent(long connection, long bytes) implements ReplicaInput {
         @Override
         public void handledBy(Handler handler) {
@@ -195,7 +204,7 @@ public sealed interface ReplicaInput {
         }
     }
 
-    /** The client has taken answers of so many bytes, as {@link AnswerSize} counts them. */
+    /** The client has read this many response bytes, as counted by {@link AnswerSize}. */
     record AnswersTaken(long connection, long bytes) implements ReplicaInput {
         @Override
         public void handledBy(Handler handler) {
@@ -204,9 +213,9 @@ public sealed interface ReplicaInput {
     }
 
     /**
-     * A connection with a peer of another ensemble was refused.
+     * A connection with a peer of another ensemble was rejected.
      *
-     * @param claims whether that peer called this one, which is not configured with it
+     * @param claims whether that peer dialed this one although it is not in this peer's configuration
      */
     record ForeignPeer(PeerId peer, long ensembleId, boolean claims) implements ReplicaInput {
         @Override
@@ -215,7 +224,7 @@ public sealed interface ReplicaInput {
         }
     }
 
-    /** Rows of the change log, by key, as {@code ReadChanges} asked for them; without those that the store lacks. */
+    /** The change log rows requested by {@code ReadChanges}, by key. Rows that the store lacks are omitted. */
     record ChangesRead(Map<String, byte[]> rows) implements ReplicaInput {
         @Override
         public void handledBy(Handler handler) {
@@ -231,7 +240,7 @@ public sealed interface ReplicaInput {
         }
     }
 
-    /** The blocks of the change log that went ahead of their state are committed, up to there. */
+    /** The store has committed the change log blocks that were flushed ahead of the rows, up to this zxid. */
     record StoredAhead(Zxid upTo) implements ReplicaInput {
         @Override
         public void handledBy(Handler handler) {
@@ -239,7 +248,7 @@ public sealed interface ReplicaInput {
         }
     }
 
-    /** The array of that {@code ReadValue} is filled, and those of all before it. */
+    /** The arrays of that {@code ReadValue} and all earlier ones are filled. */
     record ValuesRead(long number) implements ReplicaInput {
         @Override
         public void handledBy(Handler handler) {
@@ -247,7 +256,7 @@ public sealed interface ReplicaInput {
         }
     }
 
-    /** The value of that {@code ReadValue} is lost, so its array stays empty. All reads before it have ended. */
+    /** The blob of that {@code ReadValue} is lost, so its array stays empty. All earlier reads have completed. */
     record ReadFailed(long number, ValueName name) implements ReplicaInput {
         @Override
         public void handledBy(Handler handler) {
@@ -255,7 +264,7 @@ public sealed interface ReplicaInput {
         }
     }
 
-    /** A large value on this peer's disk is in that condition now. */
+    /** Reports the current condition of a blob on this peer's disk. */
     record ValueChecked(ValueName name, ValueCondition condition) implements ReplicaInput {
         @Override
         public void handledBy(Handler handler) {
@@ -263,7 +272,7 @@ public sealed interface ReplicaInput {
         }
     }
 
-    /** The {@code FetchValues} is over, and every value that it has repaired has been reported. */
+    /** A {@code FetchValues} has finished, and every blob that it repaired has been reported. */
     record FetchEnded() implements ReplicaInput {
         @Override
         public void handledBy(Handler handler) {
@@ -271,7 +280,7 @@ public sealed interface ReplicaInput {
         }
     }
 
-    /** A finished state transfer, with the state loaded and ready to serve. */
+    /** A snapshot has been received and loaded, and is ready to install. */
     record StateFetched(Input.StateFetched input, StateMachine state) implements ReplicaInput {
         @Override
         public void handledBy(Handler handler) {
@@ -279,7 +288,7 @@ public sealed interface ReplicaInput {
         }
     }
 
-    /** The disk has more or less room than before, measured by its floor of free space. */
+    /** Free disk space has crossed a threshold derived from {@code journal.freeBytesMin}. */
     record DiskSpace(DiskRoom room) implements ReplicaInput {
         @Override
         public void handledBy(Handler handler) {
@@ -287,7 +296,7 @@ public sealed interface ReplicaInput {
         }
     }
 
-    /** The store thread's queue is at, or again below, its bound: hold back. */
+    /** Back-pressure from the store: its queue has reached its limit, or has fallen below it again. */
     record StoreBehind(boolean behind) implements ReplicaInput {
         @Override
         public void handledBy(Handler handler) {
@@ -295,7 +304,7 @@ public sealed interface ReplicaInput {
         }
     }
 
-    /** The peer is to stop: refuse new requests, hand over leadership, then say {@code ReadyToStop}. */
+    /** Starts a graceful shutdown: reject new requests, transfer leadership, then emit {@code ReadyToStop}. */
     record ShutDown() implements ReplicaInput {
         @Override
         public void handledBy(Handler handler) {

@@ -9,14 +9,14 @@ import io.fluxkeeper.core.state.Draft;
 import java.util.List;
 
 /**
- * What a follower's replica and its leader's say to each other, beside the broadcast. All of it takes the live lane
- * and carries the epoch it was said in: what belongs to another epoch is dropped.
+ * A message between a follower's replica and its leader's, outside the consensus protocol. Each uses the live lane and
+ * carries its epoch; a message from another epoch is dropped.
  */
 public sealed interface ReplicaMessage extends PeerMessage {
-    /** Tells the handler which one this is, and by which link it came. */
+    /** Calls the handler method for this kind of message. */
     void handledBy(PeerId from, long link, Handler handler);
 
-    /** What is done with each: a new kind does not compile until it is handled. */
+    /** A visitor for messages. A new kind does not compile until it is handled. */
     interface Handler {
         void onForwardedRequest(PeerId from, long link, ForwardedRequest message);
 
@@ -35,7 +35,7 @@ public sealed interface ReplicaMessage extends PeerMessage {
         void onDigestRefuted(PeerId from, long link, DigestRefuted message);
     }
 
-    /** The epoch of the leader that it is to or from. */
+    /** The epoch of the leader that sends or receives this message. */
     long epoch();
 
     @Override
@@ -44,13 +44,13 @@ public sealed interface ReplicaMessage extends PeerMessage {
     }
 
     /**
-     * Follower to leader: a request that came in here and needs a place in the log; ZooKeeper's {@code Request}.
+     * Follower to leader: a client request to propose, like ZooKeeper's {@code Request}.
      *
-     * @param number of the request at its origin
-     * @param session whose write it is; {@link SessionId#NONE} for a request without a number in a session
-     * @param generation in which that session was attached where the request came in; 0 without a session
+     * @param number the request's number at its origin
+     * @param session the session of a sequenced write; {@link SessionId#NONE} for any other request
+     * @param generation the session's generation at the origin; 0 without a session
      * @param cxid 0 without a session
-     * @param payload of a {@link Draft}; the leader's from now on
+     * @param payload the bytes of a {@link Draft}; the leader takes ownership of the array
      */
     record ForwardedRequest(long epoch, long number, SessionId session, long generation, long cxid, byte[] payload)
             implements ReplicaMessage {
@@ -61,10 +61,10 @@ public sealed interface ReplicaMessage extends PeerMessage {
     }
 
     /**
-     * Leader to follower: the request got no place in the log, and gets none unless it is handed in again.
+     * Leader to follower: the request was not proposed, and will not be unless it is resubmitted.
      *
-     * @param code NOT_SERVING when this leader has none for any, since it hands over or leads no more
-     * @param expected for a GAP, the next cxid; else 0
+     * @param code NOT_SERVING if the leader is transferring leadership or has stepped down
+     * @param expected the next expected cxid for a GAP; otherwise 0
      */
     record RequestRefused(long epoch, long number, ErrorCode code, long expected, String message)
             implements ReplicaMessage {
@@ -74,7 +74,7 @@ public sealed interface ReplicaMessage extends PeerMessage {
         }
     }
 
-    /** Follower to leader: these sessions were heard of; ZooKeeper puts the same into its pings. */
+    /** Follower to leader: these sessions were active. ZooKeeper sends the same list in its pings. */
     record Touches(long epoch, long sequence, List<SessionId> sessions) implements ReplicaMessage {
         @Override
         public void handledBy(PeerId from, long link, Handler handler) {
@@ -87,10 +87,10 @@ public sealed interface ReplicaMessage extends PeerMessage {
     }
 
     /**
-     * Leader to follower: counted. The follower may confirm the heartbeats that were in it, once it knows by its own state
-     * that their sessions had not ended by then.
+     * Leader to follower: acknowledges a {@link Touches}. The follower may confirm those heartbeats once its own state
+     * shows that their sessions were still alive at {@code upTo}.
      *
-     * @param upTo the end of the leader's log when it counted
+     * @param upTo the end of the leader's log when it renewed the sessions
      */
     record TouchesCounted(long epoch, long sequence, Zxid upTo) implements ReplicaMessage {
         @Override
@@ -99,7 +99,7 @@ public sealed interface ReplicaMessage extends PeerMessage {
         }
     }
 
-    /** Follower to leader: up to where must I have applied for a linearizable read? */
+    /** Follower to leader: requests a read index for a linearizable read. */
     record ReadIndexAsked(long epoch, long token) implements ReplicaMessage {
         @Override
         public void handledBy(PeerId from, long link, Handler handler) {
@@ -107,7 +107,7 @@ public sealed interface ReplicaMessage extends PeerMessage {
         }
     }
 
-    /** Leader to follower: up to there, confirmed by a quorum after you asked. */
+    /** Leader to follower: the read index, confirmed by a quorum after the request arrived. */
     record ReadIndexAnswered(long epoch, long token, Zxid zxid) implements ReplicaMessage {
         @Override
         public void handledBy(PeerId from, long link, Handler handler) {
@@ -115,7 +115,7 @@ public sealed interface ReplicaMessage extends PeerMessage {
         }
     }
 
-    /** Follower to leader: the digest of my state, that transaction being the last one applied. */
+    /** Follower to leader: the follower's state digest after applying that zxid. */
     record DigestTold(long epoch, Zxid zxid, long digest) implements ReplicaMessage {
         @Override
         public void handledBy(PeerId from, long link, Handler handler) {
@@ -123,7 +123,7 @@ public sealed interface ReplicaMessage extends PeerMessage {
         }
     }
 
-    /** Leader to follower: a quorum has this digest there, and you have another. */
+    /** Leader to follower: the quorum's digest at that zxid, which differs from the follower's. */
     record DigestRefuted(long epoch, Zxid zxid, long digest) implements ReplicaMessage {
         @Override
         public void handledBy(PeerId from, long link, Handler handler) {

@@ -19,7 +19,7 @@ import io.fluxkeeper.core.replica.contract.ReplicaMessage.TouchesCounted;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The byte form of {@link ReplicaMessage}: tag, epoch, fields in the order of the record. Tags 64 to 127. */
+/** The wire format of {@link ReplicaMessage}: tag, epoch, then the fields in declaration order. Owns tags 64 to 127. */
 public final class ReplicaMessageCodec implements PeerMessageCodec {
     private static final int FORWARDED_REQUEST = 64;
     private static final int REQUEST_REFUSED = 65;

@@ -4,13 +4,13 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
 
 /**
- * How a replica stands at the end of a drain, for meters and tests.
+ * A replica's figures at the end of an input batch, for metrics and tests.
  *
  * @param attachedSessions sessions attached at this peer
- * @param pendingWrites writes taken here and not answered
+ * @param pendingWrites unanswered writes from local clients
  * @param waitingReads reads that wait for this peer to catch up
- * @param watches those that stay, of its own protocol
- * @param oneShotWatches those of ZooKeeper's clients
+ * @param watches watches of the native protocol
+ * @param oneShotWatches watches of ZooKeeper clients
  */
 public record ReplicaView(
         Effect.Status status,

@@ -3,13 +3,12 @@ package io.fluxkeeper.core.replica.contract;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ServerReply;
 
-/** Whoever waits for a reply. The replica gives it back with the reply, and its host then delivers that. */
+/** Identifies who is waiting for a reply. The replica returns it with the reply, and the host then delivers it. */
 public interface ReplyHandle {
     /**
-     * Takes the one reply, on the replica's thread: hands it on and never waits.
+     * Receives the request's single reply. Called on the replica's thread, so it must not block.
      *
-     * @param applied the state that the client may know of by now; for a request made in a line all events up to there
-     *     were told before
+     * @param applied the newest zxid that the client may be shown; a ZooKeeper client has been sent all events up to it
      */
     void deliver(ServerReply reply, Zxid applied);
 }

@@ -1,6 +1,6 @@
 /**
- * What a host and a {@link io.fluxkeeper.core.replica.Replica} say to each other: inputs, effects, requests, and the messages
- * of its peers with their byte form.
+ * The interface between a {@link io.fluxkeeper.core.replica.Replica} and its host: inputs, effects, requests, and the
+ * messages between replicas with their wire formats.
  */
 @NullMarked
 package io.fluxkeeper.core.replica.contract;
