@@ -7,17 +7,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What executing one transaction gave.
+ * The result of applying one transaction.
  *
- * @param transaction what was executed; null for bytes that are no transaction: nobody waits for a reply then
- * @param reply for its origin; {@code SessionOpened} comes with an empty password, which only the origin knows
- * @param changes of the tree, in order; empty for a refusal
- * @param attached the session it opened or attached; null for none
- * @param ended the session it closed or expired; null for none
- * @param defect what went wrong inside and made the reply {@code SYSTEM_ERROR}, for the log and an alarm; null for
- *     nothing. Not part of the replicated state
- * @param denied what its writer had no permission for and was given all the same, since access control lists are not
- *     enforced; null for nothing
+ * @param transaction null if the entry was a no-op or undecodable, in which case nobody waits for a reply
+ * @param reply the reply for the origin; {@code SessionOpened} has an empty password, which only the origin knows
+ * @param changes the changes to the tree, in order; empty for a rejected transaction
+ * @param attached the session that was opened or attached; null for none
+ * @param ended the session that was closed or expired; null for none
+ * @param defect the internal error behind a {@code SYSTEM_ERROR} reply, for logs and alerts; null for none. Not part of
+ *     the replicated state
+ * @param denied a permission that the writer lacked but did not need, since ACLs are not enforced; null for none
  */
 public record Applied(
         @Nullable Transaction transaction,

@@ -16,18 +16,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 
-/** Reads of several znodes at one moment: each is shown or refused by itself. */
+/** Reads several znodes from the same state. Each read succeeds or fails independently. */
 final class CombinedReads {
     private final StateMachine state;
     private final List<Identity> who;
 
-    /** @param who everything that was proved of whoever asks */
+    /** @param who the reader's authenticated identities */
     CombinedReads(StateMachine state, List<Identity> who) {
         this.state = state;
         this.who = who;
     }
 
-    /** @param bytesMax that all answers together may take; what does not fit is refused */
+    /** @param bytesMax the size limit for all results together; a read that does not fit is rejected */
     ServerReply all(ClientRequest.MultiRead request, int bytesMax) {
         List<ReadResult> results = new ArrayList<>(request.reads().size());
         ReadAllowance allowance = new ReadAllowance(state, bytesMax, who);
@@ -38,9 +38,9 @@ final class CombinedReads {
     }
 
     /**
-     * A page of the children of a znode that exists.
+     * Returns a page of an existing znode's children.
      *
-     * @param bytesMax that the page may take; one child is listed in any case, so that paging goes on
+     * @param bytesMax the size limit for the page; at least one child is listed, so that paging makes progress
      */
     ServerReply list(ClientRequest.ListChildren request, Stat parent, int bytesMax) {
         Integer limit = request.limit();
@@ -63,7 +63,7 @@ final class CombinedReads {
         return new ServerReply.Listed(state.applied(), children, names.more(), parent);
     }
 
-    /** A page of what a session owns; one path is listed in any case, so that paging goes on. */
+    /** Returns a page of a session's ephemeral znodes. At least one is listed, so that paging makes progress. */
     ServerReply owned(ClientRequest.ListOwned request, int bytesMax) {
         SortedSet<ZnodePath> owned = state.tree().ephemeralsOf(request.session());
         ZnodePath after = request.after();
@@ -83,7 +83,7 @@ final class CombinedReads {
 
     private ListedChild child(ZnodePath parent, String name, boolean withData, int bytesMax) {
         ZnodePath path = parent.child(name);
-        if (QuotaPaths.usedIn(path.value()) != null) { // made up when it is read
+        if (QuotaPaths.usedIn(path.value()) != null) { // quota usage is computed on each read
             ServerReply use = state.read(new ClientRequest.GetData(path, ReadStamp.NONE), bytesMax, who);
             return use instanceof ServerReply.Data data
                     ? new ListedChild(name, withData ? data.data() : null, data.stat())

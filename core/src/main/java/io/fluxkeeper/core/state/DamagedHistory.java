@@ -18,16 +18,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@code --accept-loss} can save of a single peer's damaged state file and the journal after it. A peer of an ensemble runs
- * first, and uses the other peers' copies too ({@code LossyRepair}).
+ * What {@code --accept-loss} can salvage from a standalone peer's damaged state file and journal. A peer of an ensemble
+ * instead starts first, so that it can also use the other peers' copies ({@code LossyRepair}).
  *
- * @param entries those that follow the state; their chains mean nothing
+ * @param entries the log entries after the state; their chain hashes are not valid
  */
 record DamagedHistory(PartialState.Written state, List<Entry> entries) {
 
     /**
-     * @param givenUp the state file that this start has found damaged; empty if none, or if an earlier start among other peers did
-     * @return null if nothing can be saved
+     * @param givenUp the state file that this startup found damaged; empty if there is none, or if the damage was found
+     *     in an earlier run as part of an ensemble
+     * @return null if nothing can be salvaged
      */
     static @Nullable DamagedHistory salvage(FileSystemPort files, StateDirectory stores, String givenUp, PeerId self)
             throws IOException {
@@ -51,7 +52,7 @@ record DamagedHistory(PartialState.Written state, List<Entry> entries) {
         }
     }
 
-    /** With the undecided votes of Multi-Paxos, which a peer that continues alone would decide. */
+    /** Includes undecided Multi-Paxos votes, since a peer that continues alone would decide them. */
     private static List<Entry> entriesAfter(StateMeta state, FileSystemPort files, PeerId self) throws IOException {
         JournalRecovery journal = JournalRecovery.read(files, self, false, true);
         journal.reachBack(state.applied(), state.chain());

@@ -3,19 +3,19 @@ package io.fluxkeeper.core.state;
 import io.fluxkeeper.core.binary.BinaryWriter;
 
 /**
- * An encoded transaction on its way into the log. Its leader writes the time into the bytes, and the log keeps that very
- * array. So whoever takes the bytes has them alone and for good; a draft that is taken again gives others.
+ * An encoded transaction that has not been proposed yet. The leader writes the timestamp into the array, and the log
+ * keeps that array without copying it. {@code take} therefore transfers ownership, and later calls return a copy.
  */
 public final class Draft {
     private byte[] bytes;
     private boolean taken;
 
-    /** @param bytes that another peer sent, and nobody else here has */
+    /** @param bytes received from another peer; this object takes ownership of the array */
     public Draft(byte[] bytes) {
         this.bytes = bytes;
     }
 
-    /** @param scratch is cleared, and may be used again at once */
+    /** @param scratch a buffer that is cleared first and may be reused immediately */
     public static Draft of(Transaction.Origin origin, Transaction.Body body, BinaryWriter scratch) {
         return new Draft(TransactionCodec.encode(0, origin, body, scratch));
     }
@@ -24,7 +24,7 @@ public final class Draft {
         return of(origin, body, new BinaryWriter());
     }
 
-    /** Whether it carries clients' data, not only what becomes of a session. */
+    /** Whether the transaction is a client's write to the tree. */
     public boolean isWrite() {
         return TransactionCodec.isWrite(bytes);
     }
@@ -44,13 +44,13 @@ public final class Draft {
         return TransactionCodec.decode(bytes);
     }
 
-    /** Gives it another number of its origin. */
+    /** Replaces the origin's request number. */
     public void renumber(long number) {
         bytes = TransactionCodec.renumbered(bytes, number);
         taken = false;
     }
 
-    /** For a leader at another peer. */
+    /** Returns the bytes to forward to a remote leader. */
     public byte[] take() {
         if (taken) {
             bytes = bytes.clone();
@@ -59,7 +59,7 @@ public final class Draft {
         return bytes;
     }
 
-    /** For the log of this leader. */
+    /** Returns the bytes with this timestamp, for the local leader's log. */
     public byte[] take(long timeMillis) {
         byte[] timed = take();
         TransactionCodec.stampTime(timed, timeMillis);

@@ -37,9 +37,9 @@ import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/** Executes one transaction: computes its {@link Outcome}, which changes nothing, and installs that. */
+/** Applies one transaction in two steps: computes its {@link Outcome} without side effects, then installs it. */
 final class Execution implements Transaction.Handler<Execution.Outcome> {
-    /** Says nothing of the defect itself: its words differ between peers, and the reply is part of the state. */
+    /** Omits the exception's details: they differ between peers, and the reply is part of the replicated state. */
     private static final String DEFECT = "a defect of the server met this request; nothing was applied";
 
     /** Only the origin knows the password. */
@@ -53,18 +53,18 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
     private final byte[] entry;
     private final long timeMillis;
 
-    /** Null if no data of the entry stay in the journal. */
+    /** Collects the entry's blobs; null if none of its data stays in the journal. */
     private @Nullable EntryValues values;
 
     /**
-     * What a transaction comes to.
+     * The computed effects of a transaction.
      *
-     * @param plan to be installed in the tree; null for none
-     * @param recordUnder the stamp to record the reply under; null for a reply that is not recorded
-     * @param session the session as opened or attached; null for none
-     * @param ends the session it ends; null for none
-     * @param settings of the ensemble from then on; null for those there are
-     * @param defect why computing failed; null when it did not
+     * @param plan the changes to install in the tree; null for none
+     * @param recordUnder the stamp under which to record the reply; null if it is not recorded
+     * @param session the opened or attached session; null for none
+     * @param ends the session to end; null for none
+     * @param settings the new ensemble settings; null if unchanged
+     * @param defect the internal error that the computation hit; null for none
      */
     record Outcome(
             ServerReply reply,
@@ -74,13 +74,13 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
             @Nullable SessionId ends,
             @Nullable EnsembleSettings settings,
             @Nullable RuntimeException defect) {
-        /** Nothing changes. */
+        /** An outcome that only replies and changes nothing. */
         static Outcome answer(ServerReply reply) {
             return new Outcome(reply, null, null, null, null, null, null);
         }
     }
 
-    /** @param entry what the log has at that place */
+    /** @param entry the payload of the log entry */
     Execution(
             ZnodeTree tree,
             SessionTable sessions,
@@ -109,17 +109,17 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
         return install(transaction, outcome);
     }
 
-    /** For what failed before it came to a number in its session: nothing changes but the position. */
+    /** The result of an entry that failed before it consumed a cxid. Only the applied zxid advances. */
     Applied refused(@Nullable Transaction transaction, RuntimeException defect) {
         return new Applied(transaction, systemError(), List.of(), null, null, defect, null);
     }
 
-    /** For a place in the log that holds no transaction. */
+    /** The result of a no-op entry. */
     Applied nothing() {
         return new Applied(null, new ServerReply.Synced(zxid), List.of(), null, null, null, null);
     }
 
-    /** Anything thrown here leaves the state half changed, and the peer must stop. */
+    /** An exception here leaves the state partly modified, and the peer must stop. */
     private Applied install(Transaction transaction, Outcome outcome) {
         List<Change> changes = List.of();
         if (outcome.plan != null) {
@@ -165,7 +165,7 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
             return refused != null
                     ? new Outcome(refused, null, stamp, null, null, null, null)
                     : new Outcome(replyOf(write, plan.results()), plan, stamp, null, null, null, null);
-        } catch (RuntimeException e) { // past the gate: the number is taken, or the session could not go on
+        } catch (RuntimeException e) { // must still consume the cxid, or the session would be stuck
             return new Outcome(systemError(), null, stamp, null, null, null, e);
         }
     }
@@ -188,7 +188,7 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
                 return new Outcome(refused, null, stamp, null, null, null, null);
             }
             return new Outcome(new ServerReply.Chosen(zxid, hold, plan.results()), plan, stamp, null, null, null, null);
-        } catch (RuntimeException e) { // as above
+        } catch (RuntimeException e) { // must still consume the cxid
             return new Outcome(systemError(), null, stamp, null, null, null, e);
         }
     }
@@ -238,7 +238,7 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
         } else if (result instanceof OperationResult.SubtreeDeleted deleted) {
             return new ServerReply.SubtreeDeleted(zxid, deleted.deleted(), deleted.more());
         }
-        return new ServerReply.MultiDone(zxid, results); // a lone check has no reply of its own
+        return new ServerReply.MultiDone(zxid, results); // a single check has no reply type of its own
     }
 
     @Override

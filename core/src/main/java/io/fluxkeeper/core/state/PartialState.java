@@ -29,8 +29,8 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
- * Makes a consistent state out of the intact rows of a damaged one, for {@code --accept-loss}. The change log begins anew, so that no
- * watch resumes as if nothing had been lost.
+ * Builds a consistent state from the intact rows of a damaged one, for {@code --accept-loss}. The change log is reset,
+ * so that no watch can resume as if nothing had been lost.
  */
 public final class PartialState {
 
@@ -48,7 +48,11 @@ public final class PartialState {
 
     /** The rows of a damaged state. */
     public interface Rows {
-        /** Passes on the intact ones, in any order. @return the gaps */
+        /**
+         * Passes the intact rows to the visitor, in any order.
+         *
+         * @return the unreadable ranges
+         */
         List<RowPage.Range> read(StateTable table, StateVisitor visitor) throws IOException;
 
         static Rows of(StateSalvage file) {
@@ -70,8 +74,8 @@ public final class PartialState {
     }
 
     /**
-     * @param meta its chain differs from the original's, so that no peer takes one state for the other
-     * @param losses for the operator
+     * @param meta has a different chain hash than the original, so that no peer confuses the two states
+     * @param losses describes what was lost, for the operator
      */
     public record Written(String file, StateMeta meta, String losses) {}
 
@@ -80,7 +84,7 @@ public final class PartialState {
     }
 
     /**
-     * @param meta of the damaged state
+     * @param meta the metadata of the damaged state
      * @param version the semantics version to assume if that setting is lost
      */
     public static Written write(Rows damaged, StateMeta meta, int version, StateStores stores) throws IOException {
@@ -159,7 +163,7 @@ public final class PartialState {
         return znodes;
     }
 
-    /** Where ACLs are in use, a lost one must not turn into an open one. */
+    /** Recreates lost parents. If ACLs are in use, they deny all access, so that a lost ACL does not become open. */
     private void addMissingParents(TreeMap<String, Znode> znodes) {
         boolean hasAcls = znodes.values().stream().anyMatch(znode -> znode.acl() != null);
         Znode placeholder = Znode.placeholder(hasAcls ? List.of(new Acl(0, Identity.ANYONE)) : null);

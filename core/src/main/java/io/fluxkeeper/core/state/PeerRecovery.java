@@ -36,14 +36,15 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts a peer from its data directory: locks it, reads the journal, loads the state that counts, brings journal and
- * state together, executes what is known committed. The steps are numbered in {@code core/docs/storage.md}.
+ * Recovers a peer from its data directory at startup: locks the directory, reads the journal, loads the checkpoint,
+ * reconciles the two, and replays the entries known to be committed. The steps are numbered in
+ * {@code core/docs/storage.md}.
  */
 public final class PeerRecovery {
     public static final String LOCK_FILE = "peer.lock";
-    /** Folded and not committed while the journal is executed; beyond, a commit. */
+    /** During replay, a checkpoint is committed whenever the dirty rows exceed this size. */
     private static final long UNCOMMITTED_BYTES_MAX = MemoryBudgets.ofThisJvm().dirtyRows();
-    /** Of the change log, once they are committed. */
+    /** How much of the change log stays in memory after such a checkpoint. */
     private static final long CHANGE_LOG_BYTES_KEPT = 4 << 20;
 
     private final FileSystemPort files;
@@ -54,14 +55,14 @@ public final class PeerRecovery {
     private final StateSelection selection;
 
     /**
-     * What a peer is told once about its data directory.
+     * The options for opening a data directory.
      *
-     * @param consensus whose records the journal holds
-     * @param founding what a new ensemble's settings are: the same at all its peers
-     * @param ensemble the peers that this one is configured with, itself included; null for who only looks at the data
-     * @param acceptLoss the operator's {@code --accept-loss}: go on with what is left of damaged data
-     * @param knows the newest semantics version that the program knows; what needs a newer one is refused
-     * @param startBits drawn at random for this start
+     * @param consensus the algorithm whose records the journal holds
+     * @param founding the initial settings of a new ensemble; must be the same on all peers
+     * @param ensemble the configured peers, including this one; null for tools that only inspect the data
+     * @param acceptLoss the operator's {@code --accept-loss}: continue with what is left of damaged data
+     * @param knows the newest semantics version that this release supports; data that needs a newer one is rejected
+     * @param startBits random bits that identify this run
      */
     public record Options(
             PeerId self,
@@ -72,7 +73,7 @@ public final class PeerRecovery {
             JournalSettings journal,
             int knows,
             int startBits) {
-        /** Of a peer that is alone, or of whom nobody says whom else there is. */
+        /** Options for a standalone peer, or for a peer whose ensemble is unspecified. */
         public Options(
                 PeerId self,
                 Algorithm consensus,
@@ -94,18 +95,18 @@ public final class PeerRecovery {
             this(self, consensus, founding, alone, acceptLoss, journal, SemanticsVersion.known());
         }
 
-        /** Nobody can heal it. */
+        /** Whether the peer is standalone, so that no other peer can repair it. */
         boolean alone() {
             return ensemble != null && ensemble.size() == 1;
         }
     }
 
     /**
-     * A peer's data, open and consistent. Closing it closes store and journal and gives the directory free.
+     * A peer's data, open and consistent. Closing it closes the store and the journal and unlocks the directory.
      *
-     * @param log for the broadcast; {@code applied} is as far as {@code state} was executed
-     * @param lastBatch the number of the last batch in the journal; higher at each start of the same directory
-     * @param versionNeeded the semantics version that is needed for what is in the journal or the state
+     * @param log the log for the broadcast; its {@code applied} is the zxid of {@code state}
+     * @param lastBatch the number of the last batch in the journal; increases with each startup of the same directory
+     * @param versionNeeded the semantics version required by the journal and the state
      */
     public record Recovered(
             RecoveredLog log,
@@ -124,12 +125,12 @@ public final class PeerRecovery {
                     values;
                     journal;
                     store) {
-                // Closed in the opposite order: the lock goes last.
+                // Resources close in reverse order, so the lock is released last.
             }
         }
     }
 
-    /** @param acceptLoss the operator's word, if it counts for this start */
+    /** @param acceptLoss whether {@code --accept-loss} is given and takes effect in this run */
     private PeerRecovery(
             FileSystemPort files, StateDirectory stores, JournalRecovery journal, boolean acceptLoss, Options options)
             throws IOException {
@@ -142,9 +143,9 @@ public final class PeerRecovery {
     }
 
     /**
-     * Opens the data directory, or makes what a first start needs.
+     * Opens the data directory, initializing it on the first startup.
      *
-     * @throws DataDirectoryException if the peer must not start on it; its message is for the operator
+     * @throws DataDirectoryException if the peer must not start on this directory; the message is for the operator
      */
     public static Recovered start(FileSystemPort files, StateDirectory stores, Options options) throws IOException {
         Closeable lock = files.tryLock(LOCK_FILE);
@@ -176,8 +177,8 @@ public final class PeerRecovery {
     }
 
     /**
-     * What the peer remembers of its ensemble, with this start, durably. Where nothing says who the members are, they are those
-     * that it is configured with.
+     * Durably records this startup in the persisted membership, and returns that. If no membership is stored, the
+     * configured peers become the members.
      */
     private EnsembleMemory begin(Options options) throws IOException {
         SortedSet<PeerId> configured = options.ensemble();
@@ -207,12 +208,19 @@ public final class PeerRecovery {
         return memory;
     }
 
-    /** Whether this peer can find a majority. @param written whether the state has a member list, with addresses */
+    /**
+     * Whether this peer knows the addresses of a quorum.
+     *
+     * @param written whether the state has a member list with addresses
+     */
     private static boolean canFind(Members members, SortedSet<PeerId> configured, boolean written) {
         return written || members.quorum().isReachedBy(configured);
     }
 
-    /** Only a restore writes a promise without a membership. Going on would bootstrap an ensemble without the backup. */
+    /**
+     * Rejects a damaged restore, which would bootstrap an ensemble without the backup. Only a restore leaves an
+     * accepted epoch without a membership.
+     */
     private void refuseDamagedRestore() throws DataDirectoryException {
         if (journal.membership() == Membership.NONE
                 && journal.acceptedEpoch() > 0
@@ -293,7 +301,9 @@ public final class PeerRecovery {
         }
     }
 
-    /** Only its description is read here. If its rows turn out damaged, the peer loses its vote then. */
+    /**
+     * Finds the checkpoint at that zxid from metadata alone. If its rows later prove damaged, the peer loses its vote.
+     */
     private static JournalRecovery.@Nullable Checkpoint checkpointAt(Zxid applied, StateDirectory stores)
             throws IOException {
         for (String name : stores.names()) {
@@ -302,13 +312,17 @@ public final class PeerRecovery {
                     return new JournalRecovery.Checkpoint(name, candidate.meta().chain());
                 }
             } catch (DamagedStateException unusable) {
-                // It is no checkpoint; loading the state says what is wrong with it.
+                // Not usable as a checkpoint. The damage is reported when the state is loaded.
             }
         }
         return null;
     }
 
-    /** The state is whole: what was damaged before is not needed to heal. @param rebuilt and not committed yet */
+    /**
+     * Deletes the damaged state files, which are no longer needed for repair once the state is intact.
+     *
+     * @param rebuilt whether the state was rebuilt and must be committed first
+     */
     private void forgetDamaged(StateStore sound, boolean rebuilt) throws IOException {
         if (rebuilt) {
             sound.commit();
@@ -316,7 +330,9 @@ public final class PeerRecovery {
         stores.deleteDamaged();
     }
 
-    /** Executes what is known committed, and folds it; gives the last transaction executed. */
+    /**
+     * Replays the entries known to be committed, flushes the changes to the store, and returns the last applied zxid.
+     */
     private Zxid execute(StateStore into, Zxid committed) throws IOException {
         StateMachine state = selection.state();
         Zxid applied = into.meta().applied();

@@ -8,7 +8,7 @@ import java.util.List;
 
 /** Executes the reads of one request within one limit on the size of their results, and so on the work they cause. */
 public final class ReadAllowance {
-    /** A result of this size is about as large as its refusal would be. */
+    /** A result of this size is no larger than the error that would replace it. */
     private static final int ALWAYS_RETURNED_BYTES = 128;
 
     private final StateMachine state;
@@ -17,8 +17,8 @@ public final class ReadAllowance {
     private int left;
 
     /**
-     * The limit for the next listing. A listing is found too large only after walking that many bytes of names, so each
-     * such refusal halves the limit: all refused listings together cost at most twice {@link #bytesMax}.
+     * The limit for the next listing. A listing is found too large only after scanning that many bytes of names, so
+     * each such rejection halves the limit. All rejected listings together then cost at most twice {@link #bytesMax}.
      */
     private int listingBytesMax;
 
@@ -39,7 +39,7 @@ public final class ReadAllowance {
             listingBytesMax /= 2;
         }
         long bytes = reply.readBytes();
-        // An ACL, and the first name of a listing, are read whatever the limit.
+        // An ACL, and the first name of a listing, are read regardless of the limit.
         if (left < bytesMax && bytes > Math.max(left, ALWAYS_RETURNED_BYTES)) {
             return ServerReply.Refused.of(
                     state.applied(),

@@ -12,8 +12,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks whether a fetched tree can have grown out of this peer's tree. A history that lacks any of this peer's changes lacks the last
- * ones, so only the znodes that they touch are compared: each must be unchanged, or have stats that account for a later change.
+ * Checks whether a snapshot's tree can be a descendant of this peer's tree. A history that lacks any of this peer's
+ * changes lacks the latest ones, so only the znodes that they touched are compared. Each must be unchanged, or have a
+ * stat that is explained by a later change.
  */
 final class RecentChangesCheck {
 
@@ -27,7 +28,7 @@ final class RecentChangesCheck {
         this.fetched = fetched;
     }
 
-    /** @param paths that this peer's last transactions have changed */
+    /** @param paths the paths changed by this peer's latest transactions */
     boolean passes(Set<String> paths) {
         Map<ZnodePath, Set<ZnodePath>> deletedByParent = new HashMap<>();
         for (String text : paths) {
@@ -51,13 +52,15 @@ final class RecentChangesCheck {
                                 each -> continues(each.getKey(), each.getValue().size()));
     }
 
-    /** The fetched znode, if it is old enough that this peer must have it too. */
+    /**
+     * The snapshot's stat for the path, if that znode is old enough that this peer must have it too; otherwise null.
+     */
     private @Nullable Stat survivor(ZnodePath path) {
         Znode znode = fetched.get(path.value());
         return znode == null || znode.stat().czxid().isAfter(ownApplied) ? null : znode.stat();
     }
 
-    /** @param childrenGone how many children this peer has that the fetched znode has not */
+    /** @param childrenGone how many of the znode's children exist on this peer but not in the snapshot */
     private boolean continues(ZnodePath path, int childrenGone) {
         Znode znode = own.get(path.value());
         Stat after = survivor(path);

@@ -6,26 +6,26 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * A 64-bit hash of one row of the state. It finds divergence and damage and is the same on every machine; no defence
- * against an attacker.
+ * A 64-bit hash of one row of the state, identical on every machine. It detects divergence and corruption, but is not
+ * cryptographic.
  */
 final class RowHash {
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
-    /** Odd, with bits evenly spread: the golden ratio in 64 bits, and the two multipliers of {@link #mix}. */
+    /** Odd constants with evenly spread bits: the 64-bit golden ratio, and the two multipliers of {@link #mix}. */
     private static final long GOLDEN = 0x9e3779b97f4a7c15L;
 
     private static final long FIRST = 0xbf58476d1ce4e5b9L;
     private static final long SECOND = 0x94d049bb133111ebL;
 
-    /** Of 64 bits. */
+    /** The hexadecimal digits in 64 bits. */
     private static final int HEX_DIGITS = 16;
 
     private RowHash() {}
 
     static long ofKey(StateTable table, String key) {
         long hash = beginning(table);
-        char slash = table == StateTable.ZNODES ? StateTable.SLASH_IN_KEYS : '/'; // as the store has the key
+        char slash = table == StateTable.ZNODES ? StateTable.SLASH_IN_KEYS : '/'; // hash the key in its stored form
         for (int i = 0; i < key.length(); i++) {
             char c = key.charAt(i);
             hash = with(hash, c == '/' ? slash : c);
@@ -33,7 +33,7 @@ final class RowHash {
         return mix(hash + key.length());
     }
 
-    /** As {@link #ofKey}, of the 32 hexadecimal digits of two numbers, without making a string of them. */
+    /** Like {@link #ofKey}, for a key of two numbers in 32 hexadecimal digits, without building the string. */
     static long ofHexKey(StateTable table, long first, long second) {
         return mix(withHex(withHex(beginning(table), first), second) + 2 * HEX_DIGITS);
     }
@@ -52,7 +52,7 @@ final class RowHash {
         return with ^ with >>> 29;
     }
 
-    /** By number, not by {@code ordinal()}: the digest is stored. */
+    /** The seed for each table. Digests are stored, so this must not depend on {@code ordinal()}. */
     private static long beginning(StateTable table) {
         return switch (table) {
             case ZNODES -> 1;
@@ -70,7 +70,7 @@ final class RowHash {
         return ofPart(keyHash, value, 0, length);
     }
 
-    /** Of {@code length} bytes of a row, from {@code from} on. */
+    /** Hashes {@code length} bytes of a row, starting at {@code from}. */
     static long ofPart(long keyHash, byte[] value, int from, int length) {
         long hash = keyHash ^ length * GOLDEN;
         int at = from;
@@ -86,7 +86,7 @@ final class RowHash {
         return mix((hash ^ tail) * SECOND);
     }
 
-    /** The finaliser of SplittableRandom: every input bit reaches every output bit. */
+    /** The finalizer of SplittableRandom: every input bit affects every output bit. */
     private static long mix(long z) {
         long x = (z ^ z >>> 30) * FIRST;
         x = (x ^ x >>> 27) * SECOND;

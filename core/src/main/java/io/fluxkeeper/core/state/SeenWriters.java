@@ -8,22 +8,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads who wrote a transaction. The same clients write again and again, so what was read lately is used again: making the
- * texts anew and checking them would take longer than all the rest of a small transaction.
+ * Decodes the identities in a transaction, with a cache. The same clients write repeatedly, and decoding and validating
+ * their identities would take longer than the rest of a small transaction.
  */
 final class SeenWriters {
-    /** A power of two. Each place keeps the last writer that came to it. */
+    /** The number of cache slots; a power of two. Each slot keeps the last writer that hashed to it. */
     private static final int KEPT_MAX = 1 << 8;
 
-    /** Of the identities of one client; more are read anew each time. */
+    /** Identity lists longer than this many bytes are not cached. */
     private static final int BYTES_MAX = 256;
 
     private record Seen(byte[] bytes, List<Identity> who) {}
 
-    /** Several threads use it: each sees a complete entry or none, and it matters to nobody whose. */
+    /** Shared between threads without locking. Entries are immutable, and a lost update is only a cache miss. */
     private final @Nullable Seen[] places = new Seen[KEPT_MAX];
 
-    /** @param in has nothing else left */
+    /** @param in must have nothing left but the identities */
     List<Identity> read(BinaryReader in) {
         int length = in.remaining();
         if (length > BYTES_MAX) {
@@ -46,7 +46,7 @@ final class SeenWriters {
 
     private static List<Identity> readAnew(BinaryReader in) {
         int count = in.readCount(1);
-        List<Identity> identities = new ArrayList<>(Math.min(count, 64)); // an Identity is larger than its one byte
+        List<Identity> identities = new ArrayList<>(Math.min(count, 64)); // do not trust count for the allocation
         for (int i = 0; i < count; i++) {
             identities.add(AclCodec.readIdentity(in));
         }

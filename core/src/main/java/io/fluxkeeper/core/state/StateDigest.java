@@ -3,14 +3,14 @@ package io.fluxkeeper.core.state;
 import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.store.StateTable;
 
-/** The digest of a state from its rows, in whatever order, without building the state. */
+/** Computes a state's digest from its rows, in any order, without loading the state. */
 public final class StateDigest {
     private long value;
 
-    /** @throws io.fluxkeeper.core.binary.MalformedBytesException if a row of the change log is none */
+    /** @throws io.fluxkeeper.core.binary.MalformedBytesException if a change log row is malformed */
     public void accept(StateChunk chunk) {
         if (chunk.table() == StateTable.VALUES) {
-            return; // they count by their names, in the other rows
+            return; // blobs are covered by their references in other rows
         }
         for (int row = 0; row < chunk.keys().size(); row++) {
             String key = chunk.keys().get(row);
@@ -21,7 +21,10 @@ public final class StateDigest {
         }
     }
 
-    /** Of all rows so far; that of {@link io.fluxkeeper.core.store.StateMeta} once they are all. */
+    /**
+     * The digest of the rows so far. After the last row it equals the one in
+     * {@link io.fluxkeeper.core.store.StateMeta}.
+     */
     public long value() {
         return value;
     }

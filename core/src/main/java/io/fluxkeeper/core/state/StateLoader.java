@@ -26,39 +26,39 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds a state from rows and trusts none of them: the first that makes no sense is what {@link #finish} throws. Rows
- * that another version wrote make sense to that one: if the digest of all rows holds, they are not damaged.
+ * Builds a state from stored rows and validates each one; {@link #finish} throws the first error. If the overall digest
+ * matches, a row in an unknown format is attributed to another release rather than to corruption.
  */
 final class StateLoader implements StateMachine.Loader {
     private final ZnodeTree tree = ZnodeTree.toRestore();
     private final TreeMap<String, Long> settings = new TreeMap<>();
 
-    /** Kept until the settings, which are shown after them, are known. */
+    /** Buffered until the settings are known, since those are loaded after the sessions. */
     private final List<StoredSession> sessions = new ArrayList<>();
 
     private final List<Reply> replies = new ArrayList<>();
     private final List<EndedSession> ended = new ArrayList<>();
 
-    /** What a state has that has nothing stored. */
+    /** The settings to use if the store is empty. */
     private final EnsembleSettings founding;
 
     private final int knows;
 
-    /** Its bounds are in the settings, which are shown before; null before the first row of it. */
+    /** Null until its first row. Its limits come from the settings, which are loaded before it. */
     private @Nullable ChangeLog changes;
 
     private long digest;
     private boolean empty = true;
     private @Nullable String wrong;
 
-    /** The first row of a format that is not known here; from there on rows only count in the digest. */
+    /** Describes the first row in an unknown format. Later rows only contribute to the digest. */
     private @Nullable String unknown;
 
     private record StoredSession(Session session, long hash) {}
 
     private record Reply(SessionId session, long cxid, byte[] encoded, long hash) {}
 
-    /** The transaction about which the change log will be asked; zero for none. */
+    /** The zxid to look up in the change log for the lineage check; zero for none. */
     private final Zxid mark;
 
     StateLoader(EnsembleSettings founding, int knows, Zxid mark) {
@@ -73,14 +73,14 @@ final class StateLoader implements StateMachine.Loader {
         if (table == StateTable.CHANGES && changes == null) {
             beginChanges();
         }
-        // A block counts by its transactions, which are hashed as they are restored; a value by its name in other rows.
+        // A change log block is hashed per transaction as it is restored. A blob is covered by its reference.
         long hash = table == StateTable.CHANGES || table == StateTable.VALUES
                 ? 0
                 : RowHash.ofRow(RowHash.ofKey(table, key), value, value.length);
         digest += hash;
         boolean readable = wrong == null && unknown == null;
         try {
-            if (readable || table == StateTable.SETTINGS) { // which say what version it is
+            if (readable || table == StateTable.SETTINGS) { // the settings identify the version
                 String problem = restore(table, key, value, hash);
                 wrong = wrong != null || problem == null ? wrong : where(table, key) + problem;
             } else if (table == StateTable.CHANGES) {
@@ -88,7 +88,7 @@ final class StateLoader implements StateMachine.Loader {
             }
         } catch (UnknownFormatException e) {
             unknown = where(table, key) + e.getMessage();
-        } catch (MalformedBytesException | IllegalArgumentException e) { // the latter: a number or path not allowed
+        } catch (MalformedBytesException | IllegalArgumentException e) { // the latter: an invalid number or path
             wrong = wrong != null ? wrong : where(table, key) + e.getMessage();
         }
     }
@@ -161,7 +161,7 @@ final class StateLoader implements StateMachine.Loader {
         return null;
     }
 
-    /** Null when this program knows the rules and the rows of whoever wrote the state. */
+    /** Returns null if this release supports the state's semantics version and row formats; otherwise the reason. */
     private @Nullable String whyOtherVersion() {
         TreeMap<String, Long> ofEnsemble = new TreeMap<>(settings);
         ofEnsemble.remove(StateMachine.TIME_SETTING);
@@ -172,7 +172,7 @@ final class StateLoader implements StateMachine.Loader {
         return unknown == null ? null : "has a row that this version cannot read (" + unknown + ")";
     }
 
-    /** All settings have been shown. */
+    /** Creates the change log, once all settings are loaded. */
     private void beginChanges() {
         if (wrong != null || unknown != null) {
             return;

@@ -44,15 +44,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated state: tree and sessions. {@link #apply} reads the entry and the state and nothing else, so that all
- * peers come to the same. It first computes what a transaction changes and then installs it: what fails while
- * computing is refused with {@code SYSTEM_ERROR} everywhere; what fails while installing is thrown, and the peer stops.
+ * The replicated state: the tree and the sessions. {@link #apply} depends only on the entry and the state, so all peers
+ * reach the same result. It first computes a transaction's changes and then installs them. A failure while computing
+ * gives {@code SYSTEM_ERROR} on every peer; a failure while installing is thrown and stops the peer.
  */
 public final class StateMachine {
-    /** The row that holds {@link #lastTimeMillis}. */
+    /** The key of the row that holds {@link #lastTimeMillis}. */
     public static final String TIME_SETTING = "lastTimeMillis";
 
-    /** Bytes of names in a listing, where the caller of {@link #read} sets no bound of its own. */
+    /** The size limit for a listing when the caller of {@link #read} gives none. */
     private static final int REPLY_BYTES_MAX = 1 << 20;
 
     private final ZnodeTree tree;
@@ -64,7 +64,7 @@ public final class StateMachine {
     private Zxid applied;
     private long lastTimeMillis;
 
-    /** Whether the rows that every state begins with are still to be handed to the store. */
+    /** Whether the initial rows (built-in znodes and settings) still have to be generated for the store. */
     private boolean foundingRowsDue;
 
     /** A new, empty state. */
@@ -72,20 +72,24 @@ public final class StateMachine {
         this(EnsembleSettings.DEFAULT);
     }
 
-    /** A new, empty state. @param founding the settings it begins with: the same at all peers */
+    /**
+     * A new, empty state.
+     *
+     * @param founding the initial settings; must be the same on all peers
+     */
     public StateMachine(EnsembleSettings founding) {
         this(founding, Zxid.ZERO);
     }
 
     /**
-     * An empty state at that position. Its digest is 0, as is that of a store without a row; the first transaction
-     * brings the rows of the built-in znodes and of the settings with it.
+     * An empty state at that zxid. Its digest is 0, like that of an empty store. The first transaction adds the rows
+     * for the built-in znodes and the settings.
      */
     public StateMachine(EnsembleSettings founding, Zxid applied) {
         this(founding, applied, SemanticsVersion.known());
     }
 
-    /** @param knows the newest semantics version that it executes */
+    /** @param knows the newest semantics version that this state machine supports */
     StateMachine(EnsembleSettings founding, Zxid applied, int knows) {
         this(
                 ZnodeTree.withBuiltIns(),
@@ -117,10 +121,10 @@ public final class StateMachine {
     }
 
     /**
-     * Executes the next transaction. The same state and the same bytes give the same outcome on every peer. No bytes are
-     * a no-op: a place in the log that an algorithm had to fill.
+     * Applies the next log entry. The same state and payload give the same result on every peer. An empty payload is a
+     * no-op, which consensus uses to fill a slot.
      *
-     * @throws UnknownFormatException if a newer version wrote the bytes: the others execute them, and this peer must stop
+     * @throws UnknownFormatException if a newer release wrote the entry; other peers apply it, so this peer must stop
      */
     public Applied apply(Zxid zxid, byte[] payload) {
         Invariant.check(zxid.isAfter(applied), "%s was to be applied after %s", zxid, applied);
@@ -148,7 +152,7 @@ public final class StateMachine {
         return execution(zxid, payload).run(transaction, values);
     }
 
-    /** Whether the large values that are written now stay in the journal. */
+    /** Whether newly written large values are kept in the journal as blobs. */
     public boolean leavesValuesInJournal() {
         return semanticsVersion() >= SemanticsVersion.VALUES_IN_JOURNAL;
     }
@@ -159,16 +163,16 @@ public final class StateMachine {
         }
     }
 
-    /** As the other one, with listings of at most 1 MiB, for whoever may read everything. */
+    /** Reads as the superuser, with a reply limit of 1 MiB. */
     public ServerReply read(ClientRequest.ReadRequest request) {
         return read(request, REPLY_BYTES_MAX, List.of(Identity.SUPER));
     }
 
     /**
-     * Answers from the present state.
+     * Answers a read from the current state.
      *
-     * @param replyBytesMax bytes that data, or the names of a listing, may take
-     * @param who everything that was proved of whoever asks
+     * @param replyBytesMax the size limit for the data or the listed names
+     * @param who the reader's authenticated identities
      */
     public ServerReply read(ClientRequest.ReadRequest request, int replyBytesMax, List<Identity> who) {
         ZnodePath path = request.subject();
@@ -178,7 +182,7 @@ public final class StateMachine {
         ServerReply denied = path == null ? null : whyNotRead(path, request.permission(), who);
         String used = path == null ? null : QuotaPaths.usedIn(path.value());
         if (denied == null && used != null) {
-            denied = whyNotRead(new ZnodePath(used), Acl.ADMIN, who); // it counts also what few may read
+            denied = whyNotRead(new ZnodePath(used), Acl.ADMIN, who); // usage includes znodes that the client may not read
         }
         ServerReply reply = denied == null ? request.readBy(new Reader(who), replyBytesMax) : denied;
         return reply instanceof ServerReply.Access access && sessions.enforcesAcls()
@@ -189,7 +193,7 @@ public final class StateMachine {
     private final class Reader implements ClientRequest.Reader<ServerReply> {
         private final List<Identity> who;
 
-        /** @param who everything that was proved of whoever asks, where that makes a difference */
+        /** @param who the reader's authenticated identities, for reads whose result depends on them */
         Reader(List<Identity> who) {
             this.who = who;
         }
@@ -240,12 +244,12 @@ public final class StateMachine {
         }
     }
 
-    /** Whether access control lists count. */
+    /** Whether ACLs are enforced. */
     public boolean enforcesAcls() {
         return sessions.enforcesAcls();
     }
 
-    /** How many paths have more than a soft limit allows; the limits of older versions count for nothing. */
+    /** The number of paths that exceed their soft quota; 0 if the semantics version does not support quotas. */
     public int quotasExceeded() {
         return heedsQuotas() ? tree.quotas().exceededCount() : 0;
     }
@@ -254,17 +258,17 @@ public final class StateMachine {
         return semanticsVersion() >= SemanticsVersion.QUOTAS;
     }
 
-    /** Whether somebody has added any: then not everybody is to do everything any more. */
+    /** Whether any user exists. Once one does, administrative actions are reserved for operators. */
     public boolean hasUsers() {
         Znode users = semanticsVersion() < SemanticsVersion.USERS ? null : tree.get(Users.PATH);
         return users != null && users.numChildren() > 0;
     }
 
-    /** Refuses to show a znode to somebody; null when it may be shown, or is not there. */
+    /** Returns an error if the client lacks the permission on the znode; null if it has it, or the znode is absent. */
     public @Nullable ServerReply whyNotRead(ZnodePath path, int permission, List<Identity> who) {
         if (Users.isWithin(path.value())
                 && semanticsVersion() >= SemanticsVersion.USERS
-                && !AccessRules.isSuper(who)) { // not even whether there is one of that name
+                && !AccessRules.isSuper(who)) { // do not even reveal whether the user exists
             return Refused.at(applied, ErrorCode.NO_AUTH, path.value(), "only operators may read " + Users.PATH);
         }
         Znode znode = tree.get(path.value());
@@ -279,12 +283,12 @@ public final class StateMachine {
                                 + ", which the ACL there does not give");
     }
 
-    /** Whether somebody may read it. */
+    /** Whether a client with these identities may read the znode. */
     public boolean shows(Znode znode, List<Identity> who) {
         return AccessRules.allow(znode.acl(), Acl.READ, Standing.of(who, tree), sessions.enforcesAcls());
     }
 
-    /** Digests of passwords are for those who may change them: with one, anybody could try passwords. */
+    /** Hides password digests from clients without ADMIN permission, since a digest allows offline guessing. */
     private ServerReply withoutSecrets(ServerReply.Access access, List<Identity> who) {
         List<Acl> acl = access.acl();
         return acl == null || AccessRules.allow(acl, Acl.ADMIN, Standing.of(who, tree))
@@ -294,10 +298,10 @@ public final class StateMachine {
     }
 
     /**
-     * Names of the children that a znode had earlier, whether or not it is still there.
+     * Lists the children that a znode had earlier, even if it has since been deleted.
      *
-     * @param created children that were not there then
-     * @param deleted children that are not there now
+     * @param created the children created since then
+     * @param deleted the children deleted since then
      */
     public ZnodeTree.Listing childrenBefore(
             ZnodePath path,
@@ -313,49 +317,53 @@ public final class StateMachine {
         return applied;
     }
 
-    /** Which rules the next transaction is executed by. */
+    /** The semantics version under which the next transaction is applied. */
     public int semanticsVersion() {
         return sessions.settings().semanticsVersion();
     }
 
-    /** The newest that this program can execute. */
+    /** The newest semantics version that this release supports. */
     public int knows() {
         return knows;
     }
 
-    /** As they are now. */
+    /** The current ensemble settings. */
     public EnsembleSettings settings() {
         return sessions.settings();
     }
 
-    /** How many changes the store has not been told of, about: {@link #takeChanges} would give them. */
+    /** The approximate number of dirty rows that {@link #takeChanges} would return. */
     public int untoldChanges() {
         return rows.count() + tree.untoldRows();
     }
 
-    /** Of the values in those changes. */
+    /** The size of the dirty rows in bytes. */
     public long untoldBytes() {
         return rows.bytes() + tree.untoldBytes() + sessions.untoldBytes();
     }
 
-    /** What the store has to keep of the transactions since it was last taken, in order. */
+    /** Returns the row changes since the last call, in order, for the store. */
     public List<StateChange> takeChanges() {
         tree.tellRows(rows);
         sessions.tellReplyRows(rows);
         return rows.takeChanges();
     }
 
-    /** How many of {@link #untoldBytes} are in full blocks of the change log, which can go ahead of the rest. */
+    /** The part of {@link #untoldBytes} in full change log blocks, which can be flushed ahead of the other rows. */
     public long bytesAhead() {
         return rows.bytesAhead();
     }
 
-    /** Those blocks. @param told the state as it was when its changes were last taken */
+    /**
+     * Removes and returns the full change log blocks.
+     *
+     * @param told the state's metadata at the last call of {@link #takeChanges}
+     */
     public StateDelta takeAhead(StateMeta told) {
         return rows.takeAhead(told);
     }
 
-    /** Of all rows, whatever their order: equal states have equal digests. */
+    /** An order-independent digest of all rows. Equal states have equal digests. */
     public long digest() {
         return rows.digest();
     }
@@ -364,7 +372,7 @@ public final class StateMachine {
         return tree.size();
     }
 
-    /** What the tree takes of the heap, about. */
+    /** The approximate heap size of the tree. */
     public long treeBytes() {
         return tree.heapBytes();
     }
@@ -374,7 +382,7 @@ public final class StateMachine {
         return sessions.replyBytes();
     }
 
-    /** As it is now; null when there is no such session. */
+    /** A copy of the session's current state; null if there is no such session. */
     public @Nullable SessionView session(SessionId session) {
         LiveSession found = sessions.get(session);
         return found == null ? null : View.of(found);
@@ -384,7 +392,7 @@ public final class StateMachine {
         return sessions.size();
     }
 
-    /** All live sessions as they are now, in id order. */
+    /** Copies of all live sessions, in id order. */
     public Iterable<SessionView> sessions() {
         List<SessionView> views = new ArrayList<>(sessions.size());
         for (LiveSession session : sessions.all()) {
@@ -394,19 +402,19 @@ public final class StateMachine {
     }
 
     /**
-     * The reply to a write that was executed, of a live session or one that ended lately; null when it was not
-     * executed, or is acknowledged.
+     * The recorded reply to a write of a live or recently ended session; null if the write was not applied, or its
+     * reply has been acknowledged.
      */
     public @Nullable WriteReply recordedReply(SessionId session, long cxid) {
         return sessions.recordedReply(session, cxid);
     }
 
-    /** The time of the last transaction applied; {@link LogTime} says what the next one's is. */
+    /** The timestamp of the last applied transaction. {@link LogTime} derives the next one from it. */
     public long lastTimeMillis() {
         return lastTimeMillis;
     }
 
-    /** Whether this state, which another peer gave, has every change that this peer's own has. */
+    /** Checks whether this state, loaded from a snapshot, contains every change in the peer's own state. */
     public Lineage lineageSince(StateMachine own) {
         Lineage byLog = changes.lineageSince(own.changes);
         boolean consistent = byLog == Lineage.UNKNOWN
@@ -416,12 +424,12 @@ public final class StateMachine {
         return consistent ? Lineage.CONSISTENT : byLog;
     }
 
-    /** Its tree, to be read only; it changes with {@link #apply}. */
+    /** The live tree. Callers must not modify it; only {@link #apply} does. */
     public ZnodeTree tree() {
         return tree;
     }
 
-    /** Throws unless all parts of the state agree. It looks at everything: for tests. */
+    /** Throws if the state is inconsistent. Scans the whole state, so it is meant for tests. */
     public void audit() {
         tree.audit();
         sessions.audit(applied);
@@ -430,35 +438,43 @@ public final class StateMachine {
         }
     }
 
-    /** Its change log, likewise. */
+    /** The live change log. Callers must not modify it. */
     public ChangeLog changes() {
         return changes;
     }
 
-    /** The store has everything up to this transaction. @param bytesKept of the change log in memory all the same */
+    /**
+     * Notes that a checkpoint covers everything up to this zxid.
+     *
+     * @param bytesKept how much of the change log to keep in memory anyway
+     */
     public void committed(Zxid zxid, long bytesKept) {
         changes.committed(zxid, bytesKept);
     }
 
-    /** Builds a state from what a store shows. */
+    /** Returns a loader that builds a state from a store's rows. */
     public static Loader loader() {
         return loader(EnsembleSettings.DEFAULT);
     }
 
-    /** As {@link #loader()}. @param founding settings of a state that has nothing stored */
+    /**
+     * Like {@link #loader()}.
+     *
+     * @param founding the settings to use if the store is empty
+     */
     public static Loader loader(EnsembleSettings founding) {
         return loader(founding, SemanticsVersion.known());
     }
 
-    /** Likewise. @param knows the newest semantics version that is known here */
+    /** @param knows the newest semantics version that this release supports */
     static Loader loader(EnsembleSettings founding, int knows) {
         return loader(founding, knows, Zxid.ZERO);
     }
 
     /**
-     * For a state that another peer gives.
+     * Returns a loader for a snapshot from another peer.
      *
-     * @param lastChange of this peer's own state: {@link #lineageSince} will compare the two
+     * @param lastChange the last change in this peer's own state, for {@link #lineageSince}
      */
     public static Loader loader(EnsembleSettings founding, Zxid lastChange) {
         return loader(founding, SemanticsVersion.known(), lastChange);
@@ -472,18 +488,18 @@ public final class StateMachine {
         return new ChangeLog(settings.changeLogCountMax(), settings.changeLogBytesMax());
     }
 
-    /** Takes every row of a stored state, in order. */
+    /** Receives every row of a stored state, in order. */
     public interface Loader extends StateVisitor {
         /**
-         * The state that was shown.
+         * Returns the loaded state.
          *
-         * @throws DamagedStateException if its digest is not the one in {@code meta}, or a row made no sense
-         * @throws OtherVersionException if its digest is right, and a newer version wrote it
+         * @throws DamagedStateException if the digest differs from the one in {@code meta}, or a row is invalid
+         * @throws OtherVersionException if the digest matches but a newer release wrote the state
          */
         StateMachine finish(StateMeta meta) throws DamagedStateException, OtherVersionException;
     }
 
-    /** What others may know of a session. */
+    /** A read-only view of a session. */
     public interface SessionView {
         SessionId id();
 
@@ -491,7 +507,7 @@ public final class StateMachine {
 
         int timeoutMillis();
 
-        /** The last cxid executed; 0 for none. */
+        /** The last applied cxid; 0 for none. */
         long lastCxid();
 
         int windowMax();
@@ -584,7 +600,7 @@ public final class StateMachine {
         return new ServerReply.ChildNames(applied, listing.names(), listing.more(), parent.stat());
     }
 
-    /** The znode as clients see it: what a quota's use is, nobody writes. Null when there is none. */
+    /** The znode as clients see it, with quota usage computed on the fly; null if it does not exist. */
     private @Nullable Znode shown(ZnodePath path) {
         Znode znode = tree.get(path.value());
         String used =

@@ -25,8 +25,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns what changes in the state into rows for the store, and keeps the digest of all rows: the sum of their hashes,
- * so that it does not depend on their order and follows each change.
+ * Turns state changes into rows for the store, and maintains the state digest. The digest is the sum of the row hashes,
+ * so it is independent of order and can be updated incrementally.
  */
 final class StateRows implements ZnodeTree.Sink, SessionTable.Sink, ChangeLog.Sink {
     private static final HexFormat HEX = HexFormat.of();
@@ -35,22 +35,22 @@ final class StateRows implements ZnodeTree.Sink, SessionTable.Sink, ChangeLog.Si
 
     private final BinaryWriter scratch = new BinaryWriter(1024);
 
-    /** Of the value hashed last. */
+    /** The length of the most recently hashed value. */
     private int hashedBytes;
 
     private List<StateChange> changes = new ArrayList<>();
 
-    /** Of the values in {@link #changes}. */
+    /** The size of the keys and values in {@link #changes}. */
     private long bytes;
 
     private long digest;
 
-    /** The newest block, while there is more in it than the store has been told; null when there is not. */
+    /** The newest change log block, if it has unflushed changes; otherwise null. */
     private @Nullable ChangeBlock growing;
 
     private boolean growingIsNew;
 
-    /** Blocks that were begun and filled since the store was told; they are not among {@link #changes}. */
+    /** Blocks that were both started and filled since the last flush. They are not in {@link #changes}. */
     private final List<FullBlock> full = new ArrayList<>();
 
     private long fullBytes;
@@ -65,22 +65,26 @@ final class StateRows implements ZnodeTree.Sink, SessionTable.Sink, ChangeLog.Si
         return digest;
     }
 
-    /** How many changes have gathered, without those of a block that grows. */
+    /** The number of buffered row changes, excluding the growing block. */
     int count() {
         return changes.size() + full.size();
     }
 
-    /** Of the keys and values in those changes. */
+    /** The size of the buffered row changes in bytes. */
     long bytes() {
         return bytes + fullBytes;
     }
 
-    /** Of what {@link #takeAhead} would give. */
+    /** The size of the blocks that {@link #takeAhead} would return. */
     long bytesAhead() {
         return fullBytes;
     }
 
-    /** The full blocks alone. @param told the state of which the store was told last */
+    /**
+     * Removes and returns only the full blocks.
+     *
+     * @param told the metadata of the last flushed state
+     */
     StateDelta takeAhead(StateMeta told) {
         Zxid last = told.applied();
         for (FullBlock each : full) {
@@ -96,13 +100,13 @@ final class StateRows implements ZnodeTree.Sink, SessionTable.Sink, ChangeLog.Si
         return taken;
     }
 
-    /** What changed since it was last taken, in order. */
+    /** Returns the row changes since the last call, in order. */
     List<StateChange> takeChanges() {
         blockGrown();
         List<StateChange> taken = changes;
-        taken.addAll(0, takeFull()); // some may have left again
+        taken.addAll(0, takeFull()); // first, since later changes may delete them
 
-        changes = new ArrayList<>(taken.size() + taken.size() / 8 + 8); // the next ones are about as many
+        changes = new ArrayList<>(taken.size() + taken.size() / 8 + 8); // expect a similar number next time
         bytes = 0;
         return taken;
     }
@@ -174,14 +178,14 @@ final class StateRows implements ZnodeTree.Sink, SessionTable.Sink, ChangeLog.Si
         remove(StateTable.ENDED, key, hash(RowHash.ofKey(StateTable.ENDED, key), session::writeTo));
     }
 
-    /** @param before null for a setting that was not there */
+    /** @param before null for a new setting */
     void settingChanged(String name, @Nullable Long before, long after) {
         long hashBefore =
                 before == null ? 0 : hash(RowHash.ofKey(StateTable.SETTINGS, name), out -> out.writeLong(before));
         put(StateTable.SETTINGS, name, before == null, hashBefore, out -> out.writeLong(after));
     }
 
-    /** It grows with nearly each transaction; the store is told once of all that was added. */
+    /** A block grows with nearly every transaction, so its additions are combined into one row change. */
     @Override
     public void blockGrew(ChangeBlock block, int from, long hash) {
         digest += hash;
@@ -192,7 +196,7 @@ final class StateRows implements ZnodeTree.Sink, SessionTable.Sink, ChangeLog.Si
         }
     }
 
-    /** What the block has so far stays as it is, so that the store may write it later. */
+    /** Records the growing block's row change. Blocks are append-only, so the store can write the bytes later. */
     private void blockGrown() {
         ChangeBlock block = growing;
         if (block == null) {
@@ -217,35 +221,35 @@ final class StateRows implements ZnodeTree.Sink, SessionTable.Sink, ChangeLog.Si
     }
 
     /**
-     * A block counts in the digest as the sum over its transactions: it grows by one for each write, and is not hashed
-     * from its beginning every time.
+     * Hashes one transaction in a block. A block's hash is the sum over its transactions, so an append does not rehash
+     * the whole block.
      */
     static long hashOfChanges(String key, byte[] bytes, int from, int length) {
         return RowHash.ofPart(RowHash.ofKey(StateTable.CHANGES, key), bytes, from, length);
     }
 
     /**
-     * What such a block counts, without looking at what is in it.
+     * Hashes a whole block without decoding its transactions.
      *
-     * @throws MalformedBytesException if it does not consist of transactions
+     * @throws MalformedBytesException if the block is not a sequence of transactions
      */
     static long hashOfBlock(String key, byte[] block) {
         BinaryReader in = new BinaryReader(block);
         in.skip(Long.BYTES);
         long hash = 0;
-        for (int from = 0; in.remaining() > 0; from = in.position()) { // the first goes with what is before it
+        for (int from = 0; in.remaining() > 0; from = in.position()) { // the first includes the block header
             in.skip(in.readCount(1));
             hash += hashOfChanges(key, block, from, in.position() - from);
         }
         return hash;
     }
 
-    /** 16 digits, so that keys sort as the numbers do. */
+    /** Pads to 16 digits, so that keys sort in numeric order. */
     static String hex(long value) {
         return HEX.toHexDigits(value);
     }
 
-    /** @return the hash of the row, which is wanted when it changes: what it was before is not encoded again */
+    /** @return the row's hash, which the caller keeps so that an update need not re-encode the old row */
     private long put(StateTable table, String key, boolean added, long hashBefore, StateValue value) {
         long hash = hashed(table, key, hashBefore, value);
         changed(new StateChange(table, key, value, hashedBytes, added));

@@ -27,8 +27,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Step 5 of a start in {@code core/docs/storage.md}: chooses and loads the state file, and tells the journal what damage or a mismatch
- * means for its history and for the peer's vote.
+ * Step 5 of startup in {@code core/docs/storage.md}: chooses and loads the state file. On damage or a mismatch with the
+ * journal, decides what history remains and whether the peer loses its vote.
  */
 final class StateSelection {
 
@@ -41,16 +41,16 @@ final class StateSelection {
     private final Algorithm consensus;
     private final int knows;
     private final boolean acceptLoss;
-    /** The state file that the journal named before this start. */
+    /** The state file that the journal named before this startup. */
     private final String listed;
 
     private @Nullable StateStore store;
     private StateMachine state;
-    /** Of the rows that were read last. */
+    /** The blob references in the most recently loaded rows. */
     private NamedValues named = new NamedValues();
-    /** False once something is wrong that copies of rows and entries cannot put right. */
+    /** False once a problem is found that other peers' copies of rows and entries cannot fix. */
     private boolean repairable = true;
-    /** Whether this start has given up the history. */
+    /** Whether this startup has discarded the history. */
     private boolean emptied;
 
     StateSelection(
@@ -73,7 +73,7 @@ final class StateSelection {
         this.state = emptyStateMachine();
     }
 
-    /** The store stays open; if the start fails, {@link #closeStore} closes it. */
+    /** Returns the chosen store, open. If startup fails, {@link #closeStore} closes it. */
     StateStore select() throws IOException {
         StateStore selected = salvageIfEmpty(chooseState());
         store = selected;
@@ -90,12 +90,14 @@ final class StateSelection {
         return !selected.fileName().equals(listed);
     }
 
-    /** The peer has lost its vote for a reason that a repair of state and journal would not remove. */
+    /** Notes that the peer has lost its vote for a reason that repairing the state and journal would not fix. */
     void ruleOutRepair() {
         repairable = false;
     }
 
-    /** The state file that the journal names, if it is sound and fits; else an empty one, and what follows from it. */
+    /**
+     * Opens the state file that the journal names, if it is intact and matches. Otherwise rebuilds or resets the state.
+     */
     private StateStore chooseState() throws IOException {
         if (journal.isNew()) {
             journal.useStateFile(emptyState());
@@ -180,8 +182,8 @@ final class StateSelection {
     }
 
     /**
-     * @throws DamagedStateException if a CRC or the digest says so
-     * @throws DataDirectoryException if it is sound, and of a version that this program cannot read
+     * @throws DamagedStateException if a CRC or the digest does not match
+     * @throws DataDirectoryException if the state is intact but was written by a newer release
      */
     private StateMachine read(StateStore opened) throws IOException {
         named = new NamedValues();
@@ -201,7 +203,7 @@ final class StateSelection {
         }
     }
 
-    /** Checks the values of the state that was just read. Unreadable ones cost neither the state nor the vote. */
+    /** Verifies the loaded state's blobs. In an ensemble, a peer with unreadable blobs keeps its state and its vote. */
     private void checkValues() throws IOException {
         ValueCheck check = ValueCheck.of(values, named, state.tree());
         if (check.isPassed()) {
@@ -219,7 +221,7 @@ final class StateSelection {
         }
     }
 
-    /** Null when the journal has no such place. */
+    /** The chain hash at that zxid; null if the journal has no such entry. */
     private @Nullable Long chainAt(Zxid zxid) {
         if (zxid.equals(journal.base())) {
             return journal.baseChain();
@@ -231,7 +233,7 @@ final class StateSelection {
                 .orElse(null);
     }
 
-    /** From the journal, if it goes back to the beginning; else from the other peers. */
+    /** Rebuilds the state from the journal if that is complete; otherwise leaves it to the other peers. */
     private StateStore rebuild(String why) throws IOException {
         if (!journal.base().equals(Zxid.ZERO)) {
             return beginAgain(why);
@@ -247,8 +249,8 @@ final class StateSelection {
     }
 
     /**
-     * Gives up the journal's entries. History begins at the newest intact state, if only the journal is at fault or loss is accepted:
-     * perhaps nobody else has that much. Otherwise it begins with nothing.
+     * Discards the journal's entries. If only the journal is damaged, or loss is accepted, history restarts at the
+     * newest intact checkpoint, since no other peer may have that much. Otherwise it restarts empty.
      */
     private StateStore beginAgain(String why, boolean journalAtFault) throws IOException {
         closeStore();
@@ -271,7 +273,7 @@ final class StateSelection {
         return stores.open(file);
     }
 
-    /** Null when there is none that holds anything. */
+    /** The newest intact, non-empty state file; null if there is none. */
     private @Nullable String newestSoundState() throws IOException {
         String newest = null;
         Zxid applied = Zxid.ZERO;
@@ -283,19 +285,21 @@ final class StateSelection {
                     applied = candidate.meta().applied();
                 }
             } catch (DamagedStateException unusable) {
-                // It is kept, under another name.
+                // Skip the damaged file. It is kept under another name.
             }
         }
         return newest;
     }
 
-    /** Under Zab, a snapshot that was received and never installed may be of an epoch that this peer has not joined. */
+    /**
+     * Under Zab, a snapshot that was received but never installed may be from an epoch that this peer has not joined.
+     */
     private boolean fitsEpochs(StateMeta meta) {
         return journal.ensembleId() != 0
                 && (consensus != Algorithm.ZAB || meta.applied().epoch() <= journal.currentEpoch());
     }
 
-    /** Copies the journal before this start cuts it short, so that the peer can be repaired from other peers' copies. */
+    /** Copies the journal before this startup truncates it, so that it can be repaired with other peers' copies. */
     void keepDamagedJournal() throws IOException {
         DamagedJournal copy = new DamagedJournal(files);
         if (journal.membership() != Membership.LEARNER || !repairable) {
@@ -306,8 +310,8 @@ final class StateSelection {
     }
 
     /**
-     * The state file that this start has given up; empty for none. A damaged journal may not name it, and an interrupted start may
-     * have left it behind.
+     * The state file that this startup has abandoned; empty for none. The journal may not name it, if the journal is
+     * damaged or an earlier startup was interrupted.
      */
     String givenUp(StateStore opened) throws IOException {
         List<String> others = new ArrayList<>(stores.names());

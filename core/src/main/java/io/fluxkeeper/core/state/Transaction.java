@@ -19,47 +19,47 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the log holds: a request, with its origin and its time. Its place, the zxid, is the entry's.
+ * The payload of a log entry: a request with its origin and timestamp. The zxid is stored in the entry.
  *
- * @param timeMillis by the leader's clock, as {@link LogTime} has it
- * @param origin where the request came in, so that the reply leaves there and nowhere else
- * @param body what to do
+ * @param timeMillis the leader's timestamp; see {@link LogTime}
+ * @param origin the peer that received the request; only that peer replies
+ * @param body the action to apply
  */
 public record Transaction(long timeMillis, Origin origin, Body body) {
     /**
-     * @param peer where the client is
-     * @param incarnation of that peer's process: a restart does not answer what the process before it took
-     * @param number of the request in that process; 0 for what no client asked for
+     * @param peer the peer that the client is connected to
+     * @param incarnation identifies that peer's run, so that it never answers requests from before a restart
+     * @param number the request's number in that run; 0 if no client made the request
      */
     public record Origin(PeerId peer, long incarnation, long number) {}
 
-    /** What to do. */
+    /** The action that a transaction performs. */
     public sealed interface Body {
-        /** Tells the handler which one this is. */
+        /** Calls the handler method for this kind of transaction. */
         <R> R handledBy(Handler<R> handler);
 
-        /** Null for what has no number in a session. */
+        /** The session and cxid of a sequenced write; otherwise null. */
         default @Nullable WriteStamp stamp() {
             return null;
         }
 
-        /** In which its session was attached where the request came in; 0 without a session. */
+        /** The session's generation at the origin; 0 without a session. */
         default long generation() {
             return 0;
         }
 
-        /** Who the client is, as the origin resolved it; nobody for what no client writes into the tree. */
+        /** The client's identities, as resolved by the origin; empty unless this is a client's write to the tree. */
         default List<Identity> identities() {
             return List.of();
         }
 
-        /** All that it may do to the tree at a client's wish. */
+        /** All client operations that the transaction may apply to the tree. */
         default List<Operation> operations() {
             return List.of();
         }
     }
 
-    /** What is done with each: a new kind does not compile until it is handled. */
+    /** A visitor for transactions. A new kind does not compile until it is handled. */
     public interface Handler<R> {
         R onWrite(Write body);
 
@@ -85,12 +85,12 @@ public record Transaction(long timeMillis, Origin origin, Body body) {
     }
 
     /**
-     * Operations on the tree, all or none.
+     * Operations on the tree, applied atomically.
      *
-     * @param stamp null: outside any session
-     * @param generation of the session at the origin; 0 without a stamp
-     * @param multi whether the client asked for a multi, even of one operation
-     * @param identities who the client is, as the origin resolved it
+     * @param stamp null for a write outside any session
+     * @param generation the session's generation at the origin; 0 without a stamp
+     * @param multi whether the client sent a multi, even of one operation
+     * @param identities the client's identities, as resolved by the origin
      */
     public record Write(
             @Nullable WriteStamp stamp,
@@ -99,7 +99,9 @@ public record Transaction(long timeMillis, Origin origin, Body body) {
             List<Operation> operations,
             List<Identity> identities)
             implements Body {
-        /** What of it that semantics version knows: a container is a persistent znode before there are containers. */
+        /**
+         * Downgrades the write for that semantics version: without container support, a container becomes persistent.
+         */
         public Write knownTo(int semanticsVersion) {
             if (semanticsVersion >= SemanticsVersion.CONTAINERS
                     || operations.stream().noneMatch(Write::isContainer)) {
@@ -127,9 +129,10 @@ public record Transaction(long timeMillis, Origin origin, Body body) {
     }
 
     /**
-     * One list of operations or the other, all of it or nothing. From {@link SemanticsVersion#CONDITIONS} on.
+     * A conditional write that atomically applies one of two lists of operations. Requires
+     * {@link SemanticsVersion#CONDITIONS}.
      *
-     * @param when must all be true before the transaction for {@code then} to be done
+     * @param when the conditions; {@code then} is applied if all hold before the transaction
      */
     public record When(
             @Nullable WriteStamp stamp,
@@ -150,7 +153,7 @@ public record Transaction(long timeMillis, Origin origin, Body body) {
         }
     }
 
-    /** @param passwordHash of the password that the origin drew, and of the user or certificate if there is one */
+    /** @param passwordHash the hash of the generated password, combined with the user or certificate if there is one */
     public record OpenSession(int timeoutMillis, byte[] passwordHash) implements Body {
         @Override
         public <R> R handledBy(Handler<R> handler) {
@@ -159,8 +162,8 @@ public record Transaction(long timeMillis, Origin origin, Body body) {
     }
 
     /**
-     * @param passwordHash of the password that the client sent; from {@link SemanticsVersion#USERS} on followed by those of it
-     *     and each user or certificate that the client has proved
+     * @param passwordHash the hash of the client's password; since {@link SemanticsVersion#USERS}, followed by one hash
+     *     for each user or certificate that the client has authenticated as
      */
     public record AttachSession(SessionId session, byte[] passwordHash) implements Body {
         @Override
@@ -176,7 +179,7 @@ public record Transaction(long timeMillis, Origin origin, Body body) {
         }
     }
 
-    /** By the leader, for a session it has not heard of; void if the session was attached again meanwhile. */
+    /** Session expiry, proposed by the leader after a timeout. Has no effect if the session was reattached since. */
     public record ExpireSession(SessionId session, long generation) implements Body {
         @Override
         public <R> R handledBy(Handler<R> handler) {
@@ -185,10 +188,10 @@ public record Transaction(long timeMillis, Origin origin, Body body) {
     }
 
     /**
-     * By the leader, for a container that has lost its children; void if there has been a child since, or another znode.
-     * From {@link SemanticsVersion#CONTAINERS} on.
+     * Proposed by the leader for a container that has lost its last child. Has no effect if the container has since had
+     * a child or been recreated. Requires {@link SemanticsVersion#CONTAINERS}.
      *
-     * @param pzxid of the container when the leader looked at it
+     * @param pzxid the container's pzxid when the leader checked it
      */
     public record DeleteContainer(ZnodePath path, Zxid pzxid) implements Body {
         @Override
@@ -198,10 +201,10 @@ public record Transaction(long timeMillis, Origin origin, Body body) {
     }
 
     /**
-     * By the leader, for a znode whose time to live is over; void if it was set since, or has children. From
-     * {@link SemanticsVersion#TTL} on.
+     * Proposed by the leader for a znode whose TTL has expired. Has no effect if the znode was set since, or has
+     * children. Requires {@link SemanticsVersion#TTL}.
      *
-     * @param atMillis when it was over, as the leader saw it
+     * @param atMillis the expiry time that the leader saw
      */
     public record DeleteExpired(ZnodePath path, long atMillis) implements Body {
         @Override
@@ -211,8 +214,8 @@ public record Transaction(long timeMillis, Origin origin, Body body) {
     }
 
     /**
-     * By the leader, when disks are full: drops all but the newest changes from the change log. From
-     * {@link SemanticsVersion#CHANGE_LOG_TRUNCATION} on.
+     * Proposed by the leader when disks are full: drops all but the newest changes from the change log. Requires
+     * {@link SemanticsVersion#CHANGE_LOG_TRUNCATION}.
      */
     public record TruncateChangeLog() implements Body {
         @Override
@@ -221,7 +224,7 @@ public record Transaction(long timeMillis, Origin origin, Body body) {
         }
     }
 
-    /** A numbered write that was refused for good before the log: it keeps its number. */
+    /** A sequenced write that was permanently rejected before it was proposed. It is logged to consume its cxid. */
     public record RefusedWrite(WriteStamp stamp, long generation, ErrorCode code, String path, String message)
             implements Body {
         @Override
@@ -231,15 +234,15 @@ public record Transaction(long timeMillis, Origin origin, Body body) {
     }
 
     /**
-     * Other values for settings of the ensemble. One that raises the semantics version is the first entry that older
-     * programs cannot execute: a leader proposes it when every peer has said that it can.
+     * Changes ensemble settings. Older releases cannot apply an entry that raises the semantics version, so the leader
+     * proposes it only when every peer supports the new version.
      */
     public record ChangeSettings(SortedMap<String, Long> changes) implements Body {
         public ChangeSettings {
             changes = Collections.unmodifiableSortedMap(new TreeMap<>(changes));
         }
 
-        /** The version that is in force behind it at least. */
+        /** The minimum semantics version in effect after this transaction. */
         public int semanticsVersion() {
             long version = changes.getOrDefault(SemanticsVersion.SETTING, (long) SemanticsVersion.CHANGEABLE_SETTINGS);
             return (int) Math.min(Integer.MAX_VALUE, Math.max(SemanticsVersion.CHANGEABLE_SETTINGS, version));

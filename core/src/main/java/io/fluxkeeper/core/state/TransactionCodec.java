@@ -35,11 +35,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The bytes of a {@link Transaction} as the log holds them: time (8 bytes, first, so that a leader can put its own into
- * what a follower encoded), format (1), kind of body (1), origin, body.
+ * The log format of a {@link Transaction}: timestamp (8 bytes), format (1), kind (1), origin, body. The timestamp comes
+ * first, so that the leader can overwrite it in bytes that a follower encoded.
  */
 public final class TransactionCodec {
-    /** The only format there is; a new one gets a new number, and the old ones stay readable. */
+    /** The only format so far. A new format needs a new number, and old formats must stay readable. */
     private static final int FORMAT = 1;
 
     private static final int WRITE = 1;
@@ -54,12 +54,12 @@ public final class TransactionCodec {
     private static final int WHEN = 12;
     private static final int TRUNCATE_CHANGE_LOG = 13;
 
-    /** Of a name and a value. */
+    /** The minimum encoded size of a setting's name and value. */
     private static final int CHANGE_BYTES_MIN = Integer.BYTES + Long.BYTES;
 
     private static final int KIND_AT = Long.BYTES + 1;
 
-    /** Behind time, format, kind, and the peer and the incarnation of the origin. */
+    /** The offset of the request number: after timestamp, format, kind, origin peer and incarnation. */
     private static final int NUMBER_AT = Long.BYTES + 1 + 1 + 1 + Long.BYTES;
 
     private static final int SCRATCH_BYTES_MAX = 256 << 10;
@@ -72,7 +72,7 @@ public final class TransactionCodec {
         return encode(transaction.timeMillis(), transaction.origin(), transaction.body(), new BinaryWriter());
     }
 
-    /** @param out is cleared, and may be used again at once */
+    /** @param out a buffer that is cleared first and may be reused immediately */
     static byte[] encode(long timeMillis, Origin origin, Body body, BinaryWriter out) {
         out.clear(SCRATCH_BYTES_MAX);
         out.writeLong(timeMillis).writeByte(FORMAT).writeByte(kindOf(body));
@@ -81,17 +81,17 @@ public final class TransactionCodec {
         return out.toByteArray();
     }
 
-    /** Whether a transaction carries clients' data, not only what becomes of a session. */
+    /** Whether the transaction is a client's write to the tree. */
     public static boolean isWrite(byte[] encoded) {
         return encoded.length > KIND_AT && (encoded[KIND_AT] == WRITE || encoded[KIND_AT] == WHEN);
     }
 
-    /** Whether a peer that knows only {@link SemanticsVersion#FOUNDING} cannot execute it. */
+    /** Whether the transaction needs a newer semantics version than {@link SemanticsVersion#FOUNDING}. */
     public static boolean isNew(byte[] encoded) {
         return encoded.length > KIND_AT && (encoded[KIND_AT] & 0xff) > REFUSED_WRITE;
     }
 
-    /** What a peer must know to execute a transaction that {@link #isNew}, and what follows it. */
+    /** The semantics version needed to apply this transaction and later ones. Call only if {@link #isNew}. */
     public static int semanticsVersionOf(byte[] encoded) {
         Body body = decode(encoded).body();
         if (body instanceof DeleteContainer) {
@@ -106,7 +106,7 @@ public final class TransactionCodec {
         return body instanceof ChangeSettings change ? change.semanticsVersion() : SemanticsVersion.known();
     }
 
-    /** @throws MalformedBytesException if these are not the bytes of a transaction, all of them */
+    /** @throws MalformedBytesException if the bytes are not exactly one transaction */
     public static Transaction decode(byte[] encoded) {
         return decode(new BinaryReader(encoded));
     }
@@ -123,15 +123,15 @@ public final class TransactionCodec {
             Body body = readBody(in, kind);
             in.requireEnd();
             return new Transaction(timeMillis, origin, body);
-        } catch (IllegalArgumentException e) { // a path, number or combination that its record does not allow
+        } catch (IllegalArgumentException e) { // an invalid path, number or combination of fields
             throw new MalformedBytesException("not a transaction: " + e.getMessage());
         }
     }
 
     /**
-     * Overwrites the time in encoded bytes.
+     * Overwrites the timestamp of an encoded transaction.
      *
-     * @throws MalformedBytesException if they are too short to hold one
+     * @throws MalformedBytesException if the bytes are too short to hold one
      */
     static void stampTime(byte[] encoded, long timeMillis) {
         if (encoded.length < Long.BYTES) {
@@ -140,7 +140,7 @@ public final class TransactionCodec {
         BigEndian.LONG.set(encoded, 0, timeMillis);
     }
 
-    /** A copy of encoded bytes, with another number of its origin. */
+    /** Returns a copy of the encoded transaction with a different request number. */
     static byte[] renumbered(byte[] encoded, long number) {
         byte[] copy = encoded.clone();
         BigEndian.LONG.set(copy, NUMBER_AT, number);

@@ -1,7 +1,8 @@
 /**
- * The replicated state: {@link io.fluxkeeper.core.state.StateMachine} executes {@link io.fluxkeeper.core.state.Transaction}s
- * on tree, sessions and change log, and says which rows changed. Also how a peer finds its state again:
- * {@link io.fluxkeeper.core.state.PeerRecovery}. Knows neither clients nor agreement on an order.
+ * The replicated state. {@link io.fluxkeeper.core.state.StateMachine} applies
+ * {@link io.fluxkeeper.core.state.Transaction}s to the tree, the sessions and the change log, and tracks dirty rows for
+ * checkpointing. {@link io.fluxkeeper.core.state.PeerRecovery} restores the state at startup. This package knows
+ * nothing about client connections or how entries are ordered.
  */
 @NullMarked
 package io.fluxkeeper.core.state;
