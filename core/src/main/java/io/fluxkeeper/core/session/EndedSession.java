@@ -11,18 +11,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is left of a session for a while: the replies that its client had not acknowledged. A write that is sent again
- * after its session ended gets its answer, where the client would otherwise never learn whether it had been applied.
- * Immutable; the arrays belong to it.
+ * The unacknowledged replies of an ended session, kept for a while. A client that retries a write after its session
+ * ended still learns whether the write was applied. Immutable; owns its arrays.
  *
- * @param ended the transaction that ended it
- * @param firstCxid the write that the first of the replies answers
- * @param replies encoded and packed by {@link RecordedReplies#pack}, without holes
+ * @param ended the transaction that ended the session
+ * @param firstCxid the cxid of the first reply
+ * @param replies consecutive encoded replies, packed by {@link RecordedReplies#pack}
  */
 public record EndedSession(Zxid ended, SessionId id, long firstCxid, List<byte[]> replies) {
     private static final int FORMAT = 1;
 
-    /** Null when it is not kept. */
+    /** Returns the encoded reply; null if it is not kept. */
     byte @Nullable [] find(long cxid) {
         long index = cxid - firstCxid;
         return index < 0 || index >= replies.size() ? null : RecordedReplies.unpack(replies.get((int) index));
@@ -40,13 +39,13 @@ public record EndedSession(Zxid ended, SessionId id, long firstCxid, List<byte[]
         return cxid < firstCxid && !replies.isEmpty() && RecordedReplies.isEvictionMarker(replies.get(0));
     }
 
-    /** The same session, with an eviction marker in the place of its replies. */
+    /** Returns a copy whose replies are replaced by an eviction marker. */
     EndedSession withoutReplies() {
         return new EndedSession(
                 ended, id, firstCxid + replies.size() - 1, List.of(RecordedReplies.evictionMarker(ended)));
     }
 
-    /** Its bytes in the store, without {@link #ended}, which is the key. */
+    /** Writes the stored row, without {@link #ended}, which is the key. */
     public void writeTo(BinaryWriter out) {
         out.writeByte(FORMAT).writeLong(id.value()).writeLong(firstCxid).writeInt(replies.size());
         for (byte[] reply : replies) {
@@ -54,7 +53,7 @@ public record EndedSession(Zxid ended, SessionId id, long firstCxid, List<byte[]
         }
     }
 
-    /** @throws MalformedBytesException if these are not the bytes of one */
+    /** @throws MalformedBytesException if the bytes are not a valid ended session */
     public static EndedSession decode(Zxid ended, byte[] encoded) {
         BinaryReader in = new BinaryReader(encoded);
         int format = in.readByte();

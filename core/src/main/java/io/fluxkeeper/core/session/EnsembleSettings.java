@@ -8,20 +8,21 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds that every peer must apply alike, and that are therefore part of the replicated state. What each may be says
- * {@link Setting}.
+ * Limits that all peers must apply identically, and that are therefore part of the replicated state. {@link Setting}
+ * defines their allowed ranges.
  *
- * @param semanticsVersion which rules {@code apply} follows; code that knows only older ones must not execute
- * @param sessionTimeoutMillisMin a shorter wish is raised to it
- * @param sessionTimeoutMillisMax a longer wish is lowered to it
- * @param sessionsMax sessions at a time; one more is refused with {@code LIMIT_REACHED}
- * @param windowWritesMax writes of a session whose replies it has not acknowledged; beyond, {@code WINDOW_FULL}
- * @param replyTableBytesMax bytes of those replies; once reached, {@code WINDOW_FULL} until some are acknowledged
- * @param ephemeralsMax ephemeral znodes of a session; beyond, {@code TOO_MANY_EPHEMERALS}
- * @param endedSessionsMax sessions that ended whose last replies are kept; the oldest goes first
- * @param changeLogCountMax changes kept for watches that go on; beyond, the oldest go
- * @param changeLogBytesMax bytes of them, as the store keeps them
- * @param added settings that came with later versions than {@link SemanticsVersion#FOUNDING}, by name
+ * @param semanticsVersion the version of the rules that {@code apply} follows; older releases must not apply entries
+ * @param sessionTimeoutMillisMin a shorter requested timeout is raised to this
+ * @param sessionTimeoutMillisMax a longer requested timeout is lowered to this
+ * @param sessionsMax the most live sessions; another one fails with {@code LIMIT_REACHED}
+ * @param windowWritesMax the most unacknowledged writes per session; more fail with {@code WINDOW_FULL}
+ * @param replyTableBytesMax the size of a session's unacknowledged replies at which writes fail with
+ *     {@code WINDOW_FULL}
+ * @param ephemeralsMax the most ephemeral znodes per session; more fail with {@code TOO_MANY_EPHEMERALS}
+ * @param endedSessionsMax how many ended sessions keep their last replies; the oldest is dropped first
+ * @param changeLogCountMax how many changes are kept for resuming watches; the oldest are dropped first
+ * @param changeLogBytesMax the limit on the stored size of those changes
+ * @param added the settings introduced after {@link SemanticsVersion#FOUNDING}, by name
  */
 public record EnsembleSettings(
         int semanticsVersion,
@@ -35,10 +36,10 @@ public record EnsembleSettings(
         int changeLogCountMax,
         int changeLogBytesMax,
         SortedMap<String, Long> added) {
-    /** Those of a new ensemble. Frozen: a journal that goes back to the beginning is executed from them. */
+    /** The settings of a new ensemble. They must never change: replaying a complete journal starts from them. */
     public static final EnsembleSettings DEFAULT = founding();
 
-    /** ZooKeeper's own defaults, which its clients are used to. */
+    /** ZooKeeper's defaults, which its clients expect. */
     private static final int ZOOKEEPER_TIMEOUT_MILLIS_MIN = 4_000;
 
     private static final int ZOOKEEPER_TIMEOUT_MILLIS_MAX = 40_000;
@@ -60,41 +61,41 @@ public record EnsembleSettings(
         added = new TreeMap<>(added);
     }
 
-    /** The nearest timeout within bounds. */
+    /** Clamps the requested timeout to the allowed range. */
     public int negotiatedTimeoutMillis(int wanted) {
         return Math.max(sessionTimeoutMillisMin, Math.min(wanted, sessionTimeoutMillisMax));
     }
 
-    /** Shortest timeout of sessions that clients of ZooKeeper open: theirs by default, unless an operator has set another. */
+    /** The minimum session timeout for ZooKeeper clients: ZooKeeper's default, unless an operator has changed it. */
     public int zooKeeperTimeoutMillisMin() {
         return sessionTimeoutMillisMin == DEFAULT.sessionTimeoutMillisMin
                 ? ZOOKEEPER_TIMEOUT_MILLIS_MIN
                 : sessionTimeoutMillisMin;
     }
 
-    /** Likewise the longest. */
+    /** The maximum session timeout for ZooKeeper clients: ZooKeeper's default, unless an operator has changed it. */
     public int zooKeeperTimeoutMillisMax() {
         return sessionTimeoutMillisMax == DEFAULT.sessionTimeoutMillisMax
                 ? ZOOKEEPER_TIMEOUT_MILLIS_MAX
                 : sessionTimeoutMillisMax;
     }
 
-    /** How often the leader looks for containers to delete; 0 where there are none yet. */
+    /** How often the leader scans for containers to delete; 0 if the semantics version has no containers. */
     public long containerCheckMillis() {
         return added.getOrDefault(Setting.CONTAINER_CHECK_MILLIS, 0L);
     }
 
-    /** The limit on the recorded replies of all sessions together; none before {@link SemanticsVersion#REPLY_EVICTION}. */
+    /** The limit on the recorded replies of all sessions; unlimited before {@link SemanticsVersion#REPLY_EVICTION}. */
     public long replyBytesTotalMax() {
         return added.getOrDefault(Setting.REPLY_BYTES_TOTAL_MAX, Long.MAX_VALUE);
     }
 
-    /** Whether access control lists count. */
+    /** Whether ACLs are enforced. */
     public boolean enforcesAcls() {
         return added.getOrDefault(Setting.ENFORCE_ACLS, 0L) == 1;
     }
 
-    /** One row each in the store. */
+    /** All settings by name. Each is one row in the store. */
     public SortedMap<String, Long> byName() {
         SortedMap<String, Long> rows = new TreeMap<>(added);
         rows.put(SemanticsVersion.SETTING, (long) semanticsVersion);
@@ -111,8 +112,8 @@ public record EnsembleSettings(
     }
 
     /**
-     * @throws IllegalArgumentException if one is missing, does not belong to the semantics version among them, or has a
-     *     value that is not allowed
+     * @throws IllegalArgumentException if a setting is missing, has an invalid value, or does not belong to the
+     *     semantics version in {@code rows}
      */
     public static EnsembleSettings ofNames(Map<String, Long> rows) {
         TreeMap<String, Long> rest = new TreeMap<>(rows);
@@ -138,9 +139,9 @@ public record EnsembleSettings(
     }
 
     /**
-     * What they are with other values for some. A higher semantics version brings the settings that came with it.
+     * Returns a copy with these changes. Raising the semantics version also adds that version's new settings.
      *
-     * @throws IllegalArgumentException with a sentence for whoever wanted it, if that is not allowed
+     * @throws IllegalArgumentException if a change is not allowed; the message is for the client
      */
     public EnsembleSettings with(SortedMap<String, Long> changes) {
         SortedMap<String, Long> rows = byName();
@@ -177,10 +178,9 @@ public record EnsembleSettings(
     }
 
     /**
-     * Why a program must not go on from a state with these settings, as the end of a sentence about it; null when it
-     * may.
+     * Returns why this release cannot use a state with these settings, as a phrase starting with "has"; null if it can.
      *
-     * @param known the newest semantics version that the program knows
+     * @param known the newest semantics version that this release supports
      */
     public static @Nullable String whyOtherVersion(Map<String, Long> rows, int known) {
         Long version = rows.get(SemanticsVersion.SETTING);

@@ -1,13 +1,13 @@
 package io.fluxkeeper.core.session;
 
-/** A session of a {@link SessionTable}, and how far its writes have come. It changes with the table. */
+/** A mutable entry of the {@link SessionTable}: a session and its recorded replies. */
 public final class LiveSession {
     final ReplyTable replies = new ReplyTable();
 
-    /** Of its row; 0 before it has one. */
+    /** The hash of the session's row; 0 until it has one. */
     long hash;
 
-    /** Whether its replies have changed since the store was told of them. */
+    /** Whether the replies have changed since the last flush to the store. */
     boolean untold;
 
     private Session session;
@@ -20,7 +20,7 @@ public final class LiveSession {
         return session;
     }
 
-    /** The last write executed; 0 for none. */
+    /** The last applied cxid; 0 for none. */
     public long lastCxid() {
         return replies.last();
     }

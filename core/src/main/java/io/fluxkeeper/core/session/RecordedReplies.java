@@ -13,13 +13,13 @@ import java.util.zip.Deflater;
 import java.util.zip.Inflater;
 
 /**
- * The form in which encoded replies stay in the heap, and what they are charged.
+ * The in-memory form of recorded replies, and their memory accounting.
  *
- * <p>Earlier releases recorded refusals of paths of any length until the heap was full. Such refusals are kept compressed,
- * so that the data still opens in the same heap. Rows and digest are unaffected.
+ * <p>Data from earlier releases can contain error replies with arbitrarily long paths. These are kept compressed, so
+ * that such data still loads in the same heap. Rows and digest are unaffected.
  */
 public final class RecordedReplies {
-    /** Both are part of the semantics of {@link io.fluxkeeper.core.SemanticsVersion#REPLY_EVICTION}. */
+    /** Both constants are part of the semantics of {@link io.fluxkeeper.core.SemanticsVersion#REPLY_EVICTION}. */
     private static final int BYTES_PER_REPLY = 32;
 
     private static final int UNCHARGED_BYTES_MAX = 512;
@@ -32,26 +32,26 @@ public final class RecordedReplies {
     /** A reply starts with its kind and its zxid. */
     private static final int HEAD_BYTES = 1 + Long.BYTES;
 
-    /** A packed reply has the same head, then the unpacked length, then the deflated reply. */
+    /** A packed reply has the same header, then the unpacked length, then the deflated reply. */
     private static final int DEFLATED_AT = HEAD_BYTES + Integer.BYTES;
 
-    /** No reply is of this kind. */
+    /** The kind byte of a packed reply. No real reply uses it. */
     private static final byte PACKED = -1;
 
-    /** More than the refusal of any path within today's limits. */
+    /** Larger than the error reply for any path within the current limits. */
     private static final int PACKED_BYTES_MIN = 256 << 10;
 
     private static final int BUFFER_BYTES = 16 << 10;
 
     private RecordedReplies() {}
 
-    /** What a session's replies count against the total limit. Small tables are free, and so are never evicted. */
+    /** The bytes that a session's replies count against the total limit. Small tables are free and never evicted. */
     static long charge(long replies, long bytes) {
         long total = bytes + replies * BYTES_PER_REPLY;
         return total > UNCHARGED_BYTES_MAX ? total : 0;
     }
 
-    /** The reply that takes the place of a session's evicted replies. */
+    /** The reply that replaces a session's evicted replies. */
     static byte[] evictionMarker(Zxid zxid) {
         return WriteReplyCodec.encode(Refused.of(zxid, ErrorCode.OUTCOME_UNKNOWN, EVICTED), new BinaryWriter());
     }
@@ -71,7 +71,7 @@ public final class RecordedReplies {
         return isPacked(reply) ? new BinaryReader(reply, HEAD_BYTES, Integer.BYTES).readInt() : reply.length;
     }
 
-    /** Returns the argument, unless it is a very long refusal that is not packed yet. */
+    /** Compresses a very long error reply. Returns any other reply unchanged. */
     public static byte[] pack(byte[] reply) {
         if (reply.length < PACKED_BYTES_MIN || reply[0] != MARKER[0]) {
             return reply;

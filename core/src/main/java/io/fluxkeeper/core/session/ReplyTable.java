@@ -7,10 +7,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The encoded replies to a session's writes {@code first} to {@code last}, without holes: every executed write is
- * recorded, and records leave from the front, once acknowledged. The last one stays, since a write does not acknowledge
- * itself: so the rows of the replies tell how far the session's writes have come. A ring, since a cxid is found by
- * counting.
+ * A session's encoded replies for the consecutive cxids {@code first} to {@code last}, in a ring buffer indexed by
+ * cxid. Every applied write is recorded, and acknowledged replies are dropped from the front. A write cannot
+ * acknowledge itself, so the last reply always stays, and the stored rows thereby record the session's last cxid.
  */
 final class ReplyTable {
     private static final int CAPACITY_MIN = 8;
@@ -18,29 +17,29 @@ final class ReplyTable {
     /** A ring of this capacity never shrinks, so that ordinary pipelining allocates nothing. */
     private static final int CAPACITY_KEPT = 32;
 
-    /** A larger ring shrinks once no more than this fraction of it is used. */
+    /** A larger ring shrinks when at most 1/SPARSE_DIVISOR of it is used. */
     private static final int SPARSE_DIVISOR = 8;
 
     private byte[] @Nullable [] ring = new byte[CAPACITY_MIN] @Nullable [];
 
-    /** Of the replies, as they were added. */
+    /** The row hash of each reply. */
     private long[] hashes = new long[CAPACITY_MIN];
 
     private long first = 1;
     private long last;
     private long bytes;
 
-    /** The replies that are rows of the store, as far as it has been told: from this cxid ... */
+    /** The first cxid whose reply has been flushed to the store. */
     private long toldFrom = 1;
-    /** ... to this one. */
+    /** The last cxid whose reply has been flushed to the store. */
     private long toldTo;
 
-    /** The cxid of the oldest reply kept; one above {@link #last} when there is none. */
+    /** The cxid of the oldest kept reply; {@link #last} + 1 if there is none. */
     long first() {
         return first;
     }
 
-    /** The last write executed; 0 for none. */
+    /** The last applied cxid; 0 for none. */
     long last() {
         return last;
     }
@@ -50,7 +49,7 @@ final class ReplyTable {
         return first - 1;
     }
 
-    /** The transaction of the last write executed. */
+    /** The zxid of the last applied write. */
     long lastZxid() {
         return RecordedReplies.zxidOf(at(last));
     }
@@ -60,7 +59,7 @@ final class ReplyTable {
         return RecordedReplies.charge(count(), bytes);
     }
 
-    /** Whether the replies up to the oldest one kept were evicted before the client acknowledged them. */
+    /** Whether the replies up to the oldest kept one were evicted before the client acknowledged them. */
     boolean wasEvicted() {
         return count() > 0 && RecordedReplies.isEvictionMarker(at(first));
     }
@@ -70,17 +69,17 @@ final class ReplyTable {
         return hashes[slot(first)];
     }
 
-    /** How many are kept. */
+    /** The number of kept replies. */
     long count() {
         return last - first + 1;
     }
 
-    /** Bytes of all replies kept. */
+    /** The total size of the kept replies. */
     long bytes() {
         return bytes;
     }
 
-    /** Bytes of the replies behind this cxid. */
+    /** The total size of the replies after this cxid. */
     long bytesAfter(long cxid) {
         long left = bytes;
         for (long gone = first; gone <= Math.min(cxid, last); gone++) {
@@ -89,7 +88,7 @@ final class ReplyTable {
         return left;
     }
 
-    /** Null when it is not kept: not yet given, or gone. */
+    /** Returns the encoded reply; null if the write has not been applied or its reply was dropped. */
     byte @Nullable [] find(long cxid) {
         return cxid < first || cxid > last ? null : RecordedReplies.unpack(at(cxid));
     }
@@ -108,14 +107,14 @@ final class ReplyTable {
         bytes += RecordedReplies.length(reply);
     }
 
-    /** An empty one, of which replies from this cxid on were stored. */
+    /** Prepares an empty table for restoring stored replies, starting at this cxid. */
     void restoreFrom(long cxid) {
         first = cxid;
         last = cxid - 1;
         toldFrom = cxid;
     }
 
-    /** As {@link #add}, of one that the store has. */
+    /** Like {@link #add}, for a reply that is already in the store. */
     void restore(long cxid, byte[] reply, long hash) {
         add(cxid, reply, hash);
         toldTo = cxid;
@@ -127,7 +126,7 @@ final class ReplyTable {
         first++;
     }
 
-    /** Replaces the only reply kept, and tells the store at once. */
+    /** Replaces the only kept reply, and flushes the row change at once. */
     void replaceOnly(SessionId id, byte[] reply, SessionTable.Sink sink) {
         Invariant.check(count() == 1, "session %s has more than one reply", id);
         long cxid = last;
@@ -140,7 +139,7 @@ final class ReplyTable {
         tellRows(id, sink);
     }
 
-    /** Tells which rows have come and gone since it was last asked; a reply that did both was none. */
+    /** Reports the rows added and removed since the last call. A reply that was both added and removed is skipped. */
     void tellRows(SessionId id, SessionTable.Sink sink) {
         for (long cxid = toldFrom; cxid <= toldTo && cxid < first; cxid++) {
             sink.replyRowRemoved(id, cxid);
@@ -152,7 +151,7 @@ final class ReplyTable {
         toldTo = last;
     }
 
-    /** All of them, oldest first, as {@link RecordedReplies#pack} gave them. */
+    /** All kept replies, oldest first, in the form that {@link RecordedReplies#pack} returns. */
     List<byte[]> replies() {
         List<byte[]> all = new ArrayList<>((int) (last - first + 1));
         for (long cxid = first; cxid <= last; cxid++) {

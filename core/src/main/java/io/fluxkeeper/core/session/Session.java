@@ -9,13 +9,13 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 
 /**
- * A client's lease as the ensemble knows it; when it was last heard of is the leader's business alone, and how far its
- * writes have come is in its {@link ReplyTable}, so that a write does not change it. Immutable; the array belongs to it.
+ * The replicated record of a client's session. A write does not change it: only the leader tracks session expiry, and
+ * the last cxid is in the {@link ReplyTable}. Immutable; owns its array.
  *
- * @param generation the zxid of the entry that attached it last: a write from an earlier attachment is refused
- * @param passwordHash SHA-256 of the password; the password itself is known to the client and, for a moment, its peer
- * @param windowMax most writes whose replies are not acknowledged, as it was when the session was opened
- * @param replyBytesMax bytes of those replies that make the window full, likewise
+ * @param generation the zxid of the entry that last attached the session; writes from an earlier one are rejected
+ * @param passwordHash a hash of the password, which only the client and, briefly, its peer know
+ * @param windowMax the most unacknowledged writes, fixed when the session is opened
+ * @param replyBytesMax the size of unacknowledged replies that fills the window, fixed when the session is opened
  */
 public record Session(
         SessionId id, long generation, int timeoutMillis, byte[] passwordHash, int windowMax, int replyBytesMax) {
@@ -25,7 +25,11 @@ public record Session(
         return new Session(id, newGeneration, timeoutMillis, passwordHash, windowMax, replyBytesMax);
     }
 
-    /** Takes the same time wherever they differ. @param hashes one or more, of which one has to be the right one */
+    /**
+     * Compares in constant time.
+     *
+     * @param hashes one or more concatenated hashes, of which one must match
+     */
     boolean hasPassword(byte[] hashes) {
         int length = passwordHash.length;
         boolean found = false;
@@ -35,13 +39,13 @@ public record Session(
         return found;
     }
 
-    /** Its bytes in the store, without the id, which is the key. */
+    /** Writes the stored row, without the id, which is the key. */
     public void writeTo(BinaryWriter out) {
         out.writeByte(FORMAT).writeLong(generation).writeInt(timeoutMillis).writeBytes(passwordHash);
         out.writeInt(windowMax).writeInt(replyBytesMax);
     }
 
-    /** @throws MalformedBytesException if these are not the bytes of one session */
+    /** @throws MalformedBytesException if the bytes are not exactly one session */
     public static Session decode(SessionId id, byte[] encoded) {
         BinaryReader in = new BinaryReader(encoded);
         int format = in.readByte();

@@ -19,16 +19,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All live sessions with their reply tables, and the replies of those that ended lately. Questions change nothing; the
- * methods that take a {@link Sink} change the table and tell it every row. Not for several threads.
+ * All live sessions with their reply tables, and the replies of recently ended sessions. Methods that take a
+ * {@link Sink} modify the table and report each changed row to the sink. Not thread-safe.
  */
 public final class SessionTable {
-    /** Smaller replies are mostly acknowledged before they become rows, and are bounded by their own limit. */
+    /** Smaller replies are not counted as dirty bytes: most are acknowledged before a flush, and they have a limit. */
     private static final int LARGE_REPLY_BYTES = 256 << 10;
 
     private EnsembleSettings settings;
 
-    /** Of the settings, since each write asks. */
+    /** Cached from the settings, since each write needs it. */
     private boolean enforcesAcls;
 
     /** Cached from the settings, since each write needs it. */
@@ -37,25 +37,25 @@ public final class SessionTable {
     /** The sum of {@link RecordedReplies#charge} over live and ended sessions. */
     private long replyBytes;
 
-    /** The size of the large replies of which the store has not been told. */
+    /** The size of the large replies that have not been flushed to the store. */
     private long untoldBytes;
 
     private final BinaryWriter scratch = new BinaryWriter();
     private final TreeMap<SessionId, LiveSession> live = new TreeMap<>();
 
-    /** In the order in which they ended. */
+    /** Recently ended sessions, oldest first. */
     private final Map<SessionId, EndedSession> ended = new LinkedHashMap<>();
 
-    /** Those with replies of which the store has not been told. */
+    /** The sessions whose replies have changed since the last flush. */
     private final List<LiveSession> untold = new ArrayList<>();
 
     /**
-     * Is told each row that changes, and gives the rows hashes that the table keeps for it. Of replies it is told twice:
-     * at once, for the digest, and by {@link #tellReplyRows} for the store.
+     * Receives each changed row and returns its hash, which the table keeps. Replies are reported twice: immediately
+     * for the digest, and later by {@link #tellReplyRows} for the store.
      */
     public interface Sink {
         /**
-         * @param hashBefore of the row in its place; 0 when it is added
+         * @param hashBefore the hash of the row being replaced; 0 for a new row
          * @return the hash of the row
          */
         long sessionPut(boolean added, long hashBefore, Session session);
@@ -67,7 +67,7 @@ public final class SessionTable {
 
         void replyRemoved(long hash);
 
-        /** @param reply as {@link RecordedReplies#pack} gave it */
+        /** @param reply in the form that {@link RecordedReplies#pack} returns */
         void replyRowAdded(SessionId id, long cxid, byte[] reply);
 
         void replyRowRemoved(SessionId id, long cxid);
@@ -86,12 +86,12 @@ public final class SessionTable {
         return settings;
     }
 
-    /** Whether access control lists count. */
+    /** Whether ACLs are enforced. */
     public boolean enforcesAcls() {
         return enforcesAcls;
     }
 
-    /** They count from the next question on; a session that is open keeps the timeout and the window it was given. */
+    /** Switches to new settings. Existing sessions keep their timeout and window. */
     public void change(EnsembleSettings next) {
         settings = next;
         enforcesAcls = next.enforcesAcls();
@@ -103,7 +103,7 @@ public final class SessionTable {
         return replyBytes;
     }
 
-    /** Null when there is no such session. */
+    /** Returns null if there is no such session. */
     public @Nullable LiveSession get(SessionId id) {
         return live.get(id);
     }
@@ -112,14 +112,14 @@ public final class SessionTable {
         return live.size();
     }
 
-    /** In id order; a view. */
+    /** A read-only view of the live sessions, in id order. */
     public Collection<LiveSession> all() {
         return Collections.unmodifiableCollection(live.values());
     }
 
     /**
-     * The reply to a write of a live or recently ended session, if the write was executed and is not acknowledged. If that
-     * reply was evicted, the result is {@code OUTCOME_UNKNOWN}.
+     * The reply to an applied, unacknowledged write of a live or recently ended session; otherwise null. If the reply
+     * was evicted, returns {@code OUTCOME_UNKNOWN}.
      */
     public @Nullable WriteReply recordedReply(SessionId id, long cxid) {
         LiveSession found = live.get(id);
@@ -135,10 +135,10 @@ public final class SessionTable {
     }
 
     /**
-     * The gate of a numbered write (exactly once, in session order). Its tests come in this order and no other: a
-     * session that ended, another generation, a number that was had, a gap, a full window.
+     * Ensures that sequenced writes apply exactly once and in session order. The checks must run in this order: ended
+     * session, wrong generation, duplicate cxid, gap, full window.
      *
-     * @return what to answer instead of executing it; null to execute it and {@link #record} its reply
+     * @return the reply to give instead of applying the write; null to apply it and {@link #record} its reply
      */
     public @Nullable WriteReply whyNotExecute(Zxid zxid, WriteStamp stamp, long generation) {
         LiveSession found = live.get(stamp.session());
@@ -164,13 +164,13 @@ public final class SessionTable {
         return full ? windowFull(zxid, session, stamp.cxid() - acked - 1) : null;
     }
 
-    /** Why the session cannot be attached with this password; null when it can. */
+    /** Returns an error if the session cannot be attached with this password; otherwise null. */
     public @Nullable Refused whyNotAttach(Zxid zxid, SessionId id, byte[] passwordHash) {
         LiveSession found = get(id);
         return found != null && found.session().hasPassword(passwordHash) ? null : over(zxid, id);
     }
 
-    /** Why the session cannot be expired for its silence in that generation; null when it can. */
+    /** Returns an error if the session has already ended or has moved to another generation; null if it may expire. */
     public @Nullable Refused whyNotExpire(Zxid zxid, SessionId id, long generation) {
         LiveSession found = get(id);
         if (found == null) {
@@ -179,7 +179,7 @@ public final class SessionTable {
         return found.session().generation() == generation ? null : moved(zxid, found.session());
     }
 
-    /** Why there cannot be one more session; null when there can. */
+    /** Returns an error if the session limit is reached; otherwise null. */
     public @Nullable Refused whyNotOpen(Zxid zxid) {
         return live.size() < settings.sessionsMax()
                 ? null
@@ -189,7 +189,7 @@ public final class SessionTable {
                         "there are " + live.size() + " sessions, and " + settings.sessionsMax() + " is the limit");
     }
 
-    /** A new session, not in the table yet. */
+    /** Creates a session without adding it to the table. */
     public Session opened(Zxid zxid, int timeoutMillisWanted, byte[] passwordHash) {
         return new Session(
                 new SessionId(zxid.value()),
@@ -200,12 +200,12 @@ public final class SessionTable {
                 settings.replyTableBytesMax());
     }
 
-    /** A session of the table with a new generation, not in the table yet. */
+    /** Returns a copy of the session with a new generation, without updating the table. */
     public Session attached(Zxid zxid, SessionId id) {
         return require(id).session().attached(zxid.value());
     }
 
-    /** Puts what {@link #opened} or {@link #attached} gave into the table. */
+    /** Stores a session returned by {@link #opened} or {@link #attached}. */
     public void put(Session session, Sink sink) {
         LiveSession found = live.get(session.id());
         LiveSession put = found == null ? new LiveSession(session) : found;
@@ -221,7 +221,7 @@ public final class SessionTable {
         put.hash = sink.sessionPut(found == null, put.hash, session);
     }
 
-    /** Records the reply to a write that {@link #whyNotExecute} let pass, and drops what is acknowledged. */
+    /** Records the reply to a write that passed {@link #whyNotExecute}, and drops the acknowledged replies. */
     public void record(WriteStamp stamp, WriteReply reply, Sink sink) {
         SessionId id = stamp.session();
         LiveSession session = require(id);
@@ -269,7 +269,7 @@ public final class SessionTable {
         }
     }
 
-    /** A marker stays in the place of the last reply, because that row records the session's last cxid. */
+    /** Replaces the last reply with a marker, because that row records the session's last cxid. */
     private void evict(LiveSession session, Sink sink) {
         ReplyTable replies = session.replies;
         replyBytes -= replies.charge();
@@ -287,7 +287,7 @@ public final class SessionTable {
         sink.endedAdded(rest);
     }
 
-    /** Throws unless all sessions are as their writes and attachments leave them. For tests. */
+    /** Throws if a session or the reply accounting is inconsistent. For tests. */
     public void audit(Zxid applied) {
         long charged = live.values().stream()
                         .mapToLong(each -> each.replies.charge())
@@ -310,7 +310,7 @@ public final class SessionTable {
         }
     }
 
-    /** Tells which rows of replies have come and gone since it was last asked. Most do both in between, and are none. */
+    /** Reports the reply rows added and removed since the last call. Most replies are both, and never become rows. */
     public void tellReplyRows(Sink sink) {
         for (LiveSession session : untold) {
             session.replies.tellRows(session.session().id(), sink);
@@ -320,12 +320,12 @@ public final class SessionTable {
         untoldBytes = 0;
     }
 
-    /** The size of the large replies among those rows, at most. */
+    /** An upper bound on the size of the large replies that have not been flushed. */
     public long untoldBytes() {
         return untoldBytes;
     }
 
-    /** Ends a live session; its replies are kept until enough others have ended. */
+    /** Ends a live session. Its replies are kept until {@code endedSessionsMax} other sessions have ended. */
     public void end(Zxid zxid, SessionId id, Sink sink) {
         LiveSession gone = require(id);
         live.remove(id);
@@ -350,7 +350,11 @@ public final class SessionTable {
         sink.endedAdded(rest);
     }
 
-    /** Puts a stored session back. @param hash as a {@link Sink} would give it */
+    /**
+     * Restores a stored session.
+     *
+     * @param hash the row's hash, as a {@link Sink} would return it
+     */
     public void restore(Session session, long hash) {
         LiveSession restored = new LiveSession(session);
         restored.hash = hash;
@@ -358,10 +362,10 @@ public final class SessionTable {
     }
 
     /**
-     * Puts a stored reply back, in cxid order.
+     * Restores a stored reply. Call in cxid order.
      *
-     * @param hash as a {@link Sink} would give it
-     * @return what is wrong with it; null for nothing
+     * @param hash the row's hash, as a {@link Sink} would return it
+     * @return an error message; null on success
      */
     public @Nullable String restoreReply(SessionId id, long cxid, byte[] encoded, long hash) {
         LiveSession found = live.get(id);
@@ -380,7 +384,7 @@ public final class SessionTable {
         return null;
     }
 
-    /** Puts a session that ended back, in the order in which they ended. */
+    /** Restores an ended session. Call in the order in which the sessions ended. */
     public void restoreEnded(EndedSession session) {
         ended.put(session.id(), session);
         replyBytes += session.charge();
@@ -399,7 +403,7 @@ public final class SessionTable {
         return encoded == null ? null : WriteReplyCodec.decode(encoded);
     }
 
-    /** Also for a wrong password: who guesses must not learn that the session exists. */
+    /** Also used for a wrong password, so that guessing does not reveal whether the session exists. */
     private static Refused over(Zxid zxid, SessionId id) {
         return Refused.of(zxid, ErrorCode.SESSION_EXPIRED, "session " + id + " is over, or this is not its password");
     }

@@ -7,28 +7,28 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a setting of the ensemble may be. All of it belongs to the rules that every peer follows alike: once released, a
- * setting keeps its name, its first value and its range until a later semantics version changes them.
+ * The definition of an ensemble setting. All peers must agree on it: once released, a setting's name, initial value and
+ * range can change only with a new semantics version.
  *
- * @param since the semantics version that brings it
- * @param initial its value then
- * @param min the least that it can be changed to
- * @param max the most; less than {@code min} for a setting that cannot be changed
+ * @param since the semantics version that introduced the setting
+ * @param initial its initial value
+ * @param min the smallest allowed value
+ * @param max the largest allowed value; less than {@code min} for a setting that cannot be changed
  */
 public record Setting(String name, int since, long initial, long min, long max) {
     private static final int FIRST = SemanticsVersion.FOUNDING;
     private static final long HOUR_MILLIS = 3_600_000;
 
-    /** How often the leader looks for containers to delete. */
+    /** How often the leader scans for containers to delete. */
     static final String CONTAINER_CHECK_MILLIS = "containerCheckMillis";
 
     /** The limit on the recorded replies of all sessions together. */
     public static final String REPLY_BYTES_TOTAL_MAX = "replyBytesTotalMax";
 
-    /** Whether access control lists count: 1 for yes, 0 for no. */
+    /** Whether ACLs are enforced: 1 for yes, 0 for no. */
     public static final String ENFORCE_ACLS = "enforceAcls";
 
-    /** All that this program knows, by name. */
+    /** All settings that this release supports, by name. */
     private static final Map<String, Setting> ALL = byName(List.of(
             fixed(SemanticsVersion.SETTING, FIRST, SemanticsVersion.FOUNDING),
             new Setting("sessionTimeoutMillisMin", FIRST, 1_000, 100, HOUR_MILLIS),
@@ -54,19 +54,19 @@ public record Setting(String name, int since, long initial, long min, long max) 
         return byName;
     }
 
-    /** Null when this program knows none of that name. */
+    /** Returns null for an unknown name. */
     public static @Nullable Setting named(String name) {
         return ALL.get(name);
     }
 
-    /** Those that an ensemble of that semantics version has, in the order of their names. */
+    /** The settings that exist in that semantics version, sorted by name. */
     public static List<Setting> of(int semanticsVersion) {
         return ALL.values().stream()
                 .filter(setting -> setting.since() <= semanticsVersion)
                 .toList();
     }
 
-    /** Whether an operator can change it while the ensemble runs. */
+    /** Whether an operator can change the setting at run time. */
     public boolean isChangeable() {
         return min <= max;
     }

@@ -1,7 +1,10 @@
 /**
- * Sessions and the reply tables that make their writes exactly-once. Imports the shared words, {@code core.binary},
- * {@code core.protocol}'s stamps and replies with the values in them; knows nothing of the tree's rules, the log or the
- * store. Begin at {@link io.fluxkeeper.core.session.SessionTable}.
+ * Replicated sessions, and the reply tables that make their writes exactly-once. Start at
+ * {@link io.fluxkeeper.core.session.SessionTable}. The timers for session expiry are not replicated; they are in
+ * {@code core.replica.SessionExpiry}.
+ *
+ * <p>Depends on the common types, {@code core.binary}, and the stamps and replies of {@code core.protocol}, but not on
+ * the tree's rules, the log or the store.
  */
 @NullMarked
 package io.fluxkeeper.core.session;
