@@ -8,7 +8,10 @@ import io.fluxkeeper.core.tree.ZnodeTree;
 import io.fluxkeeper.core.znode.QuotaPaths;
 import org.jspecify.annotations.Nullable;
 
-/** Limits the paths in writes. A znode that exists already, from a release without limits, can still be changed and deleted. */
+/**
+ * Limits the length and depth of paths in writes. An existing znode from a release without these limits can still be
+ * changed and deleted.
+ */
 public final class PathLimits {
     public static final int CHARACTERS_MAX = 16_384;
     public static final int LEVELS_MAX = 1_024;
@@ -16,7 +19,7 @@ public final class PathLimits {
     /** Every write is checked against all quotas above it, so their nesting has to be bounded more tightly. */
     public static final int QUOTA_LEVELS_MAX = 64;
 
-    /** {@code /zookeeper/quota} before the limited path, and the name of the limits after it. */
+    /** The levels that a quota znode adds: {@code /zookeeper/quota} before the path, and the limits znode after it. */
     private static final int QUOTA_EXTRA_LEVELS = 3;
 
     private static final int SHOWN_CHARACTERS_MAX = 200;
@@ -36,7 +39,7 @@ public final class PathLimits {
                 : new Rejection(ErrorCode.BAD_ARGUMENTS, shown(path), violation + ": " + shown(path));
     }
 
-    /** The path as it may appear in a message. */
+    /** Sanitizes and shortens a path for use in a message. */
     static String shown(String path) {
         return StrangersText.safe(path, SHOWN_CHARACTERS_MAX);
     }

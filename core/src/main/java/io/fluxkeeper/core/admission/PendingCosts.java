@@ -9,7 +9,7 @@ final class PendingCosts {
     long ephemerals;
     long replyBytes;
 
-    /** The largest of any write since there was last none that had one. */
+    /** The largest such cost of any write. Reset to 0 when no pending write has one. */
     long perEphemeralChild;
 
     private int withLongAcls;

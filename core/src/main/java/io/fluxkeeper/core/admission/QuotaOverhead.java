@@ -8,8 +8,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes quotas limit memory. As in ZooKeeper, they count only znodes and data, so unusually long paths and ACLs could fill
- * the tree within any quota. Their excess counts against both hard limits: as bytes, and as one znode per KiB.
+ * Makes quotas limit memory too. As in ZooKeeper, quotas count only znodes and data, so very long paths and ACLs could
+ * fill the tree within any quota. Their excess size therefore counts against both hard limits: as bytes, and as one
+ * znode per KiB.
  */
 final class QuotaOverhead {
     private static final int BYTES_PER_ZNODE = 1_024;
@@ -22,9 +23,10 @@ final class QuotaOverhead {
     private QuotaOverhead() {}
 
     /**
-     * The first quota that the write would exceed; null for none. Quotas without any excess are left to execution.
+     * The first quota that the write would exceed; null for none. Quotas without any excess are checked when the write
+     * is applied.
      *
-     * @param pendingExcess of pending writes, which may be under any quota
+     * @param pendingExcess the excess of all pending writes, which may fall under any quota
      */
     static Quotas.@Nullable Quota exceeded(Quotas quotas, TreeGrowth growth, long pendingExcess) {
         if (quotas.isEmpty()) {

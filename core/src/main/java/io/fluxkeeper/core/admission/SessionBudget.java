@@ -11,10 +11,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Keeps sessions within their share of the heap, and keeps one connection or one address from opening all of them. */
 final class SessionBudget {
-    /** A session with its expiry timer, its attachment, and the replies that do not count against their own limit. */
+    /** The heap per session, including its expiry timer, its attachment, and small uncharged replies. */
     static final int SESSION_BYTES = 1_536;
 
-    /** Sessions outlive their connections, so this last fraction is kept from an address that opened half of all sessions. */
+    /**
+     * The last sixteenth of the capacity is denied to an address that holds half of it. A limit per connection is not
+     * enough, because sessions outlive their connections.
+     */
     private static final int ADDRESS_RESERVE_DIVISOR = 16;
 
     private final long fitInHeap;
@@ -23,7 +26,7 @@ final class SessionBudget {
     private final Map<Long, Integer> openingByConnection = new HashMap<>();
     private int opening;
 
-    /** Of the live sessions that were opened at this peer since it started. */
+    /** The client address of each live session that was opened at this peer since it started. */
     private final Map<SessionId, String> addresses = new HashMap<>();
 
     private final Map<String, Integer> countByAddress = new HashMap<>();
@@ -33,7 +36,7 @@ final class SessionBudget {
         this.attachedOn = attachedOn;
     }
 
-    /** Why the client may not open a session; null if it may, or if execution will refuse it for {@code sessionsMax}. */
+    /** Why the client may not open a session; null if it may, or if {@code sessionsMax} will reject it when applied. */
     @Nullable String violation(Writer writer, StateMachine state) {
         int sessionsMax = state.settings().sessionsMax();
         long capacity = Math.min(sessionsMax, fitInHeap);

@@ -23,28 +23,28 @@ final class TreeBudget {
         FULL
     }
 
-    /** So much may be pending whatever the other peers admit at the same time. */
+    /** This many bytes may be pending regardless of what other peers admit at the same time. */
     private static final long PENDING_BYTES_MIN = 64 << 10;
 
-    /** The most that one write takes from the reserve, and that one connection takes for anything but ephemeral znodes. */
+    /** The most that one write may take from the reserve; also a connection's total, excluding ephemeral znodes. */
     private static final long DRAW_BYTES_MAX = 8 << 10;
 
-    /** Once a quarter of the reserve is used, only connections with fewer ephemeral znodes get another one. */
+    /** Once a quarter of the reserve is used, only connections with fewer ephemeral znodes than this get another. */
     private static final int FEW_EPHEMERALS = 16;
 
-    /** 0 for no limit. */
+    /** The limit on the tree's heap size; 0 for no limit. */
     private final long bytesMax;
 
     private final long reserveBytes;
     private final LongToIntFunction ephemeralsOfConnection;
 
-    /** The bytes that each connection has taken from the reserve for anything but ephemeral znodes. */
+    /** The bytes that each connection has taken from the reserve, excluding ephemeral znodes. */
     private final Map<Long, Long> drawn = new HashMap<>();
 
-    /** The same for each address, since a client can open one connection after another. */
+    /** The same per client address, since a client can open one connection after another. */
     private final Map<String, Long> drawnByAddress = new HashMap<>();
 
-    /** Connections with a pending write that draws on the reserve. Each may have one, so that their holdings are known. */
+    /** Connections with a pending write that uses the reserve. Only one each is allowed, so that usage is exact. */
     private final Set<Long> drawing = new HashSet<>();
 
     TreeBudget(long bytesMax, LongToIntFunction ephemeralsOfConnection) {
@@ -57,7 +57,9 @@ final class TreeBudget {
         return bytesMax;
     }
 
-    /** Whether pending writes of this size fit. Every peer admits writes, so each may promise only its share of what is free. */
+    /**
+     * Whether pending writes of this size fit. Every peer admits writes, so each may use only its share of free space.
+     */
     boolean fits(long treeBytes, long bytes, int peers) {
         long free = bytesMax - treeBytes;
         return bytesMax == 0 || (bytes <= free && (bytes <= PENDING_BYTES_MIN || bytes <= free / peers));
@@ -66,7 +68,7 @@ final class TreeBudget {
     /** @param inSession whether the write belongs to a session, as those of locks and elections do */
     Decision decide(Writer writer, boolean inSession, TreeGrowth growth, long treeBytes, long pending, int peers) {
         long bytes = growth.bytes();
-        // A write that is alone may exceed this peer's share, or large ones would never fit.
+        // A single pending write may exceed this peer's share; otherwise large writes would never fit.
         boolean fitsAlone = fits(treeBytes, bytes, 1);
         if (bytes == 0
                 || (pending == 0 && fitsAlone)
@@ -84,7 +86,9 @@ final class TreeBudget {
         return fromReserve(writer, inSession, growth, treeBytes + pending + bytes - bytesMax);
     }
 
-    /** Changes of the members, and an operator's changes of ACLs, quotas and users. */
+    /**
+     * Always allow membership changes, and an operator's changes to ACLs, quotas and users, even when the tree is full.
+     */
     static boolean isAlwaysAllowed(TreeGrowth growth, boolean operator) {
         return growth.parts().stream()
                 .map(TreeGrowth.Part::operation)
@@ -139,7 +143,7 @@ final class TreeBudget {
         return operation instanceof Operation.SetAcl || operation.target().startsWith("/zookeeper/");
     }
 
-    /** Recipes keep their ephemeral znodes below znodes without data. */
+    /** Whether the operation may create a recipe's znode: an ephemeral znode, or an empty parent for one. */
     private static boolean createsDirectory(Operation operation) {
         return operation instanceof Operation.Create create
                 && (create.mode().isEphemeral()

@@ -10,11 +10,11 @@ import io.fluxkeeper.core.znode.AccessRules;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's last check of the tree's size, at the end of the reserve. It stops writes from followers that run an earlier
- * release, lag behind, or have a larger heap.
+ * The leader's hard limit on the tree's size, including the reserve. It catches writes admitted by followers that run
+ * an earlier release, lag behind, or have a larger heap.
  */
 public final class TreeSizeLimit {
-    /** 0 for no limit. */
+    /** The limit on the tree's heap size; 0 for no limit. */
     private final long bytesMax;
 
     private final long withReserve;

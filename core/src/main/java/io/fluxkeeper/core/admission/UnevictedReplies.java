@@ -8,8 +8,8 @@ import io.fluxkeeper.core.protocol.WriteStamp;
 import java.util.List;
 
 /**
- * Bounds the recorded replies of an ensemble whose semantics version cannot evict them yet. At the limit, a session may only
- * make small writes, one at a time: each of those frees the reply before it.
+ * Bounds the recorded replies of an ensemble whose semantics version cannot evict them yet. At the limit, a session may
+ * only make small writes, one at a time, since each such write frees the previous reply.
  */
 final class UnevictedReplies {
     private static final int SMALL_BYTES_MAX = 1_024;
@@ -17,7 +17,7 @@ final class UnevictedReplies {
     private static final int RESULT_BYTES = 80;
     private static final int PREVIOUS_VALUE_BYTES = 600;
 
-    /** A refusal has the path once by itself and up to twice in its message. */
+    /** An error reply contains the path once as a field and up to twice in its message. */
     private static final int PATHS_IN_REFUSAL = 3;
 
     private final long bytesMax;
@@ -33,7 +33,7 @@ final class UnevictedReplies {
                         + SemanticsVersion.REPLY_EVICTION + "` to let the ensemble evict old replies");
     }
 
-    /** The size of the reply, whether the write succeeds or is refused. */
+    /** Estimates the reply's size, as the larger of the success and error replies. */
     static long estimate(List<Operation> operations) {
         long results = 0;
         long longestPath = 0;

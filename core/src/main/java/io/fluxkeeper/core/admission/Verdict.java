@@ -12,7 +12,7 @@ public sealed interface Verdict {
      * @param excessBytes the part of that growth that counts against quotas
      * @param ephemerals new ephemeral znodes
      * @param perEphemeralChild see {@link io.fluxkeeper.core.tree.TreeGrowth#perEphemeralChild}
-     * @param replyBytes size of the recorded reply, where that matters
+     * @param replyBytes the size of the recorded reply, if it is large and cannot be evicted
      * @param fromReserve whether the write draws on the reserve of a full tree
      */
     record Cost(
@@ -25,14 +25,14 @@ public sealed interface Verdict {
             implements Verdict {
         public static final Cost NONE = new Cost(0, 0, 0, 0, 0, false);
 
-        /** Of opening a session; compared by identity. */
+        /** The cost of opening a session; compared by identity. */
         static final Cost NEW_SESSION = new Cost(0, 0, 0, 0, 0, false);
     }
 
     /** @param path empty if the rejection concerns no single path */
     record Rejection(ErrorCode code, String path, String message) implements Verdict {
 
-        /** Whether the client may retry. If not, a numbered write still consumes its cxid. */
+        /** Whether the client may retry. If not, a sequenced write still consumes its cxid. */
         public boolean isTemporary() {
             return code.next() == ErrorCode.Next.RETRY_LATER;
         }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** Admits or rejects the writes and new sessions of this peer's clients. Used on the replica's thread only. */
 public final class WriteAdmission {
 
-    /** The replica, as far as admission needs it. */
+    /** The parts of the replica that admission control needs. */
     public interface Peer {
         StateMachine state();
 
@@ -28,11 +28,11 @@ public final class WriteAdmission {
 
         List<SessionId> sessionsOf(long connection);
 
-        /** Reports a rejection that an operator has to know about. Called for each one. */
+        /** Reports a rejection that an operator should know about. Called for every one, without rate limiting. */
         void limitReached(String limit, String message);
     }
 
-    /** An upper bound for a single set, which saves the most frequent write a look-up and an allocation. */
+    /** An upper bound for the cost of a single setData. It saves the most common write a lookup and an allocation. */
     private static final Cost ONE_SET = new Cost(ValueName.LENGTH_MIN, 0, 0, 0, 0, false);
 
     private static final Rejection RETRY = new Rejection(
@@ -52,7 +52,7 @@ public final class WriteAdmission {
         this.replies = new UnevictedReplies(budgets.unevictedReplies());
     }
 
-    /** Rejects paths beyond the limits. It comes before all other checks, whose messages would repeat the path. */
+    /** Rejects paths that exceed the limits. Call before all other checks, whose messages would repeat the path. */
     public @Nullable Rejection checkPaths(List<Operation> operations) {
         for (int i = 0; i < operations.size(); i++) {
             Rejection rejection =
@@ -64,7 +64,7 @@ public final class WriteAdmission {
         return null;
     }
 
-    /** @param operations all that the write may execute */
+    /** @param operations all operations that the write may execute */
     public Verdict write(
             long connection, List<Identity> identities, @Nullable WriteStamp stamp, List<Operation> operations) {
         StateMachine state = peer.state();
@@ -93,7 +93,7 @@ public final class WriteAdmission {
                 : checkTree(new Writer(connection, identities), stamp != null, growth, replyBytes);
     }
 
-    /** Checks that there is room to record a reply of this size; null if there is. */
+    /** Returns a rejection if there is no room to record a reply of this size; otherwise null. */
     public @Nullable Rejection checkReply(WriteStamp stamp, long bytes) {
         StateMachine state = peer.state();
         if (state.semanticsVersion() >= SemanticsVersion.REPLY_EVICTION
@@ -156,12 +156,12 @@ public final class WriteAdmission {
         return new Rejection(ErrorCode.LIMIT_REACHED, "", violation);
     }
 
-    /** An admitted request is pending from now on. */
+    /** Charges an admitted request's cost while it is pending. */
     public void acquire(long connection, Cost cost) {
         account(connection, cost, 1);
     }
 
-    /** The request is pending no more, whatever became of it. */
+    /** Releases the cost of a request that is no longer pending, whatever its outcome. */
     public void release(long connection, Cost cost) {
         account(connection, cost, -1);
     }

@@ -11,7 +11,7 @@ record Writer(long connection, List<Identity> identities) {
         return AccessRules.isSuper(identities);
     }
 
-    /** Its IP address; empty if unknown. */
+    /** The client's IP address; empty if unknown. */
     String address() {
         for (Identity identity : identities) {
             if (identity.scheme().equals("ip")) {
