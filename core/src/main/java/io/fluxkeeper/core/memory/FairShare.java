@@ -8,10 +8,10 @@ package io.fluxkeeper.core.memory;
  */
 public final class FairShare {
 
-    /** The reserve is this fraction of a budget. */
+    /** The reserve is a budget divided by this number. */
     private static final int RESERVE_DIVISOR = 8;
 
-    /** The reserve has room for this many clients that each take as much of it as they may. */
+    /** The reserve has room for this many clients, each at its maximum. */
     private static final int RESERVE_CLIENTS = 128;
 
     private FairShare() {}

@@ -4,8 +4,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The default size of every memory budget of a peer, in bytes. From {@link #HEAP_MIN} on, they add up to less than the heap.
- * {@code rsocket-server/docs/memory.md} explains them.
+ * The default size of each memory budget of a peer, in bytes. For a heap of at least {@link #HEAP_MIN}, they add up to
+ * less than the heap. {@code rsocket-server/docs/memory.md} explains them.
  *
  * @param heap the maximum heap
  */
@@ -22,10 +22,10 @@ public record MemoryBudgets(long heap) {
     /** The default of {@code replica.changeLogMemory}. */
     private static final long CHANGE_LOG = 8 * MIB;
 
-    /** The earlier ACLs that watches must check. */
+    /** The budget for past ACLs, which watches must check. */
     public static final long ACL_HISTORY = 4 * MIB;
 
-    /** The names of the children that were created or deleted while a listing was pinned. */
+    /** The budget for the names of children created or deleted while a listing is pinned. */
     public static final long PINNED_NAMES = 6 * MIB;
 
     /** MVStore's page cache. */
@@ -34,7 +34,7 @@ public record MemoryBudgets(long heap) {
     /** Classes, threads and fixed buffers of an idle peer. */
     private static final long BASELINE = 16 * MIB;
 
-    /** Budgets that do not shrink with the heap are paid for by the tree. */
+    /** Subtracted from the tree's budget to cover the budgets that do not shrink with the heap. */
     private static final long TREE_DEDUCTION = 64 * MIB;
 
     /** Read once: under the parallel collector, {@link Runtime#maxMemory} changes as the survivor spaces are resized. */
@@ -45,7 +45,9 @@ public record MemoryBudgets(long heap) {
         return OF_THIS_JVM;
     }
 
-    /** Znodes. Less than half of the heap, because a peer holds two trees while it receives a snapshot. */
+    /**
+     * The budget for znodes. Less than half of the heap, because a peer holds two trees while it receives a snapshot.
+     */
     public long tree() {
         return Math.max(heap / 8, heap / 8 * 3 - TREE_DEDUCTION);
     }
@@ -64,77 +66,77 @@ public record MemoryBudgets(long heap) {
         return Math.max(8 * MIB, heap / 32);
     }
 
-    /** Recorded replies, while the semantics version is too old to evict them. */
+    /** The budget for recorded replies, while the semantics version is too old to evict them. */
     public long unevictedReplies() {
         return Math.max(RECORDED_REPLIES, heap / 64);
     }
 
-    /** Watches and observations, at all ports together. */
+    /** The budget for watches and observations, on all ports together. */
     public long watches() {
         return Math.max(32 * MIB, heap / 8);
     }
 
-    /** Responses that clients have not read yet. They wait in direct memory, so they are not part of {@link #all}. */
+    /** The budget for responses that clients have not read. They are in direct memory, so {@link #all} omits them. */
     public long responses() {
         return Math.max(4 * MIB, heap / 16);
     }
 
-    /** Events that ZooKeeper's clients have not read yet. */
+    /** The budget for events that ZooKeeper clients have not read. */
     public long events() {
         return Math.max(4 * MIB, heap / 32);
     }
 
-    /** Passwords that wait to be checked; SASL tokens have as much again. */
+    /** The budget for passwords waiting to be checked. SASL tokens have a second budget of this size. */
     public long authentication() {
         return Math.min(8 * MIB, Math.max(2 * MIB, heap / 128));
     }
 
-    /** The backlog of the audit log at which clients are held back. It can grow to four times as much. */
+    /** The audit log backlog at which clients get back-pressure. The backlog can grow to four times this size. */
     public long auditBacklog() {
         return Math.min(4 * MIB, Math.max(MIB, heap / 256));
     }
 
-    /** Requests that have not been answered yet. */
+    /** The budget for unanswered requests. */
     public long requests() {
         return Math.max(4 * MIB, heap / 32);
     }
 
-    /** The state that a peer keeps for each open connection. */
+    /** The budget for the state of all open connections. */
     public long connections() {
         return Math.max(32 * MIB, heap / 16);
     }
 
-    /** The large values that were used last. */
+    /** The size of the LRU blob cache. */
     public long valueCache() {
         return Math.min(64 * MIB, heap / 16);
     }
 
-    /** Log entries that are kept for returning peers. */
+    /** The budget for log entries kept so that reconnecting peers can catch up. */
     public long history() {
         return Math.min(32 * MIB, heap / 16);
     }
 
-    /** The same, while a peer receives a snapshot. Clients cannot cause that, so it is not part of {@link #all}. */
+    /** The log history budget during a snapshot transfer. Clients cannot trigger one, so {@link #all} omits it. */
     public long historyDuringTransfer() {
         return Math.min(256 * MIB, heap / 4);
     }
 
-    /** Changed rows that the replica has not passed to the store. Execution pauses at this size. */
+    /** The budget for dirty rows that the replica has not flushed to the store. Applying pauses at this size. */
     public long dirtyRows() {
         return 8 * MIB;
     }
 
-    /** Changed rows that wait for the store's thread. */
+    /** The budget for flushed rows that wait for the store's thread. */
     public long storeQueue() {
         return Math.max(8 * MIB, heap / 32);
     }
 
-    /** Changed rows that the store commits at once. */
+    /** The size of the changed rows that the store commits in one checkpoint. */
     public long storeCommit() {
         return Math.min(16 * MIB, storeQueue());
     }
 
-    /** The buffer through which the store commits: half as large again as a commit. */
+    /** The store's commit buffer: 1.5 times the size of a commit. */
     public long storeBuffer() {
         return storeCommit() / 2 * 3;
     }

@@ -3,15 +3,15 @@ package io.fluxkeeper.core.memory;
 import java.util.function.LongUnaryOperator;
 
 /**
- * The heap that watches and observations take, at all ports of a peer together. The native port charges a watch on its event
- * loop, before the request can wait for the replica, and the replica charges ZooKeeper's watches.
+ * The heap budget for watches and observations, shared by all ports of a peer. The native port charges a watch on its
+ * event loop, before the request is queued for the replica. The replica charges ZooKeeper watches.
  */
 public final class WatchBudget {
     private final long max;
     private final LongUnaryOperator addAndGet;
     private long usedByOneThread;
 
-    /** For one thread. */
+    /** Creates a budget for use by a single thread. */
     public WatchBudget(long max) {
         this.max = max;
         this.addAndGet = bytes -> usedByOneThread += bytes;
@@ -31,7 +31,7 @@ public final class WatchBudget {
         return addAndGet.applyAsLong(0);
     }
 
-    /** Why a watch was refused. */
+    /** The error message for a watch that exceeds the budget. */
     public String exhaustedMessage() {
         return "No memory for another watch: this peer's watches may take " + max
                 + " bytes (limits.watchBytesMax), and the last eighth is reserved for connections with few watches."
@@ -52,7 +52,7 @@ public final class WatchBudget {
         return new Account();
     }
 
-    /** What one connection holds of the budget. For one thread. */
+    /** One connection's share of the budget. Not thread-safe. */
     public final class Account {
         private long held;
 
