@@ -6,9 +6,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The values that were used last, within a number of bytes. The very last one stays whatever its size: it may be read in parts. */
+/**
+ * An LRU cache of blobs, bounded in bytes. The newest blob is kept whatever its size, since it may be read in parts.
+ */
 final class RecentValues {
-    /** What the map's cell, the name and the array's header take. */
+    /** The heap overhead per blob: map entry, reference and array header. */
     private static final int CELL_BYTES = 96;
 
     private final Map<ValueName, byte[]> values = new LinkedHashMap<>(16, 0.75f, true);

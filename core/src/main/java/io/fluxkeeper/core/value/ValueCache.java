@@ -8,21 +8,23 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The large values that a replica has at hand, and those that it has asked its host for. Reads are numbered and end in order.
- * Not for several threads.
+ * The replica's cache of blobs, and the disk reads that it has requested from the host. Reads are numbered and complete
+ * in order. Not thread-safe.
  */
 public final class ValueCache {
-    /** Values that no client has asked for get this part of the room: the garbage collector copies all that is kept. */
+    /**
+     * Blobs that no client has read get only 1/16 of the cache, since the garbage collector copies whatever is kept.
+     */
     private static final int PASSING_SHARE = 16;
 
-    /** Reads from the disk. */
+    /** Reads blobs from disk. */
     @FunctionalInterface
     public interface Host {
-        /** Fills the array, and then has {@link ValueCache#filled} called. */
+        /** Fills the array asynchronously, and then arranges a call of {@link ValueCache#filled}. */
         void read(long number, ValueName name, byte[] into);
     }
 
-    /** @param parts each copies a part out of the bytes, once they are there */
+    /** @param parts callbacks that each copy a range out of {@code bytes} once it is filled */
     private record Read(long number, ValueName name, byte[] bytes, RecentValues keptIn, List<Runnable> parts) {}
 
     private final Host host;
@@ -30,7 +32,7 @@ public final class ValueCache {
     private final RecentValues passing;
     private final long passingBytesMax;
 
-    /** Oldest first. */
+    /** The reads in flight, oldest first. */
     private final Map<ValueName, Read> underWay = new LinkedHashMap<>();
 
     private long bytesUnderWay;
@@ -43,29 +45,29 @@ public final class ValueCache {
         this.wanted = new RecentValues(bytesMax - passingBytesMax);
     }
 
-    /** For what may well be asked for again. */
+    /** The source for client reads, which are likely to be repeated. */
     public Source forClients() {
         return new Source(wanted);
     }
 
-    /** For what is sent once. */
+    /** The source for log replication, which usually sends a blob only once. */
     public Source forPeers() {
         return new Source(passing);
     }
 
-    /** A value was just written: whoever watches its znode is about to read it. */
+    /** Caches a newly written blob, since watchers of its znode are about to read it. */
     public void written(ValueName name, byte[] value) {
         if (value.length <= passingBytesMax) {
             passing.put(name, value);
         }
     }
 
-    /** Of the arrays that are not filled yet. */
+    /** The total size of the reads in flight. */
     public long bytesUnderWay() {
         return bytesUnderWay;
     }
 
-    /** That read has left its array unfilled, which must not be cached. */
+    /** Forgets a failed read, so that its unfilled array is not cached. */
     public void failed(long number) {
         underWay.values().stream()
                 .filter(read -> read.number == number)
@@ -76,7 +78,7 @@ public final class ValueCache {
                 });
     }
 
-    /** That read has ended, and all before it. */
+    /** Marks all reads up to this one as complete, and caches their blobs. */
     public void filled(long number) {
         for (Iterator<Read> reads = underWay.values().iterator(); reads.hasNext(); ) {
             Read read = reads.next();
@@ -90,7 +92,7 @@ public final class ValueCache {
         }
     }
 
-    /** Gives bytes, and remembers what they wait for. */
+    /** Returns blob arrays, and tracks the disk read that will fill them. */
     public final class Source implements ValueSource {
         private final RecentValues keptIn;
         private long awaited;
@@ -124,7 +126,7 @@ public final class ValueCache {
             return read;
         }
 
-        /** The read with which all arrays are filled that were given since this was last asked; 0 if they were at once. */
+        /** The last read needed to fill the arrays returned since the previous call; 0 if all were cached. */
         public long takeAwaited() {
             long number = awaited;
             awaited = 0;

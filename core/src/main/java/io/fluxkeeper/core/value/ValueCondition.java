@@ -1,6 +1,6 @@
 package io.fluxkeeper.core.value;
 
-/** The condition of a large value on one peer's disk. */
+/** The condition of a blob on one peer's disk. */
 public enum ValueCondition {
     /** Readable, or no longer needed. */
     INTACT,

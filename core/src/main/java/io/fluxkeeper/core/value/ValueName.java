@@ -10,28 +10,29 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands for bytes that stay in the journal. It is the same at every peer and never changes; which file has the bytes is
- * each peer's own business.
+ * A reference to a blob: a large value that stays in the journal instead of the heap. A reference is immutable and the
+ * same on every peer; each peer tracks which of its files holds the bytes.
  *
- * @param zxid of the log entry that brought them
- * @param at where they begin in its payload
- * @param checksum CRC32C and CRC32: either alone is the same for all values that end with their own
+ * @param zxid the log entry that wrote the blob
+ * @param at the blob's offset in that entry's payload
+ * @param checksum CRC32C and CRC32 combined, because either CRC alone is the same for all values that end with their
+ *     own CRC
  */
 public record ValueName(long zxid, int at, int length, long checksum) implements Comparable<ValueName> {
-    /** Shorter values stay in the heap: a name would save little, and reading them would cost a system call. */
+    /** Shorter values stay in the heap: a reference would save little, and each read would cost a system call. */
     public static final int LENGTH_MIN = 512;
 
-    /** In the place of the length of some data: a name follows instead. */
+    /** Written instead of a data length to signal that a blob reference follows. */
     public static final int MARK = -2;
 
-    /** Of a name, without the mark. */
+    /** The encoded size of a reference, without {@link #MARK}. */
     public static final int BYTES = 24;
 
     public static ValueName of(Zxid zxid, int at, byte[] value) {
         return new ValueName(zxid.value(), at, value.length, checksumOf(value));
     }
 
-    /** Whether these are its bytes. */
+    /** Whether the value matches this reference's length and checksum. */
     public boolean names(byte[] value) {
         return value.length == length && checksumOf(value) == checksum;
     }
@@ -48,7 +49,7 @@ public record ValueName(long zxid, int at, int length, long checksum) implements
         return out.writeLong(zxid).writeInt(at).writeInt(length).writeLong(checksum);
     }
 
-    /** @throws MalformedBytesException if these are not the bytes of a name */
+    /** @throws MalformedBytesException if the bytes are not a valid reference */
     public static ValueName read(BinaryReader in) {
         ValueName name = new ValueName(in.readNotNegative("a zxid"), in.readInt(), in.readInt(), in.readLong());
         if (name.at < 0 || name.length < LENGTH_MIN) {
@@ -57,17 +58,17 @@ public record ValueName(long zxid, int at, int length, long checksum) implements
         return name;
     }
 
-    /** Where data may stand: the name that stands for them. Null if they are there themselves; then nothing was read. */
+    /** Reads a reference from a data field. If the field holds inline data, returns null and consumes nothing. */
     public static @Nullable ValueName readIfMarked(BinaryReader in) {
         return in.skipInt(MARK) ? read(in) : null;
     }
 
-    /** As the key of a row. */
+    /** Encodes this reference as a row key. */
     public String key() {
         return HexFormat.of().formatHex(writeTo(new BinaryWriter(BYTES)).toByteArray());
     }
 
-    /** @throws MalformedBytesException if it is none that {@link #key} gives */
+    /** @throws MalformedBytesException if the string is not a result of {@link #key} */
     public static ValueName ofKey(String key) {
         if (key.length() != 2 * BYTES || !key.chars().allMatch(HexFormat::isHexDigit)) {
             throw new MalformedBytesException("the name of a value has " + 2 * BYTES + " hexadecimal digits");
@@ -75,7 +76,7 @@ public record ValueName(long zxid, int at, int length, long checksum) implements
         return read(new BinaryReader(HexFormat.of().parseHex(key)));
     }
 
-    /** In the order of the log. */
+    /** Sorts in log order. */
     @Override
     public int compareTo(ValueName other) {
         int order = Long.compare(zxid, other.zxid);

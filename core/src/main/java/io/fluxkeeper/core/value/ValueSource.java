@@ -3,17 +3,17 @@ package io.fluxkeeper.core.value;
 import io.fluxkeeper.core.Invariant;
 
 /**
- * Gives the bytes of values without waiting. An array may be <em>filled later</em>: put it into an answer or a message and do
- * not look into it. Whoever provides the source holds that back until the array is filled.
+ * Returns the bytes of blobs without blocking. An array may be <em>filled later</em>, so callers must put it into a
+ * response or message without reading it. The source's owner delays sending until the array is filled.
  */
 @FunctionalInterface
 public interface ValueSource {
-    /** Of a state that nobody reads large values from. */
+    /** For a state whose blobs are never read. */
     ValueSource NONE = (name, from, to) -> {
         throw new Invariant.Broken("nobody is there to read " + name);
     };
 
-    /** Nobody changes the array. */
+    /** Returns a range of the blob. The caller must not modify the array. */
     byte[] partOf(ValueName name, int from, int to);
 
     default byte[] bytesOf(ValueName name) {

@@ -1,6 +1,6 @@
 /**
- * Large values as the replica sees them: by name, with a cache of their bytes. It knows nothing of the files that they are
- * in ({@code core/docs/values.md}).
+ * Blobs (large values kept in the journal) as the replica sees them: references, and a cache of their bytes. This
+ * package knows nothing about the files that hold them ({@code core/docs/values.md}).
  */
 @NullMarked
 package io.fluxkeeper.core.value;
