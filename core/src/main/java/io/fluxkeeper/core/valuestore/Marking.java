@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Finds which values are needed, a chunk of rows at a time: by the last version of the state, and by states kept for the operator. */
+/**
+ * The mark phase of blob compaction. Scans rows one chunk at a time for the blobs referenced by the latest checkpoint
+ * and by state files kept for the operator.
+ */
 final class Marking implements Closeable {
     private static final int CHUNK_BYTES = 256 << 10;
 
@@ -25,7 +28,7 @@ final class Marking implements Closeable {
     private StateStore.Pin pin;
     private Iterator<StateChunk> chunks;
 
-    /** Null while the state in use is read. */
+    /** The blobs that the current state references; null until that state has been scanned. */
     private @Nullable List<ValueName> inUse;
 
     private @Nullable StateStore kept;
@@ -37,7 +40,7 @@ final class Marking implements Closeable {
         this.chunks = pin.chunks(CHUNK_BYTES);
     }
 
-    /** @return whether there is a further step */
+    /** @return whether more steps remain */
     boolean step() throws IOException {
         try {
             return readOn();
@@ -65,7 +68,7 @@ final class Marking implements Closeable {
         return true;
     }
 
-    /** A state may have been kept because it is damaged. It needs what its readable rows name. */
+    /** Skips the rest of a kept state file, which may be damaged. The blobs in its readable rows stay marked. */
     private boolean passOver(IOException unreadable) throws IOException {
         if (inUse == null) {
             throw unreadable;
@@ -74,12 +77,12 @@ final class Marking implements Closeable {
         return true;
     }
 
-    /** Sorted; once there is no further step. */
+    /** The marked blobs, sorted. Call only after the last step. */
     List<ValueName> needed() {
         return named.sortedSoFar();
     }
 
-    /** Whether the state in use names it, and not only a kept one. */
+    /** Whether the current state references the blob, as opposed to only a kept state file. */
     boolean isInUse(ValueName name) {
         return Collections.binarySearch(Objects.requireNonNull(inUse), name) >= 0;
     }

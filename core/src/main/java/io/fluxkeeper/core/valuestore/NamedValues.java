@@ -12,12 +12,14 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the names of values from rows. */
+/** Collects the blob references in rows. */
 public final class NamedValues implements StateVisitor {
     private final List<ValueName> names = new ArrayList<>();
     private long rowBytes;
 
-    /** The first row that made no sense. Whoever loads the same rows knows better what that means, and says so first. */
+    /**
+     * Describes the first malformed row. Thrown only later, so that the state loader can report its better error first.
+     */
     private @Nullable String senseless;
 
     @Override
@@ -42,12 +44,12 @@ public final class NamedValues implements StateVisitor {
         }
     }
 
-    /** Of all that it was shown. */
+    /** The total size of the rows visited. */
     long rowBytes() {
         return rowBytes;
     }
 
-    /** Each once, in the order of the log, which is mostly that of the disk; a view until it is shown more. */
+    /** The distinct references in log order, which mostly matches disk order. Valid until more rows are visited. */
     public List<ValueName> sorted() throws DamagedStateException {
         if (senseless != null) {
             throw new DamagedStateException(senseless);
@@ -55,7 +57,7 @@ public final class NamedValues implements StateVisitor {
         return sortedSoFar();
     }
 
-    /** Like {@link #sorted}, of the rows that made sense. */
+    /** Like {@link #sorted}, but ignores malformed rows. */
     public List<ValueName> sortedSoFar() {
         Collections.sort(names);
         int distinct = 0;

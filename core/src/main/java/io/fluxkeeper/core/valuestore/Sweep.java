@@ -17,16 +17,18 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One round of the cleaner, in short steps: marks what a version of the state needs, then empties files and deletes them.
+ * One round of blob compaction, in short steps: marks the blobs that a checkpoint references, copies the live blobs out
+ * of sparse files, and deletes those files.
  *
- * <p>A later state needs nothing but those values and newer ones, which are in no file that had left the journal when the
- * sweep began. Earlier states are read by those who hold their values, and by a start that finds the last version damaged.
+ * <p>A later state needs only the marked blobs and newer ones, and the newer ones are not in any file that had been
+ * retired from the journal when the round began. Earlier states are read only by readers that hold their blobs, and by
+ * a startup that finds the latest checkpoint damaged.
  */
 final class Sweep implements Closeable {
-    /** Values are moved only while so many times their bytes are free. */
+    /** Blobs are copied only while the free disk space is at least this multiple of their size. */
     private static final int ROOM_TO_MOVE = 2;
 
-    /** Makes a further version of the state. */
+    /** Commits a new checkpoint. */
     @FunctionalInterface
     interface Commit {
         void run() throws IOException;
@@ -42,7 +44,7 @@ final class Sweep implements Closeable {
     private final Set<ValueFile> going = new HashSet<>();
     private List<ValueName> needed = List.of();
 
-    /** Null while it marks. */
+    /** The files left to compact; null during the mark phase. */
     private @Nullable Iterator<SweepChoice.Use> chosen;
 
     Sweep(StateStore store, ValuedStores stores, Commit commit) throws IOException {
@@ -56,7 +58,7 @@ final class Sweep implements Closeable {
         this.writer = values.writer();
     }
 
-    /** @return whether there is a further step */
+    /** @return whether more steps remain */
     boolean step() throws IOException {
         if (chosen != null) {
             empty(chosen.next());
@@ -72,7 +74,7 @@ final class Sweep implements Closeable {
         uses.forEach(use -> going.add(use.file()));
         chosen = uses.iterator();
         if (!uses.isEmpty() && store.meta().equals(marked)) {
-            commit.run(); // or a start could fall back on the version before the marked one
+            commit.run(); // otherwise startup could fall back to a checkpoint older than the marked one
         }
     }
 
@@ -95,9 +97,9 @@ final class Sweep implements Closeable {
     }
 
     /**
-     * Copies a value, unless a file that stays has it unharmed.
+     * Copies a blob, unless a surviving file has an intact copy.
      *
-     * @return false if it is damaged: its file stays until it has been repaired or is no longer needed
+     * @return false if the blob is damaged; its file then stays until the blob is repaired or no longer needed
      */
     private boolean save(ValueName name) throws IOException {
         byte[] bytes = new byte[name.length()];
@@ -112,7 +114,7 @@ final class Sweep implements Closeable {
         return true;
     }
 
-    /** What it has read to mark. */
+    /** The bytes of rows read in the mark phase. */
     long rowBytes() {
         return marking.rowBytes();
     }

@@ -10,30 +10,30 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Which files a sweep empties: all that have nothing that is needed, and while too much room is wasted, those with least. */
+/** Chooses the files to compact: all files without live blobs, then the sparsest while too much space is wasted. */
 final class SweepChoice {
-    /** Room for so many files may be wasted, however little is needed. */
+    /** The space of this many files may be wasted, however little live data there is. */
     private static final int SLACK_FILES = 8;
 
-    /** And so many times what is needed: then a file that is moved is a third full at most. */
+    /** The waste allowed per live byte on top of that, so that a compacted file is at most one third full. */
     private static final int WASTE_A_BYTE = 2;
 
-    /** But no more than this part of what is free on the disk. */
+    /** Waste is also capped at the free disk space divided by this number. */
     private static final int FREE_SHARE = 4;
 
-    /** Fuller files are never moved. */
+    /** Files with a larger share of live data are not compacted. */
     private static final double FULL_MAX = 0.75;
 
-    /** With room for fewer files than this, space counts for more than the cost of copying, and the next two limits apply. */
+    /** With free space for fewer files than this, space matters more than copying, and the next two limits apply. */
     private static final int SCARCE_FILES = 32;
 
     private static final int SCARCE_FREE_SHARE = 16;
     private static final double SCARCE_FULL_MAX = 0.9375;
 
-    /** A file counts as this part of a whole one at least, so that small ones do not pile up. */
+    /** A file counts as at least a full file's size divided by this number, so that small files do not pile up. */
     private static final int SMALL_SHARE = 16;
 
-    /** @param needed bytes of values that no newer file has */
+    /** @param needed the size of the file's live blobs that no newer file has */
     record Use(ValueFile file, long bytes, long needed) {
         double fullness() {
             return (double) needed / bytes;
@@ -42,7 +42,7 @@ final class SweepChoice {
 
     private SweepChoice() {}
 
-    /** @return in the order in which to empty them */
+    /** @return the files in the order in which to compact them */
     static List<Use> of(ValueFiles values, Predicate<ValueFile> mayGo, List<ValueName> needed) throws IOException {
         List<Use> uses = uses(values, needed).stream()
                 .filter(use -> mayGo.test(use.file))

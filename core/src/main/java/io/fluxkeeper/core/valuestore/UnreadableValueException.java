@@ -3,7 +3,7 @@ package io.fluxkeeper.core.valuestore;
 import io.fluxkeeper.core.value.ValueName;
 import java.io.IOException;
 
-/** A copy of the state has failed because a value is damaged on this disk and has not been repaired yet. */
+/** Copying the state failed because a blob is damaged on this disk and has not been repaired yet. */
 public final class UnreadableValueException extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** At a start: reads every value that a state names, and keeps none. */
+/** Verifies at startup that every blob referenced by a state is readable. Keeps none of them in memory. */
 public final class ValueCheck {
 
     private final ValueFiles values;
@@ -21,7 +21,7 @@ public final class ValueCheck {
         this.tree = tree;
     }
 
-    /** @param tree of the same rows; it is told of the values that were given up earlier */
+    /** @param tree the tree loaded from the same rows; blobs that were declared lost earlier are marked in it */
     public static ValueCheck of(ValueFiles values, NamedValues named, ZnodeTree tree) throws IOException {
         ValueCheck check = new ValueCheck(values, tree);
         byte[] bytes = new byte[0];
@@ -42,17 +42,17 @@ public final class ValueCheck {
         return unreadable.isEmpty();
     }
 
-    /** What is wrong, as a clause without a full stop. */
+    /** Describes the damage, as a clause without a full stop. */
     public String inWords() {
         return "Data files are damaged or incomplete: they lack " + TreeValues.describe(tree, unreadable);
     }
 
-    /** Leaves the unreadable values to be fetched from other peers. */
+    /** Queues the unreadable blobs to be fetched from other peers. */
     public void requestRepair() {
         unreadable.forEach(values.damage()::unreadable);
     }
 
-    /** Notes durably that what cannot be read is lost. All else stays, the znodes of those values too. */
+    /** Durably marks the unreadable blobs as lost. Everything else stays, including their znodes. */
     public void giveUp() throws IOException {
         try (ValueWriter writer = values.writer()) {
             for (ValueName name : unreadable) {

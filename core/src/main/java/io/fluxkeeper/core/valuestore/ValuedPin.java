@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
-/** A version of the state: its rows, then the values that they name. The cleaner leaves those alone meanwhile. */
+/** A pinned checkpoint: its rows, followed by the blobs they reference. Compaction keeps those blobs meanwhile. */
 final class ValuedPin implements StateStore.Pin {
     private final StateStore.Pin rows;
     private final ValueFiles values;
@@ -46,7 +46,7 @@ final class ValuedPin implements StateStore.Pin {
         rows.close();
     }
 
-    /** Lets the values go. */
+    /** Releases the hold on the blobs. */
     void release() {
         values.holds().release(hold);
         released = true;
@@ -61,10 +61,10 @@ final class ValuedPin implements StateStore.Pin {
         private final Iterator<StateChunk> ofRows;
         private final NamedValues named = new NamedValues();
 
-        /** Null while there are rows. */
+        /** The blobs still to be read; null until all rows have been read. */
         private @Nullable Iterator<ValueName> left;
 
-        /** A value that awaits repair. The copy fails only at its end, so that one attempt finds all the damage. */
+        /** A blob that awaits repair. The copy fails only at its end, so that one attempt finds all the damage. */
         private @Nullable ValueName damaged;
 
         Chunks(int chunkBytes) {

@@ -11,13 +11,16 @@ import java.io.IOException;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
-/** Takes the rows of a state, then exactly the values that they name. Those are durable before the state has its name. */
+/**
+ * Receives a snapshot: its rows, then exactly the blobs they reference. The blobs are made durable before the state
+ * file gets its final name.
+ */
 final class ValuedReceiver implements StateStores.StateReceiver {
     private final StateStores.StateReceiver rows;
     private final ValueWriter writer;
     private final NamedValues named = new NamedValues();
 
-    /** Null while rows come. */
+    /** The blobs still expected; null while rows are arriving. */
     private @Nullable Iterator<ValueName> expected;
 
     ValuedReceiver(StateStores.StateReceiver rows, ValueWriter writer) {
@@ -74,7 +77,7 @@ final class ValuedReceiver implements StateStores.StateReceiver {
         try {
             writer.close();
         } catch (IOException left) {
-            // Nothing names what is in them: the cleaner deletes them after the next start.
+            // Nothing references these files, so compaction deletes them after the next startup.
         }
     }
 }

@@ -13,12 +13,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The state in use with its large values. It decides when those are swept. */
+/** The current state store together with its blobs. Decides when to run blob compaction. */
 final class ValuedStore implements StateStore {
-    /** A sweep is due when so many files have come since the last one. */
+    /** Compaction is due only after this many files' worth of data has been retired since the last round. */
     private static final int NEW_FILES_MIN = 4;
 
-    /** And so many times what it read of rows: marking is to cost little beside writing. */
+    /** That data must also be this multiple of the rows last scanned, so that marking is cheap relative to writing. */
     private static final int NEW_BYTES_A_ROW_BYTE = 8;
 
     private final StateStore rows;
@@ -55,7 +55,7 @@ final class ValuedStore implements StateStore {
         return !values.retired().isEmpty() && (anyway || values.retiredBytes() >= sweepAtBytes) && stores.areSettled();
     }
 
-    /** Makes a further version, also if nothing has changed. */
+    /** Commits a new checkpoint even if nothing has changed. */
     private void commitAgain() throws IOException {
         if (!folded) {
             StateMeta same = rows.meta();

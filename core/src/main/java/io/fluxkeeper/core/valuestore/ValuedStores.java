@@ -12,7 +12,7 @@ import io.fluxkeeper.core.store.StateTable;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** State files whose large values are in {@link ValueFiles}: whoever uses them sees whole states. */
+/** Combines state files with their blobs in {@link ValueFiles}, so that callers see complete states. */
 public final class ValuedStores implements StateStores {
     final StateDirectory states;
     final ValueFiles values;
@@ -29,17 +29,17 @@ public final class ValuedStores implements StateStores {
         StateChunk settings = rows.read(StateTable.SETTINGS, SemanticsVersion.SETTING, 1);
         if (settings.keys().contains(SemanticsVersion.SETTING)
                 && new BinaryReader(settings.values().get(0)).readLong() >= SemanticsVersion.VALUES_IN_JOURNAL) {
-            values.beginUse(); // the entries that came with this state may be in batches of an older format
+            values.beginUse(); // the entries after this state may be in journal batches of an older format
         }
         return with(rows);
     }
 
-    /** One that is open already, with its values. */
+    /** Wraps an open store so that it includes its blobs. */
     public StateStore with(StateStore rows) {
         return new ValuedStore(rows, this);
     }
 
-    /** Whether all that needs values can be asked which: no state is about to be installed, and none is damaged. */
+    /** Whether marking can find every live blob: no snapshot is about to be installed, and no state is damaged. */
     boolean areSettled() throws IOException {
         return !healing && states.names().size() == 1 && !states.hasDamaged();
     }
@@ -64,7 +64,7 @@ public final class ValuedStores implements StateStores {
         states.deleteDamaged();
     }
 
-    /** Stops the cleaner: this peer's state may lack znodes of whose values it has the only intact copy. */
+    /** Pauses compaction: this peer may have the only intact copy of blobs whose znodes are missing from its state. */
     public void keepAllUntilInService() {
         healing = true;
     }

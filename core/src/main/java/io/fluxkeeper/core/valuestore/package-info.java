@@ -1,6 +1,6 @@
 /**
- * States together with the large values that their rows name: checks them at a start, sends them with a state, and gives back
- * the room of those that nothing names any more ({@code core/docs/values.md}). It runs on the store's thread.
+ * States together with the blobs that their rows reference. Verifies blobs at startup, sends them with snapshots, and
+ * reclaims the space of unreferenced blobs by compaction ({@code core/docs/values.md}). Runs on the store's thread.
  */
 @NullMarked
 package io.fluxkeeper.core.valuestore;
