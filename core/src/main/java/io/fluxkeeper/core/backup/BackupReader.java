@@ -14,27 +14,28 @@ import java.io.InputStream;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 
-/** Reads a backup from its beginning to its end, and checks all of it. */
+/** Reads a backup sequentially and verifies all of it. */
 public final class BackupReader {
     private final CRC32C crc = new CRC32C();
     private final DataInputStream in;
 
-    /** Takes whole chunks, in order. */
+    /** Receives verified chunks, in order. */
     @FunctionalInterface
     public interface Taker {
         void take(StateChunk chunk) throws IOException;
     }
 
-    /** @param in buffered */
+    /** @param in should be buffered */
     public BackupReader(InputStream in) {
         this.in = new DataInputStream(new CheckedInputStream(in, crc));
     }
 
     /**
-     * Shows all of it.
+     * Passes every chunk to the consumer.
      *
-     * @return what state it is
-     * @throws DamagedBackupException if it is none, or not whole, or of a later version; some chunks may have been taken
+     * @return the metadata of the state in the backup
+     * @throws DamagedBackupException if the input is not a backup, is damaged or truncated, or is from a newer release;
+     *     some chunks may already have been passed on
      */
     public StateMeta read(Taker taker) throws IOException {
         try {
@@ -46,7 +47,7 @@ public final class BackupReader {
                 throw new DamagedBackupException(
                         "the backup has format " + format + ", which a later version can read");
             }
-            in.readLong(); // whose it is, for people
+            in.readLong(); // the ensemble id, for information only
             return readState(taker);
         } catch (EOFException cut) {
             throw new DamagedBackupException("the backup is not whole: its end is missing");

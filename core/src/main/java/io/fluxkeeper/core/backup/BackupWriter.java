@@ -7,23 +7,27 @@ import io.fluxkeeper.core.store.StateMeta;
 import java.util.zip.CRC32C;
 
 /**
- * Gives the bytes of a backup piece by piece: a header, the state in chunks with their length before each, and an end. {@code
- * docs/formats.md} has them.
+ * Encodes a backup piece by piece: a header, the state in length-prefixed chunks, and a trailer.
+ * {@code docs/formats.md} describes the format.
  */
 public final class BackupWriter {
     static final int MAGIC = 0x464b424b;
     static final int FORMAT = 1;
 
-    /** In the place of a chunk's length. */
+    /** Written instead of a chunk length to start the trailer. */
     static final int END = 0;
 
-    /** Of one chunk: a row is never cut, and a block of the change log can be as large as that. */
+    /** The largest chunk. Rows are never split, and a change log block can be this large. */
     static final int CHUNK_BYTES_MAX = 128 << 20;
 
     private final CRC32C crc = new CRC32C();
     private long chunks;
 
-    /** What the file begins with. @param ensembleId of the ensemble that it is of */
+    /**
+     * Encodes the header.
+     *
+     * @param ensembleId the ensemble being backed up
+     */
     public byte[] header(long ensembleId) {
         return counted(new BinaryWriter(16).writeInt(MAGIC).writeInt(FORMAT).writeLong(ensembleId));
     }
@@ -36,7 +40,7 @@ public final class BackupWriter {
                 .writeRaw(bytes.array(), 0, bytes.size()));
     }
 
-    /** What the file ends with, so that one cut short is never taken for a whole one. */
+    /** Encodes the trailer, which lets a reader detect a truncated backup. */
     public byte[] end(StateMeta meta) {
         byte[] end = counted(new BinaryWriter(40)
                 .writeInt(END)
@@ -50,7 +54,7 @@ public final class BackupWriter {
                 .toByteArray();
     }
 
-    /** So far. */
+    /** The number of chunks encoded so far. */
     public long chunks() {
         return chunks;
     }

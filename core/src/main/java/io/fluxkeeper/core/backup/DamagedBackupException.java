@@ -2,7 +2,7 @@ package io.fluxkeeper.core.backup;
 
 import java.io.IOException;
 
-/** A file is no backup, or cannot be used; the message says why, for the operator. */
+/** A file is not a backup or cannot be used. The message tells the operator why. */
 public final class DamagedBackupException extends IOException {
     private static final long serialVersionUID = 1L;
 

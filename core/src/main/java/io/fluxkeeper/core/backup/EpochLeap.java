@@ -3,12 +3,13 @@ package io.fluxkeeper.core.backup;
 import io.fluxkeeper.core.Zxid;
 
 /**
- * Chooses the epoch at which a restored ensemble begins. Clients insist on the zxids that they have seen, and fencing tokens must
- * grow, also when the same backup is restored a second time. Only the clock tells two such restores apart, so the leap grows
- * with the backup's age. There are only 2^23 epochs, so it grows with the square root, and takes under a quarter of those left.
+ * Chooses the first epoch of a restored ensemble. Clients reject zxids older than those they have seen, and fencing
+ * tokens must increase, even if the same backup is restored twice. Only the clock distinguishes two such restores, so
+ * the leap grows with the backup's age. There are only 2^23 epochs, so it grows with the square root of the age and
+ * uses less than a quarter of the remaining epochs.
  */
 final class EpochLeap {
-    /** Further than the original ensemble comes soon after a backup. */
+    /** More epochs than the original ensemble is likely to use soon after a backup. */
     private static final long EPOCHS_MIN = 1_000;
 
     private static final double EPOCHS_PER_ROOT_SECOND = 200;
@@ -16,7 +17,7 @@ final class EpochLeap {
 
     private EpochLeap() {}
 
-    /** @param ageMillis since the backup's last transaction; negative if a clock is wrong */
+    /** @param ageMillis the time since the backup's last transaction; negative if a clock is wrong */
     static long after(long backupEpoch, long ageMillis) {
         long least = backupEpoch + EPOCHS_MIN;
         double room = Math.max(1.0, (double) (Zxid.EPOCH_MAX - least) / SHARE_OF_REMAINING);

@@ -33,13 +33,14 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Makes the data directory of a peer out of a backup. The directory belongs to no ensemble until its peers have met, as new peers
- * do ({@link io.fluxkeeper.core.consensus.Founding}). The same backup may be restored on several peers: the entries written here
- * are uncommitted, and depend only on the backup and their epoch, so the first leader can replace or confirm them.
+ * Restores a backup into a peer's data directory. The directory belongs to no ensemble until the peers bootstrap one,
+ * as new peers do ({@link io.fluxkeeper.core.consensus.Founding}). The same backup may be restored on several peers:
+ * the entries written here are uncommitted and depend only on the backup and their epoch, so the first leader can
+ * replace or commit them.
  */
 public final class Restoration {
     /**
-     * The journal's format, which older programs refuse, also as peers: they would let empty founders elect a leader without
+     * The minimum journal format. It locks out older releases, which would let empty peers elect a leader that lacks
      * the backup.
      */
     private static final int FORMAT_MIN = 6;
@@ -47,12 +48,12 @@ public final class Restoration {
     /** The same at every peer, so that equal zxids have equal transactions. */
     private static final Transaction.Origin ORIGIN = new Transaction.Origin(new PeerId(1), 0, 0);
 
-    /** Of Multi-Paxos; nobody else proposes in this ensemble yet. */
+    /** The Multi-Paxos ballot to use. No other proposer exists in this ensemble yet. */
     private static final long FIRST_BALLOT = 1L << Byte.SIZE;
 
     private static final int BATCH_RECORDS_MAX = 1_000;
 
-    /** What a file system puts into the directory at which it is mounted. */
+    /** A file system may create this entry in its mount point. */
     private static final String LOST_AND_FOUND = "lost+found";
 
     private final FileSystemPort files;
@@ -60,10 +61,10 @@ public final class Restoration {
     private final Options options;
 
     /**
-     * What a peer is told once.
+     * The options for a restore.
      *
-     * @param ensembleId not used: the id is chosen when the peers meet
-     * @param startBits drawn at random
+     * @param ensembleId unused: the id is chosen at bootstrap
+     * @param startBits random bits that identify this run
      */
     public record Options(PeerId self, Algorithm consensus, long ensembleId, long nowMillis, int startBits) {
         public Options(PeerId self, Algorithm consensus, long nowMillis, int startBits) {
@@ -80,15 +81,16 @@ public final class Restoration {
     /** A backup that can be read more than once. */
     @FunctionalInterface
     public interface Source {
-        /** As {@link BackupReader#read}. */
+        /** See {@link BackupReader#read}. */
         StateMeta read(BackupReader.Taker taker) throws IOException;
     }
 
     /**
-     * Checks the whole backup, and only then writes the directory, durably. If writing fails, the directory has to be emptied.
+     * Verifies the whole backup, and only then durably writes the directory. If writing fails, the directory must be
+     * emptied before a retry.
      *
-     * @return which state it is
-     * @throws DataDirectoryException if the directory has data already
+     * @return the metadata of the restored state
+     * @throws DataDirectoryException if the directory is not empty
      * @throws DamagedBackupException if the backup cannot be used
      */
     public StateMeta run(Source backup) throws IOException {
@@ -141,8 +143,8 @@ public final class Restoration {
         long epoch = EpochLeap.after(backup.applied().epoch(), options.nowMillis - state.lastTimeMillis());
         List<byte[]> first = firstTransactions(state);
         boolean zab = options.consensus == Algorithm.ZAB;
-        // Peers compare backups by this chain. It includes the digest, since imported backups have no chain of their
-        // own.
+        // Peers compare backups by this chain hash. It includes the digest, because imported backups have no chain
+        // hash.
         long chain = ChainHash.extend(backup.chain() ^ backup.digest(), backup.applied(), new byte[0]);
         StateMeta base = new StateMeta(zab ? backup.applied() : paxosBase(epoch, first.size()), chain, backup.digest());
         List<DurableRecord> records = new ArrayList<>();
@@ -157,8 +159,8 @@ public final class Restoration {
     }
 
     /**
-     * The slots of Multi-Paxos have no gaps, so the state itself moves ahead, as if all slots before had been empty. The last
-     * entry gets the first slot of the epoch: a peer whose log has reached the epoch then has all entries.
+     * Multi-Paxos slots have no gaps, so the state's zxid is moved forward, as if all skipped slots were no-ops. The
+     * last entry gets the epoch's first slot, so a peer whose log has reached the epoch has all the entries.
      */
     private static Zxid paxosBase(long epoch, int entries) {
         return Zxid.of(epoch - 1, Zxid.COUNTER_MAX - (entries - 1));
@@ -189,8 +191,8 @@ public final class Restoration {
     }
 
     /**
-     * Forgets where ZooKeeper's clients found the old ensemble, and ends all sessions. A client that returned to its session would
-     * not learn that its later writes are gone, and would hold again the locks that it has released since.
+     * Clears the old addresses from {@code /zookeeper/config} and expires all sessions. A client that resumed its
+     * session would not learn that its later writes are gone, and would again hold locks that it had released.
      */
     private static List<byte[]> firstTransactions(StateMachine state) {
         Operation forget = new Operation.SetData(ZnodePath.of(PlanAccess.CONFIG), new byte[0], -1);

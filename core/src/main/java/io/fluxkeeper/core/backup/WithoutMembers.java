@@ -17,8 +17,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes on the rows of a backup without the old list of members. A transaction would remove it too late: a peer connects to the
- * members in its state before it executes anything.
+ * Filters the old member list out of a backup's rows. Deleting it in a transaction would be too late: a peer connects
+ * to the members in its state before it applies anything.
  */
 final class WithoutMembers implements BackupReader.Taker {
     private static final String LIST = StateTable.ZNODES.storedKey(MemberList.PATH);
@@ -29,7 +29,7 @@ final class WithoutMembers implements BackupReader.Taker {
     private final BackupReader.Taker next;
     private final StateDigest digest = new StateDigest();
 
-    /** @param state what the backup holds */
+    /** @param state the state loaded from the backup */
     WithoutMembers(StateMachine state, BackupReader.Taker next) {
         this.list = state.semanticsVersion() >= SemanticsVersion.MEMBERS
                 ? state.tree().get(MemberList.PATH)
@@ -46,12 +46,12 @@ final class WithoutMembers implements BackupReader.Taker {
         }
     }
 
-    /** Describes the rows that were passed on. */
+    /** The backup's metadata, with the digest of the filtered rows. */
     StateMeta describedLike(StateMeta backup) {
         return new StateMeta(backup.applied(), backup.chain(), digest.value());
     }
 
-    /** @param value of a long list; it stays only while the change log names it */
+    /** @param value the member list's blob, if it has one; kept only if the change log still references it */
     private StateChunk withoutList(StateChunk chunk, @Nullable ValueName value) throws IOException {
         if (chunk.table() == StateTable.VALUES) {
             boolean unnamed = value != null

@@ -1,4 +1,4 @@
-/** Files with the whole state of an ensemble at one moment, and new ensembles made of them. */
+/** Backup and restore: writes an ensemble's state at one zxid to a file, and creates a new ensemble from that file. */
 @NullMarked
 package io.fluxkeeper.core.backup;
 
