@@ -22,7 +22,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Verifies the data directory of a stopped peer, with the checks of a start. Changes nothing. */
+/** Verifies the data directory of a stopped peer, using the same checks as startup. Changes nothing. */
 public final class DirectoryCheck {
     /** @param detail what was read, or what is wrong */
     public record Result(String part, boolean intact, String detail) {}
@@ -87,7 +87,7 @@ public final class DirectoryCheck {
         }
     }
 
-    /** An intact state is of no use without the transactions that follow it. */
+    /** Checks that the journal reaches back to the checkpoint, which is useless without the transactions after it. */
     private static Result reach(String detail, StateStore store, JournalRecovery journal) {
         journal.reachBack(store.meta().applied(), store.meta().chain());
         boolean gap = journal.base().isAfter(store.meta().applied());

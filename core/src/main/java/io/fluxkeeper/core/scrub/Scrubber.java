@@ -20,9 +20,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads everything that a running peer has on its disk, in passes of short steps on the store's thread: the state, the values that
- * it names, and the journal. Damaged values are left to be fetched from other peers, and a damaged segment to be trimmed. The host
- * sets the pace.
+ * Scrubs a running peer's disk: reads the checkpoint, its blobs and the journal, in short steps on the store's thread.
+ * Damaged blobs are queued to be fetched from other peers, and a damaged journal segment is left to be trimmed. The
+ * host sets the pace.
  */
 public final class Scrubber {
     private static final int STEP_BYTES = 256 << 10;
@@ -30,12 +30,12 @@ public final class Scrubber {
     private final ValueFiles values;
     private final Consumer<String> findings;
 
-    /** Null between passes. */
+    /** The current phase; null between passes. */
     private @Nullable Phase phase;
 
     private volatile boolean stateDamaged;
 
-    /** @param findings takes a message for the operator, once for each damaged file */
+    /** @param findings receives one message for the operator per damaged file */
     public Scrubber(ValueFiles values, Consumer<String> findings) {
         this.values = values;
         this.findings = findings;
@@ -45,12 +45,16 @@ public final class Scrubber {
         return phase != null;
     }
 
-    /** As of the last pass. Any thread may ask. */
+    /** Whether the last pass found the state file damaged. May be called from any thread. */
     public boolean isStateDamaged() {
         return stateDamaged;
     }
 
-    /** Much cheaper than a pass. @return whether a file has vanished, whose values a pass should look for at once */
+    /**
+     * Checks for deleted data files, which is much cheaper than a pass.
+     *
+     * @return whether a file has vanished; if so, a pass should start at once to find the missing blobs
+     */
     public boolean findVanishedFiles() throws IOException {
         List<String> vanished = values.findVanished();
         vanished.forEach(
@@ -60,7 +64,11 @@ public final class Scrubber {
         return !vanished.isEmpty();
     }
 
-    /** Begins a pass if none is under way. @return roughly the number of bytes read */
+    /**
+     * Runs one step, starting a new pass if necessary.
+     *
+     * @return the approximate number of bytes read
+     */
     public long step(StateStore inUse) throws IOException {
         Phase current = phase == null ? new Rows(inUse) : phase;
         phase = current;
@@ -68,7 +76,7 @@ public final class Scrubber {
     }
 
     private interface Phase {
-        /** Sets {@link Scrubber#phase} when it is over. */
+        /** Runs one step, and advances {@link Scrubber#phase} when this phase is done. */
         long step(StateStore inUse) throws IOException;
     }
 
@@ -86,7 +94,7 @@ public final class Scrubber {
         @Override
         @SuppressWarnings("ReferenceEquality")
         public long step(StateStore inUse) throws IOException {
-            if (inUse != store) { // a snapshot has replaced it
+            if (inUse != store) { // a snapshot has replaced the store
                 end(List.of());
                 return 0;
             }
@@ -140,7 +148,10 @@ public final class Scrubber {
         }
     }
 
-    /** Holds nothing against the cleaner, since a pass may take hours: a value that no file should have was deleted as unneeded. */
+    /**
+     * Verifies blobs. A pass may take hours, so it does not block compaction; blobs that have been compacted away are
+     * skipped.
+     */
     private final class Values implements Phase {
         private final Iterator<ValueName> names;
 
@@ -155,7 +166,7 @@ public final class Scrubber {
                 ValueName name = names.next();
                 ValueFiles.Found found = values.read(name, new byte[name.length()]);
                 if (found == ValueFiles.Found.WHOLE) {
-                    values.damage().repaired(name); // if a read has failed, the error has passed
+                    values.damage().repaired(name); // any earlier read error was transient
                 } else if (values.shouldHave(name)) {
                     values.damage().unreadable(name);
                 }
