@@ -17,8 +17,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks for a checkpoint, at this peer or another, that can be completed together with a log up to the acknowledged end. It runs
- * beside the peer and changes nothing that the peer uses; {@link Repaired#install} does that once the peer has stopped.
+ * Searches this peer and the others for a checkpoint that can be completed, with a log that reaches the last entry this
+ * peer acknowledged. Runs alongside the peer and changes nothing that the peer uses. {@link Repaired#install} installs
+ * the result after the peer has stopped.
  */
 public final class DirectoryRepair {
 
@@ -38,8 +39,8 @@ public final class DirectoryRepair {
     }
 
     /**
-     * @param stores without large values, which are repaired separately
-     * @return null unless damage has cost this peer its vote, and it knows how far it had acknowledged
+     * @param stores the state files without blobs, which are repaired separately
+     * @return null unless this peer has lost its vote through damage and still knows its last acknowledged entry
      */
     public static @Nullable DirectoryRepair of(
             FileSystemPort files, StateStores stores, PeerId self, Algorithm algorithm) throws IOException {
@@ -50,14 +51,14 @@ public final class DirectoryRepair {
                 : new DirectoryRepair(files, stores, self, algorithm, acknowledged);
     }
 
-    /** The end of the history that the peer had acknowledged; under Multi-Paxos, of its decided part. */
+    /** The last entry that the peer had acknowledged; under Multi-Paxos, the last decided one. */
     public Zxid acknowledgedUpTo() {
         return acknowledged.last();
     }
 
     /**
-     * @param sources this peer's own files first, which are the cheapest to read
-     * @return null if some row or entry is intact in none of them
+     * @param sources this peer's own files first, since they are the cheapest to read
+     * @return null if some row or entry is not intact in any source
      * @throws IOException if a source fails; another attempt may succeed
      */
     public @Nullable Repaired attempt(List<RepairSource> sources) throws IOException {

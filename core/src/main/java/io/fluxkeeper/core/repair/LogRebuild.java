@@ -17,7 +17,7 @@ import java.util.Objects;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Rebuilds the log from a checkpoint to the acknowledged end, out of the entries and votes that any peer has intact. */
+/** Rebuilds the log from a checkpoint to the last acknowledged entry, from intact entries and votes on any peer. */
 final class LogRebuild {
 
     private final AcknowledgedLog acknowledged;
@@ -25,9 +25,11 @@ final class LogRebuild {
     private final StateMeta checkpoint;
 
     private final Map<Zxid, Entry> entries = new HashMap<>();
-    /** Multi-Paxos: once a value is chosen, every higher ballot has that value. */
+    /** Multi-Paxos: the highest vote per slot. Once a value is chosen, every higher ballot has that value. */
     private final Map<Zxid, DurableRecord.Accepted> highestVotes = new HashMap<>();
-    /** Multi-Paxos: the peer may accept these now, and they replace whatever it had accepted before. */
+    /**
+     * Multi-Paxos: the votes in the ballot that this peer promised. It may accept them in place of its earlier votes.
+     */
     private final Map<Zxid, DurableRecord.Accepted> ofPromisedBallot = new HashMap<>();
 
     LogRebuild(AcknowledgedLog acknowledged, Algorithm algorithm, StateMeta checkpoint) {
@@ -36,7 +38,7 @@ final class LogRebuild {
         this.checkpoint = checkpoint;
     }
 
-    /** @return the records that follow the checkpoint; null if one is missing, or the checkpoint is of another history */
+    /** @return the records after the checkpoint; null if one is missing, or the checkpoint is from another history */
     @Nullable List<DurableRecord> from(List<RepairSource> sources) throws IOException {
         Zxid highestVote = algorithm == Algorithm.ZAB ? Zxid.ZERO : acknowledged.highestVote();
         if (highestVote == null) {
@@ -57,7 +59,7 @@ final class LogRebuild {
         return addVotes(Zxid.max(applied, last), highestVote, records) ? records : null;
     }
 
-    /** The entries from the checkpoint to the first that no source has, unverified. Where histories fork, the later epoch wins. */
+    /** The unverified entries from the checkpoint up to the first gap. Where histories fork, the later epoch wins. */
     List<Entry> longestFrom(List<RepairSource> sources) throws IOException {
         for (RepairSource source : sources) {
             source.entries(checkpoint.applied(), new Zxid(Long.MAX_VALUE), this::add);
@@ -94,8 +96,8 @@ final class LogRebuild {
     }
 
     /**
-     * A checkpoint beyond the acknowledged end needs no entries, if it descends from that end. It must not be of a later epoch or
-     * ballot than the peer had joined, since that may be one which {@code --accept-loss} began.
+     * A checkpoint beyond the last acknowledged entry needs no log, if it descends from that entry. It must not be from
+     * a later epoch or ballot than the peer had joined, since {@code --accept-loss} may have started that one.
      */
     private @Nullable List<Entry> noEntriesIfDescendant() {
         Zxid applied = checkpoint.applied();
@@ -109,7 +111,7 @@ final class LogRebuild {
                 : null;
     }
 
-    /** @param endChain null if only the zxid is known, which under Zab identifies a history too */
+    /** @param endChain null if only the zxid is known; under Zab, the zxid alone identifies a history */
     private @Nullable List<Entry> chain(Zxid start, long startChain, Zxid end, @Nullable Long endChain) {
         ArrayDeque<Entry> unchained = new ArrayDeque<>();
         Zxid at = end;
@@ -133,7 +135,7 @@ final class LogRebuild {
         return entry != null || vote == null ? entry : new Entry(zxid, AcceptedTail.previous(zxid), vote.payload(), 0);
     }
 
-    /** Multi-Paxos: every slot that the peer may have voted for needs that vote, or one at least as new. */
+    /** Multi-Paxos: each slot in which the peer may have voted needs that vote, or one at least as new. */
     private boolean addVotes(Zxid decided, Zxid highestVote, List<DurableRecord> records) {
         for (Zxid slot = AcceptedTail.next(decided); !slot.isAfter(highestVote); slot = AcceptedTail.next(slot)) {
             DurableRecord.Accepted own = acknowledged.voteFor(slot);

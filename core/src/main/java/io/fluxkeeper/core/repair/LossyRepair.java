@@ -22,8 +22,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * For {@code --accept-loss}, when {@link DirectoryRepair} has failed: the longest history that any peer's checkpoint and entries give,
- * with all rows that can be found. The peer gets no vote by this, only a history to continue from.
+ * The fallback for {@code --accept-loss} when {@link DirectoryRepair} has failed. Assembles the longest history from
+ * any peer's checkpoint and entries, with all rows that can be found. The peer gets a history to continue from, but
+ * does not regain its vote.
  */
 public final class LossyRepair {
 
@@ -40,9 +41,9 @@ public final class LossyRepair {
     }
 
     /**
-     * @param applied by this peer now
-     * @param report takes a sentence for the operator about what is lost
-     * @return null unless damage has cost this peer its vote, and more than it has now can be saved
+     * @param applied this peer's currently applied zxid
+     * @param report receives a message for the operator about what is lost
+     * @return null unless this peer has lost its vote through damage and a newer state can be salvaged
      */
     public @Nullable Repaired attempt(List<RepairSource> sources, Zxid applied, Consumer<String> report)
             throws IOException {
@@ -117,8 +118,8 @@ public final class LossyRepair {
     }
 
     /**
-     * Znodes and settings of another checkpoint are better than none, but their gap still counts as one: they may be outdated, and
-     * others missing. Sessions must fit their replies, so they never come from there.
+     * Fills gaps in znodes and settings from other checkpoints. The gaps are still reported, since those rows may be
+     * stale or incomplete. Sessions must match their replies, so they come only from copies of the same checkpoint.
      */
     private static PartialState.Rows rowsOf(StateCopy base, List<StateCopy> copies) {
         List<StateCopy> others = new ArrayList<>(copies);

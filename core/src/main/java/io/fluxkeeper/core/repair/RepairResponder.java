@@ -21,7 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Answers the requests of a {@link RepairSource} from this peer's files, in use or damaged. Runs on the store's thread. */
+/** Answers a {@link RepairSource}'s requests from this peer's current and damaged files. Runs on the store's thread. */
 public final class RepairResponder {
 
     static final int LIST_STATES = 1;
@@ -37,7 +37,9 @@ public final class RepairResponder {
     private final StateDirectory states;
     private final PeerId self;
     private final int pageBytes;
-    /** Of the damaged journal, which does not change while the peer runs; null until it is first needed. */
+    /**
+     * The state file named by the damaged journal; null until first needed. That journal does not change at run time.
+     */
     private @Nullable String damagedState;
 
     public RepairResponder(FileSystemPort files, StateDirectory states, PeerId self, int pageBytes) {
@@ -49,8 +51,8 @@ public final class RepairResponder {
     }
 
     /**
-     * @throws IOException if a file is gone or unreadable; the store in use is not affected
-     * @throws MalformedBytesException if the bytes are no request
+     * @throws IOException if a file is missing or unreadable; the current store is not affected
+     * @throws MalformedBytesException if the bytes are not a valid request
      */
     public byte[] answer(StateStore inUse, byte[] request) throws IOException {
         BinaryReader in = new BinaryReader(request);
@@ -64,7 +66,10 @@ public final class RepairResponder {
         };
     }
 
-    /** Without a complete copy of the journal, a file that was set aside may be wrong rather than damaged. */
+    /**
+     * Offers set-aside state files only if the journal copy is complete. Otherwise they may hold a wrong state, not
+     * just a damaged one.
+     */
     private List<String> offeredStates(StateStore inUse) throws IOException {
         if (damagedState == null) {
             damagedState = AcknowledgedLog.read(damaged, self).stateFile();

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** The files of one peer, this or another, read through its {@link RepairResponder}. All calls block. */
+/** The files of a local or remote peer, read through its {@link RepairResponder}. All calls block. */
 public final class RepairSource {
 
     /** Carries a request to the peer's responder. */
@@ -31,7 +31,7 @@ public final class RepairSource {
         this.transport = transport;
     }
 
-    /** The damaged state file, if there is one, and then the one in use. */
+    /** The damaged state file, if there is one, followed by the current one. */
     List<StateCopy> states() throws IOException {
         BinaryReader in = call(request(RepairResponder.LIST_STATES));
         List<StateCopy> states = new ArrayList<>();
@@ -66,7 +66,7 @@ public final class RepairSource {
         return page;
     }
 
-    /** Every intact entry and vote in that range, from the damaged journal and from the one in use. */
+    /** Passes on every intact entry and vote in that range, from both the damaged and the current journal. */
     void entries(Zxid after, Zxid upTo, Consumer<DurableRecord> consumer) throws IOException {
         for (boolean damaged : List.of(true, false)) {
             BinaryReader names = call(request(RepairResponder.LIST_SEGMENTS).writeBoolean(damaged));

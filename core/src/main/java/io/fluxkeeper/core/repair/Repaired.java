@@ -21,7 +21,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A new state file, and the log after it. Neither counts before it is installed. */
+/** The result of a repair: a new state file and the log after it. Neither takes effect until it is installed. */
 public final class Repaired {
 
     private final FileSystemPort files;
@@ -31,7 +31,9 @@ public final class Repaired {
     private final String stateFile;
     private final StateMeta state;
     private final List<DurableRecord> log;
-    /** Whether they are verified to have all that the peer had acknowledged, so that it may vote. */
+    /**
+     * Whether the result is verified to contain everything that the peer had acknowledged, so that the peer may vote.
+     */
     private final boolean complete;
 
     Repaired(
@@ -58,10 +60,12 @@ public final class Repaired {
     }
 
     /**
-     * Appends state, log and vote to the stopped peer's journal as one batch. To the ensemble, the peer has then merely been down.
+     * Appends the state, log and vote to the stopped peer's journal as one batch. To the ensemble, the peer then
+     * appears merely to have been down.
      *
-     * @return false if the directory is locked, or the peer has moved on since it lost its vote, which also rules out further
-     *     repairs from the damaged journal. The journal is then unchanged, and the next start deletes the new state file
+     * @return false if the directory is locked, or if the peer has advanced since it lost its vote, which also rules
+     *     out further repairs from the damaged journal. The journal is then unchanged, and the next startup deletes the
+     *     new state file
      */
     public boolean install(JournalSettings settings) throws IOException {
         try (Closeable lock = files.tryLock(PeerRecovery.LOCK_FILE)) {
@@ -75,7 +79,7 @@ public final class Repaired {
             }
             try (ValueFiles values = ValueFiles.open(files, settings);
                     FileJournal journal = FileJournal.start(files, settings, found, values)) {
-                // Unverified entries may be of a fork that was never committed.
+                // Unverified entries may belong to a fork that was never committed.
                 Zxid committed = complete
                         ? Zxid.max(state.applied(), Zxid.min(acknowledged.committed(), acknowledged.last()))
                         : state.applied();

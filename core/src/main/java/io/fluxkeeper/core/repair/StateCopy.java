@@ -13,9 +13,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A state file of some peer, perhaps damaged.
+ * A state file on some peer, possibly damaged.
  *
- * @param meta null if it is unreadable
+ * @param meta null if the metadata is unreadable
  */
 record StateCopy(RepairSource source, String file, @Nullable StateMeta meta) {
 
@@ -32,9 +32,9 @@ record StateCopy(RepairSource source, String file, @Nullable StateMeta meta) {
     }
 
     /**
-     * Passes on the intact rows of the range.
+     * Passes the intact rows of the range to the sink.
      *
-     * @param donors whose bytes may repair single rows of this copy
+     * @param donors other copies whose bytes may repair individual rows of this one
      * @return the parts of the range that are unreadable
      */
     List<RowPage.Range> read(RowPage.Range range, List<StateCopy> donors, RowSink sink) throws IOException {
@@ -59,7 +59,7 @@ record StateCopy(RepairSource source, String file, @Nullable StateMeta meta) {
         return gaps;
     }
 
-    /** Null unless all the rows can be repaired. */
+    /** Returns the repaired rows; null unless all of them can be repaired. */
     private static @Nullable StateChunk splice(StateTable table, Map<String, byte[]> damaged, List<StateCopy> donors)
             throws IOException {
         List<byte[]> values = new ArrayList<>();
@@ -87,7 +87,11 @@ record StateCopy(RepairSource source, String file, @Nullable StateMeta meta) {
         return null;
     }
 
-    /** Reads the range from the first of the copies, its gaps from the second, and so on. @return the gaps that are left */
+    /**
+     * Reads the range from the first copy, fills its gaps from the second, and so on.
+     *
+     * @return the remaining gaps
+     */
     static List<RowPage.Range> merge(List<StateCopy> copies, RowPage.Range range, RowSink sink) throws IOException {
         if (copies.isEmpty()) {
             return List.of(range);

@@ -14,15 +14,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a complete state file from the intact rows of one copy, filling its gaps from the others. Those may be of other
- * checkpoints, so a gap can have several candidates. The digest is a sum over rows, and decides which are right.
+ * Builds a complete state file from the intact rows of one copy, filling its gaps from other copies. Those may be from
+ * other checkpoints, so a gap can have several candidates. The digest, a sum over all rows, identifies the right
+ * combination.
  */
 final class StateRebuild {
 
-    /** Combinations of candidates that are tried. */
+    /** The most combinations of candidates to try. */
     private static final int COMBINATIONS_MAX = 1_024;
 
-    /** How the gaps so far are filled: each by {@link StateCopy#merge}. */
+    /** A linked list of the gaps filled so far, each with the order of copies to pass to {@link StateCopy#merge}. */
     private record Choice(
             RowPage.Range gap,
             List<StateCopy> order,
@@ -40,7 +41,7 @@ final class StateRebuild {
                 .toList();
     }
 
-    /** @return the name of the new file; null if no combination of rows has the digest */
+    /** @return the name of the new file; null if no combination of rows matches the digest */
     @Nullable String into(StateStores stores) throws IOException {
         StateStores.StateReceiver file = stores.receive();
         String name = null;
@@ -72,7 +73,7 @@ final class StateRebuild {
         return written.value() == meta.digest();
     }
 
-    /** The ways to fill all gaps, by what they add to the digest. */
+    /** The ways to fill all gaps, keyed by their contribution to the digest. */
     private Map<Long, @Nullable Choice> choose(List<RowPage.Range> gaps) throws IOException {
         Map<Long, @Nullable Choice> choices = new LinkedHashMap<>();
         choices.put(0L, null);
@@ -89,7 +90,7 @@ final class StateRebuild {
         return choices;
     }
 
-    /** Each other copy comes first once. An incomplete candidate may be right too: a gap may hold no row of this state. */
+    /** Tries each other copy in first position. Incomplete candidates count too, since a gap may contain no rows. */
     private Map<Long, List<StateCopy>> candidates(RowPage.Range gap) throws IOException {
         Map<Long, List<StateCopy>> candidates = new LinkedHashMap<>();
         for (int first = 0; first < others.size(); first++) {
