@@ -40,17 +40,17 @@ public final class BackupReader {
     public StateMeta read(Taker taker) throws IOException {
         try {
             if (in.readInt() != BackupWriter.MAGIC) {
-                throw new DamagedBackupException("this is no backup of Fluxkeeper");
+                throw new DamagedBackupException("this is not a Fluxkeeper backup");
             }
             int format = in.readInt();
             if (format != BackupWriter.FORMAT) {
                 throw new DamagedBackupException(
-                        "the backup has format " + format + ", which a later version can read");
+                        "the backup has format " + format + ", which needs a newer version");
             }
             in.readLong(); // the ensemble id, for information only
             return readState(taker);
         } catch (EOFException cut) {
-            throw new DamagedBackupException("the backup is not whole: its end is missing");
+            throw new DamagedBackupException("the backup is truncated: its end is missing");
         } catch (MalformedBytesException malformed) {
             throw new DamagedBackupException("the backup is damaged: " + malformed.getMessage());
         }
@@ -61,7 +61,7 @@ public final class BackupReader {
         long chunks = 0;
         for (int size = in.readInt(); size != BackupWriter.END; size = in.readInt()) {
             if (size < 0 || size > BackupWriter.CHUNK_BYTES_MAX) {
-                throw new DamagedBackupException("the backup is damaged: it has a part of " + size + " bytes");
+                throw new DamagedBackupException("the backup is damaged: it has a chunk with the invalid size of " + size + " bytes");
             }
             byte[] bytes = in.readNBytes(size);
             if (bytes.length < size) {
@@ -70,7 +70,7 @@ public final class BackupReader {
             StateChunk chunk = ChunkCodec.read(new BinaryReader(bytes));
             if (!chunk.isIntact()) {
                 throw new DamagedBackupException(
-                        "the backup is damaged: part " + (chunks + 1) + " is not as it was written");
+                        "the backup is damaged: chunk " + (chunks + 1) + " fails its checksum");
             }
             digest.accept(chunk);
             taker.take(chunk);
@@ -80,7 +80,7 @@ public final class BackupReader {
         StateMeta meta = new StateMeta(new Zxid(in.readLong()), in.readLong(), in.readLong());
         int found = (int) crc.getValue();
         if (in.readInt() != found || said != chunks || meta.digest() != digest.value()) {
-            throw new DamagedBackupException("the backup is damaged: its parts are not those that its end speaks of");
+            throw new DamagedBackupException("the backup is damaged: its contents do not match its trailer");
         }
         return meta;
     }

@@ -62,7 +62,7 @@ public final class RepairResponder {
             case READ_ROWS -> readRows(inUse, in);
             case LIST_SEGMENTS -> listSegments(journal(in));
             case READ_SEGMENT -> readSegment(journal(in), in);
-            default -> throw new MalformedBytesException("no repair request has the number " + kind);
+            default -> throw new MalformedBytesException("unknown repair request type " + kind);
         };
     }
 
@@ -81,7 +81,7 @@ public final class RepairResponder {
 
     private StateSalvage open(StateStore inUse, String name) throws IOException {
         if (!offeredStates(inUse).contains(name)) {
-            throw new IOException("that state file is gone");
+            throw new IOException("the requested state file no longer exists");
         }
         return name.equals(inUse.fileName()) ? inUse.salvage() : states.salvage(name);
     }
@@ -106,7 +106,7 @@ public final class RepairResponder {
         String name = in.readString();
         int table = in.readByte();
         if (table >= StateTable.STORED.size()) {
-            throw new MalformedBytesException("no table has the number " + table);
+            throw new MalformedBytesException("unknown table number " + table);
         }
         RowPage.Range range = new RowPage.Range(StateTable.STORED.get(table), in.readString(), in.readNullableString());
         try (StateSalvage state = open(inUse, name)) {
@@ -136,7 +136,7 @@ public final class RepairResponder {
         Zxid after = new Zxid(in.readNotNegative("a zxid"));
         Zxid upTo = new Zxid(in.readNotNegative("a zxid"));
         if (!JournalScan.segments(journal).contains(name)) {
-            throw new IOException("that journal segment is gone");
+            throw new IOException("the requested journal segment no longer exists");
         }
         return JournalScan.entries(journal, name, self, after, upTo);
     }

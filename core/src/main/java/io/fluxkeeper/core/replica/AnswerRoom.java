@@ -211,7 +211,7 @@ final class AnswerRoom implements Desk {
         untaken.progressTick = context.tick; // do not pick it again while the close is pending
         context.output.closeConnection(
                 untaken.connection,
-                "it takes nothing of the " + untaken.bytes
-                        + " bytes that it asked for, and others wait for their room");
+                "the client is not reading its " + untaken.bytes
+                        + " bytes of responses, and other clients are waiting for that memory");
     }
 }

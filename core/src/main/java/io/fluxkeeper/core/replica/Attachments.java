@@ -47,7 +47,7 @@ final class Attachments {
         Attachment before = bySession.put(session, new Attachment(session, connection, generation));
         Invariant.check(
                 before == null || before.generation <= generation,
-                "session %s is attached in generation %s after a later one",
+                "session %s was attached in generation %s, which is older than its current one",
                 session,
                 generation);
         byConnection.computeIfAbsent(connection, c -> new LinkedHashSet<>()).add(session);

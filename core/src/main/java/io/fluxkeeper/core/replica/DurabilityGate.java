@@ -83,7 +83,7 @@ final class DurabilityGate {
                     .anyMatch(waiting -> waiting.read() >= read)) {
                 links.remove(peer);
                 effects.add(new ReplicaEffect.Disconnect(
-                        peer, queues.link, "an entry that the peer lacks is damaged on this disk"));
+                        peer, queues.link, "a log entry that the peer needs is damaged on this disk"));
             }
         });
     }

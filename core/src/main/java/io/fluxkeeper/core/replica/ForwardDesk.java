@@ -19,10 +19,10 @@ final class ForwardDesk implements Desk {
     private static final LeaderDesk.Refusal TOO_MANY_WAIT = new LeaderDesk.Refusal(
             ErrorCode.TOO_BUSY,
             0,
-            "the new leader has as many writes waiting as it may; nothing was taken, try again later");
+            "too many writes are waiting for the new leader; nothing was applied, try again later");
 
     private static final LeaderDesk.Refusal LEADS_NO_MORE = new LeaderDesk.Refusal(
-            ErrorCode.NOT_SERVING, 0, "this peer hands over, or leads no more; nothing was taken");
+            ErrorCode.NOT_SERVING, 0, "this peer is transferring leadership or is no longer the leader; nothing was applied");
 
     private final ReplicaContext context;
     private final LeaderDesk leaderDesk;

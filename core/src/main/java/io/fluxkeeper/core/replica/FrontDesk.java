@@ -220,7 +220,7 @@ final class FrontDesk implements ClientRequest.Handler<Requested> {
     @Override
     public void onStream(Requested from, ClientRequest.StreamRequest request) {
         if (isOpen(from)) {
-            refuse(from.handle(), ErrorCode.BAD_ARGUMENTS, "a watch is a stream, not a single request");
+            refuse(from.handle(), ErrorCode.BAD_ARGUMENTS, "a watch must be requested as a stream, not as a single request");
         }
     }
 
@@ -270,7 +270,7 @@ final class FrontDesk implements ClientRequest.Handler<Requested> {
     private @Nullable Attachment attachedOrMoved(Caller caller, SessionId session) {
         Attachment attachment = attached(caller.connection(), session);
         if (attachment == null) {
-            refuse(caller.handle(), ErrorCode.UNKNOWN_SESSION, "its session is attached elsewhere by now");
+            refuse(caller.handle(), ErrorCode.UNKNOWN_SESSION, "the session has moved to another connection");
         }
         return attachment;
     }
@@ -305,7 +305,7 @@ final class FrontDesk implements ClientRequest.Handler<Requested> {
             refuse(
                     handle,
                     ErrorCode.TOO_BUSY,
-                    "too many large replies are being repeated; this write may have been applied, so send it again with the same cxid");
+                    "too many large replies are being resent; this write may have been applied, so send it again with the same cxid");
             return true;
         }
         if (context.shuttingDown) {
@@ -350,7 +350,7 @@ final class FrontDesk implements ClientRequest.Handler<Requested> {
     }
 
     static Refused sessionIsOver(Zxid applied, SessionId session) {
-        return Refused.of(applied, ErrorCode.SESSION_EXPIRED, "session " + session + " is over; open a new one");
+        return Refused.of(applied, ErrorCode.SESSION_EXPIRED, "session " + session + " has expired or was closed; open a new one");
     }
 
     private void refuse(ReplyHandle handle, ErrorCode code, String message) {

@@ -39,11 +39,11 @@ final class LeaderDesk {
     private record UnderWay(long generation, long cxid, Zxid since) {}
 
     private static final Refusal TOO_BUSY =
-            new Refusal(ErrorCode.TOO_BUSY, 0, "too many writes are under way; nothing was taken, try again later");
+            new Refusal(ErrorCode.TOO_BUSY, 0, "too many writes are in flight; nothing was applied, try again later");
     private static final Refusal TRANSFER = new Refusal(
             ErrorCode.TOO_BUSY,
             0,
-            "a peer is being sent the state, and writes at this speed would outrun it; nothing was taken, try again"
+            "writes are throttled while a peer receives a snapshot; nothing was applied, try again"
                     + " later");
     private static final Refusal DISK_FULL = new Refusal(
             ErrorCode.DISK_FULL,

@@ -97,7 +97,7 @@ final class Line {
     /** Removes the first request and returns its reply. */
     ServerReply leave() {
         Place head = places.remove();
-        ServerReply answer = Invariant.present(head.answer, "a reply leaves before it is known");
+        ServerReply answer = Invariant.present(head.answer, "the first request has no reply yet");
         triesInVain = 0;
         if (answer instanceof ServerReply.SessionOpened opened) {
             session = opened.session();
@@ -105,7 +105,7 @@ final class Line {
             acked = lastCxid; // replies to an earlier connection are never requested again
         }
         if (head.cxid != 0) {
-            Invariant.check(head.cxid == acked + 1, "reply %s leaves behind %s", head.cxid, acked);
+            Invariant.check(head.cxid == acked + 1, "reply %s is out of order: the previous one was %s", head.cxid, acked);
             acked = head.cxid;
         }
         closed |= answer instanceof ServerReply.SessionClosed;

@@ -180,7 +180,7 @@ final class LineDesk implements Desk, LineRequest.Handler<Place>, LineRequest.Su
     /** Whether the queue's session is still attached here. If so, marks it as active; if not, closes the connection. */
     private boolean goesOn(Line line) {
         if (isOpen(line) && !front.hears(line.connection, line.session())) {
-            end(line, "its session is not attached here");
+            end(line, "the session is not attached to this connection");
         }
         return !line.isOver();
     }
@@ -219,7 +219,7 @@ final class LineDesk implements Desk, LineRequest.Handler<Place>, LineRequest.Su
         if (refused != null && isForNow(refused, line)) {
             hold(place);
         } else if (refused != null && isOfThisPeer(refused)) {
-            end(line, "this peer cannot serve it: " + refused);
+            end(line, "this peer cannot serve the request: " + refused);
         } else if (place.input.request() instanceof LineRequest.Heartbeat) {
             reply(place, reply);
         } else {
@@ -305,7 +305,7 @@ final class LineDesk implements Desk, LineRequest.Handler<Place>, LineRequest.Su
         ServerReply answer = line.leave();
         if (answer instanceof ServerReply.SessionOpened opened) {
             if (isOfAnotherHistory(head, opened)) {
-                end(line, "its client comes from another service, or from before this one was restored");
+                end(line, "the client has seen a newer zxid, from another ensemble or from before a restore");
                 return;
             }
             bySession.put(line.session(), line);
@@ -335,7 +335,7 @@ final class LineDesk implements Desk, LineRequest.Handler<Place>, LineRequest.Su
         SessionId ended = applied.ended();
         Line line = ended == null ? null : bySession.remove(ended);
         if (line != null && !line.hasClosed()) {
-            end(line, "session " + ended + " is over");
+            end(line, "session " + ended + " has ended");
         }
     }
 
@@ -348,14 +348,14 @@ final class LineDesk implements Desk, LineRequest.Handler<Place>, LineRequest.Su
         for (Line line : new ArrayList<>(held)) {
             held.remove(line);
             if (line.triesInVain() >= context.config.bounds().readWaitTicks()) {
-                end(line, "the leader has had no room for its writes for too long");
+                end(line, "timed out waiting for the leader to accept this connection's writes");
                 continue;
             }
             for (Place place : line.takeHeld()) {
                 if (line.isHeld()) {
                     hold(place); // the previous write was held again; keep the order
                 } else if (!line.isOver()) {
-                    ((LineRequest.Logged) place.input.request()).submittedBy(this, place); // only logged requests are held
+                    ((LineRequest.Logged) place.input.request()).submittedBy(this, place); // only these are held
                 }
             }
         }
@@ -364,7 +364,7 @@ final class LineDesk implements Desk, LineRequest.Handler<Place>, LineRequest.Su
     /** Watches and reads referred to the old state, so all clients must reconnect, here or to another peer. */
     @Override
     public void stateReplaced() {
-        endAll("this peer took over another state");
+        endAll("this peer has installed a snapshot");
     }
 
     @Override

@@ -67,11 +67,11 @@ final class LookUps {
         }
         int version = znode.stat().aversion();
         if (keep.version() != Operation.ANY_VERSION && keep.version() != version) {
-            return refused(state, ErrorCode.BAD_VERSION, path, "has version " + version + " of its ACL");
+            return refused(state, ErrorCode.BAD_VERSION, path, "has ACL version " + version);
         }
         return lines(keep.acl()).equals(lines(znode.acl()))
                 ? new ServerReply.Existence(state.applied(), znode.stat())
-                : refused(state, ErrorCode.UNIMPLEMENTED, path, "has another ACL, and none can be changed yet");
+                : refused(state, ErrorCode.UNIMPLEMENTED, path, "has a different ACL, and this semantics version cannot change ACLs");
     }
 
     private static Set<Acl> lines(@Nullable List<Acl> acl) {

@@ -81,7 +81,7 @@ final class PeerDesk {
         PeerId leader = context.status.leader();
         String whyNot = context.isLeading()
                 ? context.broadcast.whyNotHandOver(to)
-                : leader == null ? "no peer leads" : "peer " + leader + " leads, not this one";
+                : leader == null ? "there is no leader" : "peer " + leader + " is the leader, not this peer";
         if (whyNot != null) {
             context.output.reply(
                     handle, ServerReply.Refused.of(context.state.applied(), ErrorCode.BAD_ARGUMENTS, whyNot));

@@ -147,7 +147,7 @@ final class PinnedListings {
                             + " per peer); try again later, or list without a pin");
         }
         Pin pin = new Pin(
-                ++pinsMade << 8 | context.config.ensemble().self().value(), // the peer id makes pin ids unique across peers
+                ++pinsMade << 8 | context.config.ensemble().self().value(), // unique across peers
                 from.connection(),
                 request.path(),
                 names.zxid(),
@@ -217,8 +217,8 @@ final class PinnedListings {
         return refused(
                 ErrorCode.PIN_ENDED,
                 request.path(),
-                "the pin is over: it holds for " + PIN_MILLIS_MAX / 1_000 + " s and " + PIN_CHANGES_MAX
-                        + " changes (fewer if memory is short), at the connection it was made on; go on without it, or with a new one, "
+                "the pin has expired: it lasts for " + PIN_MILLIS_MAX / 1_000 + " s and " + PIN_CHANGES_MAX
+                        + " changes (fewer if memory is short), and only on its own connection; continue without a pin, or with a new one, "
                         + (after == null ? "from the first name" : "after " + after));
     }
 

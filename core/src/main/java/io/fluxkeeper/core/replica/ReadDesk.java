@@ -328,7 +328,7 @@ final class ReadDesk implements Desk {
         refuse(
                 handle,
                 ErrorCode.TOO_BUSY,
-                "this peer has as many reads waiting as it may (" + size() + "); try again later");
+                "too many reads are waiting on this peer (" + size() + "); try again later");
     }
 
     private void refuse(ReplyHandle handle, ErrorCode code, String message) {

@@ -375,7 +375,7 @@ public final class Replica {
             ErrorCode code = context.shuttingDown ? ErrorCode.SHUTTING_DOWN : ErrorCode.NOT_SERVING;
             effects.add(new ReplicaEffect.EndSubscription(
                     subscribed.subscription(),
-                    Refused.of(context.state.applied(), code, "this peer does not serve now; try another peer")));
+                    Refused.of(context.state.applied(), code, "this peer is not serving; try another peer")));
         } else {
             if (subscribed.request() instanceof ClientRequest.Watch watch) {
                 context.accessTrial.watches(watch.path().value(), subscribed.identities());
@@ -442,11 +442,11 @@ public final class Replica {
         deliveries.executeAll(effects);
         StateMachine state = Invariant.present(
                 fetched.remove(install.transfer()),
-                "state transfer %s is installed and was never fetched",
+                "snapshot %s cannot be installed: it was never fetched",
                 install.transfer());
         Invariant.check(
                 state.applied().equals(install.zxid()) && state.digest() == install.digest(),
-                "the fetched state is of %s, the leader said %s",
+                "the snapshot at %s does not match the one that the leader announced at %s",
                 state.applied(),
                 install.zxid());
         if (install.keepOld()) {

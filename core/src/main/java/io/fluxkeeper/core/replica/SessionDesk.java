@@ -245,7 +245,7 @@ final class SessionDesk implements Desk {
     private void moved(SessionId session) {
         Long connection = attachments.detach(session);
         if (connection != null) {
-            context.output.closeConnection(connection, "session " + session + " is attached elsewhere by now");
+            context.output.closeConnection(connection, "session " + session + " has moved to another connection");
         }
     }
 
@@ -295,7 +295,7 @@ final class SessionDesk implements Desk {
                 Refused.of(
                         context.state.applied(),
                         ErrorCode.NOT_SERVING,
-                        "this peer reaches no leader now; try another peer"));
+                        "this peer cannot reach a leader; try another peer"));
     }
 
     private long ticks(int millis) {

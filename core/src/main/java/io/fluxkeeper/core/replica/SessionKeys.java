@@ -70,7 +70,7 @@ final class SessionKeys {
         try {
             return MessageDigest.getInstance(algorithm);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has " + algorithm, e);
+            throw new IllegalStateException("the JVM lacks the required algorithm " + algorithm, e);
         }
     }
 }

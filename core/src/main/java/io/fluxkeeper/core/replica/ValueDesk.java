@@ -98,7 +98,7 @@ final class ValueDesk implements Desk {
         connections.send(connection, effect, takeAwaited());
         if (connections.countOf(connection) == HELD_MAX) {
             out.accept(
-                    new ReplicaEffect.CloseConnection(connection, HELD_MAX + " answers and events wait for the disk"));
+                    new ReplicaEffect.CloseConnection(connection, HELD_MAX + " responses and events are waiting for disk reads"));
         }
     }
 

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class VersionDesk {
     private static final String HOW_TO_RAISE = "`fluxkeeper settings " + SemanticsVersion.SETTING + "="
             + SemanticsVersion.CHANGEABLE_SETTINGS
-            + "` raises it, for good: programs that do not know it can then no longer read the data";
+            + "` raises it irreversibly: older releases can then no longer read the data";
 
     private record Linked(long link, int knows) {}
 
@@ -157,9 +157,9 @@ final class VersionDesk {
             if (body instanceof Transaction.When) {
                 return null; // the origin has checked that every peer supports it
             }
-            why = body instanceof Transaction.ChangeSettings change ? whyNotChange(change) : "no leader proposes that";
+            why = body instanceof Transaction.ChangeSettings change ? whyNotChange(change) : "this kind of transaction cannot be submitted to the leader";
         } catch (MalformedBytesException unknown) {
-            why = "the leader, peer " + self() + ", cannot read it (" + unknown.getMessage()
+            why = "the leader, peer " + self() + ", cannot decode the request (" + unknown.getMessage()
                     + "): start a newer version there";
         }
         return why == null ? null : new LeaderDesk.Refusal(ErrorCode.UNIMPLEMENTED, 0, why);
@@ -185,7 +185,7 @@ final class VersionDesk {
         String limited = context.state.tree().quotas().anyPath();
         return limited == null || inForce >= SemanticsVersion.QUOTAS || version < SemanticsVersion.QUOTAS
                 ? null
-                : QuotaPaths.limits(limited) + " has counted for nothing so far, and would limit " + limited
+                : QuotaPaths.limits(limited) + " has not been enforced so far, and would limit " + limited
                         + " from semantics version " + SemanticsVersion.QUOTAS
                         + " on: delete it, and set it again afterwards";
     }
@@ -197,8 +197,8 @@ final class VersionDesk {
         }
         for (PeerKnows peer : peers()) {
             if (peer.knows == null) {
-                return "peer " + peer.peer + " is not linked with the leader, peer " + self()
-                        + ", and every peer has to say first that it knows semantics version " + version;
+                return "peer " + peer.peer + " is not connected to the leader, peer " + self()
+                        + ", and every peer must first confirm that it supports semantics version " + version;
             }
             if (peer.knows < version) {
                 return "peer " + peer.peer + " knows semantics versions up to " + peer.knows + ", not " + version

@@ -231,8 +231,8 @@ final class WriteDesk implements Desk {
             refuse(
                     handle,
                     ErrorCode.TOO_BUSY,
-                    "this peer has as many writes under way as it may (" + submissions.size()
-                            + "); nothing was taken, try again later");
+                    "too many writes are pending on this peer (" + submissions.size()
+                            + "); nothing was applied, try again later");
             return;
         }
         long number = ++lastNumber;
@@ -332,7 +332,7 @@ final class WriteDesk implements Desk {
         refuseAll(
                 s -> s.wasEverHandedIn() && !s.repeatable,
                 ErrorCode.OUTCOME_UNKNOWN,
-                "the leader was lost while this write was under way; it may have been applied");
+                "the leader was lost while this write was in flight; it may have been applied");
         submissions.all().forEach(Submission::leaderLost);
     }
 
@@ -377,7 +377,7 @@ final class WriteDesk implements Desk {
      * so their clients must ask another peer.
      */
     private void sendAway() {
-        String reason = context.hasLeft() ? "this peer is no member any more" : StallEvictor.REASON;
+        String reason = context.hasLeft() ? "this peer is no longer a member of the ensemble" : StallEvictor.REASON;
         submissions.all().stream()
                 .map(submission -> submission.connection)
                 .distinct()
@@ -402,7 +402,7 @@ final class WriteDesk implements Desk {
             refuseAll(
                     s -> !s.wasEverHandedIn() && s.connection == connection,
                     ErrorCode.NOT_SERVING,
-                    "the connection was closed before it was taken");
+                    "the connection was closed before the write was submitted");
         }
     }
 
@@ -459,8 +459,8 @@ final class WriteDesk implements Desk {
             refuse(
                     submission.handle,
                     code,
-                    "the leader has no room for it now, and may have taken it before: send it again, a write under its"
-                            + " number");
+                    "the leader has no capacity now, and an earlier attempt may have been applied; retry, and for a write"
+                            + " use the same cxid");
         }
     }
 

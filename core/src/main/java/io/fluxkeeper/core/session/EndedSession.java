@@ -62,7 +62,7 @@ public record EndedSession(Zxid ended, SessionId id, long firstCxid, List<byte[]
         }
         long id = in.readLong();
         if (id <= 0) {
-            throw new MalformedBytesException("no session is called " + id);
+            throw new MalformedBytesException("invalid session id " + id);
         }
         long firstCxid = in.readLong();
         int count = in.readCount(Integer.BYTES);

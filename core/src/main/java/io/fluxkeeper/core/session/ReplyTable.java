@@ -94,7 +94,7 @@ final class ReplyTable {
     }
 
     void add(long cxid, byte[] reply, long hash) {
-        Invariant.check(cxid == last + 1, "reply %d was recorded behind %d", cxid, last);
+        Invariant.check(cxid == last + 1, "reply %d is out of order: the last one was %d", cxid, last);
         int size = (int) (last - first + 1);
         if (size == ring.length) {
             resize(Math.multiplyExact(ring.length, 2));

@@ -214,7 +214,7 @@ public final class SessionTable {
         } else {
             Invariant.check(
                     session.generation() > found.session().generation(),
-                    "session %s was attached before it had been",
+                    "the generation of session %s did not increase when it was attached",
                     session.id());
             put.attached(session);
         }
@@ -370,13 +370,13 @@ public final class SessionTable {
     public @Nullable String restoreReply(SessionId id, long cxid, byte[] encoded, long hash) {
         LiveSession found = live.get(id);
         if (found == null) {
-            return "a reply belongs to session " + id + ", which is not there";
+            return "a reply belongs to session " + id + ", which does not exist";
         }
         ReplyTable replies = found.replies;
         if (replies.last() == 0 && cxid > 0) {
             replies.restoreFrom(cxid);
         } else if (cxid != replies.last() + 1) {
-            return "reply " + cxid + " of session " + id + " comes behind " + replies.last();
+            return "reply " + cxid + " of session " + id + " is out of order: the previous one was " + replies.last();
         }
         replyBytes -= replies.charge();
         replies.restore(cxid, encoded, hash);
@@ -396,7 +396,7 @@ public final class SessionTable {
     }
 
     private LiveSession require(SessionId id) {
-        return Invariant.present(live.get(id), "session %s is not there", id);
+        return Invariant.present(live.get(id), "session %s does not exist", id);
     }
 
     private static @Nullable WriteReply decoded(byte @Nullable [] encoded) {

@@ -191,7 +191,7 @@ public final class PeerRecovery {
             throw new DataDirectoryException(
                     "The data directory " + files.location() + " belongs to an ensemble of the peers "
                             + members.inWords() + ", and this peer is started with " + inWords(configured)
-                            + ": no majority of them would be there. Start it with all of these peers in --ensemble, and keep the"
+                            + ", which cannot form a majority of them. Start it with all of these peers in --ensemble, and keep the"
                             + " directory. If the others are lost for good, start it once with --accept-loss.");
         }
         if (journal.membership() == Membership.FOUNDED) {
@@ -199,7 +199,7 @@ public final class PeerRecovery {
         }
         if (options.acceptLoss() && !acceptLoss) {
             journal.note(
-                    "This peer has served since it was started with --accept-loss, which counts for one start: to use it"
+                    "This peer has served since it was started with --accept-loss, which applies to one start only: to use it"
                             + " again, start the peer once without it.");
         }
         memory = memory.with(memory.starts().next(options.startBits()))

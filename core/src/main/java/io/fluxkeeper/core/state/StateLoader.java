@@ -107,7 +107,7 @@ final class StateLoader implements StateMachine.Loader {
             throw new DamagedStateException(wrong);
         }
         if (digest != meta.digest()) {
-            throw new DamagedStateException("the rows have digest " + StateRows.hex(digest) + ", and "
+            throw new DamagedStateException("the rows have digest " + StateRows.hex(digest) + ", but "
                     + StateRows.hex(meta.digest()) + " was written for " + meta.applied());
         }
         if (empty) {
@@ -140,7 +140,7 @@ final class StateLoader implements StateMachine.Loader {
                 sessions.add(new StoredSession(Session.decode(new SessionId(hex(key, 0, 16)), value), hash));
             case REPLIES -> {
                 if (key.length() != 32) {
-                    return "the key has not 32 digits";
+                    return "the key must have 32 digits";
                 }
                 replies.add(
                         new Reply(new SessionId(hex(key, 0, 16)), hex(key, 16, 32), RecordedReplies.pack(value), hash));
@@ -219,7 +219,7 @@ final class StateLoader implements StateMachine.Loader {
     private @Nullable String strayEphemerals(SessionTable table) {
         for (SessionId owner : tree.owners()) {
             if (table.get(owner) == null) {
-                return "session " + owner + " owns ephemeral znodes and is not there";
+                return "session " + owner + " owns ephemeral znodes but does not exist";
             }
         }
         return null;
@@ -227,7 +227,7 @@ final class StateLoader implements StateMachine.Loader {
 
     private static long hex(String key, int from, int to) {
         if (key.length() < to) {
-            throw new MalformedBytesException("the key has not " + to + " digits");
+            throw new MalformedBytesException("the key must have " + to + " digits");
         }
         return java.util.HexFormat.fromHexDigitsToLong(key, from, to);
     }

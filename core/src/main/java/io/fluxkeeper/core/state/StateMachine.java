@@ -127,7 +127,7 @@ public final class StateMachine {
      * @throws UnknownFormatException if a newer release wrote the entry; other peers apply it, so this peer must stop
      */
     public Applied apply(Zxid zxid, byte[] payload) {
-        Invariant.check(zxid.isAfter(applied), "%s was to be applied after %s", zxid, applied);
+        Invariant.check(zxid.isAfter(applied), "cannot apply %s: %s is already applied", zxid, applied);
         applied = zxid;
         if (foundingRowsDue) {
             addFoundingRows();
@@ -143,7 +143,7 @@ public final class StateMachine {
             transaction = TransactionCodec.decode(values == null ? in : in.telling(values));
             requireKnown(transaction);
         } catch (UnknownFormatException newer) {
-            throw new UnknownFormatException("The log has at " + zxid + " what this version cannot read ("
+            throw new UnknownFormatException("The log entry at " + zxid + " has a format that this version cannot read ("
                     + newer.getMessage() + "): start a newer version.");
         } catch (MalformedBytesException e) {
             return execution(zxid, payload).refused(null, e);
@@ -182,7 +182,7 @@ public final class StateMachine {
         ServerReply denied = path == null ? null : whyNotRead(path, request.permission(), who);
         String used = path == null ? null : QuotaPaths.usedIn(path.value());
         if (denied == null && used != null) {
-            denied = whyNotRead(new ZnodePath(used), Acl.ADMIN, who); // usage includes znodes that the client may not read
+            denied = whyNotRead(new ZnodePath(used), Acl.ADMIN, who); // usage also counts unreadable znodes
         }
         ServerReply reply = denied == null ? request.readBy(new Reader(who), replyBytesMax) : denied;
         return reply instanceof ServerReply.Access access && sessions.enforcesAcls()
@@ -434,7 +434,7 @@ public final class StateMachine {
         tree.audit();
         sessions.audit(applied);
         for (SessionId owner : tree.owners()) {
-            Invariant.check(sessions.get(owner) != null, "session %s is over and owns znodes", owner);
+            Invariant.check(sessions.get(owner) != null, "session %s has ended but still owns znodes", owner);
         }
     }
 
@@ -570,10 +570,10 @@ public final class StateMachine {
                     applied,
                     ErrorCode.VALUE_CHANGED,
                     path,
-                    path + " has the data of " + znode.mzxid() + ", no longer those of " + request.mzxid());
+                    path + " has the data of " + znode.mzxid() + ", and no longer the data of " + request.mzxid());
         }
         if (offset > size) {
-            return Refused.at(applied, ErrorCode.BAD_ARGUMENTS, path, "offset is 0.." + size + ", not " + offset);
+            return Refused.at(applied, ErrorCode.BAD_ARGUMENTS, path, "offset must be 0.." + size + ", not " + offset);
         }
         int wanted = request.length() == null ? replyBytesMax : Math.min(request.length(), replyBytesMax);
         int end = offset + Math.min(wanted, size - offset);

@@ -203,7 +203,7 @@ final class StateRows implements ZnodeTree.Sink, SessionTable.Sink, ChangeLog.Si
             return;
         }
         growing = null;
-        byte[] written = Objects.requireNonNull(block.bytes(), "the store has not got them yet");
+        byte[] written = Objects.requireNonNull(block.bytes(), "a change log block was evicted before it was flushed");
         int length = block.length();
         StateValue value = out -> out.writeRaw(written, 0, length);
         StateChange change = new StateChange(StateTable.CHANGES, block.key(), value, length, growingIsNew);

@@ -105,11 +105,11 @@ final class StateSelection {
         }
         if (DistrustedState.isNoted(files)) {
             repairable = false;
-            return beginAgain("The state was found to differ from what a quorum has");
+            return beginAgain("The state was found to differ from the quorum's");
         }
         String file = journal.stateFile();
         if (file.isEmpty()) {
-            return beginAgain("The journal's beginning is lost, and with it which state file counts", true);
+            return beginAgain("The beginning of the journal is lost, so the current state file is unknown", true);
         }
         if (!stores.exists(file)) {
             journal.refuseMissingStateFile();
@@ -135,7 +135,7 @@ final class StateSelection {
         if (saved == null) {
             if (emptied) {
                 journal.note(
-                        "No state is sound: history begins with an empty tree, and state files are kept as kept-*.");
+                        "No state file is intact: starting with an empty tree. The old files are kept as kept-*.");
             }
             return chosen;
         }
@@ -176,7 +176,7 @@ final class StateSelection {
         Long chain = chainAt(meta.applied());
         if (chain == null || chain != meta.chain()) {
             repairable &= journal.damageFound() != null;
-            return beginAgain("Journal and state file are not of one history at " + meta.applied());
+            return beginAgain("The journal and the state file have different histories at " + meta.applied());
         }
         return opened;
     }
@@ -263,7 +263,7 @@ final class StateSelection {
             checkValues();
             StateMeta meta = opened.meta();
             journal.restartAt(left, meta.applied(), meta.chain());
-            journal.note("History goes on from the state in " + left + ", at " + meta.applied() + ".");
+            journal.note("History continues from the state in " + left + ", at " + meta.applied() + ".");
             return opened;
         }
         emptied = true;

@@ -135,7 +135,7 @@ public final class TransactionCodec {
      */
     static void stampTime(byte[] encoded, long timeMillis) {
         if (encoded.length < Long.BYTES) {
-            throw new MalformedBytesException("a transaction of " + encoded.length + " bytes has no time");
+            throw new MalformedBytesException("a transaction of " + encoded.length + " bytes is too short for a timestamp");
         }
         BigEndian.LONG.set(encoded, 0, timeMillis);
     }
@@ -171,7 +171,7 @@ public final class TransactionCodec {
         } else if (body instanceof TruncateChangeLog) {
             return TRUNCATE_CHANGE_LOG;
         }
-        throw new IllegalArgumentException("no bytes for " + body);
+        throw new IllegalArgumentException("cannot encode " + body);
     }
 
     private static void writeBody(BinaryWriter out, Body body) {
@@ -208,7 +208,7 @@ public final class TransactionCodec {
         } else if (body instanceof DeleteContainer delete) {
             out.writeString(delete.path().value()).writeLong(delete.pzxid().value());
         } else if (!(body instanceof TruncateChangeLog)) {
-            throw new IllegalArgumentException("no bytes for " + body);
+            throw new IllegalArgumentException("cannot encode " + body);
         }
     }
 

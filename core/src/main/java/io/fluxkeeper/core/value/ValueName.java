@@ -53,7 +53,7 @@ public record ValueName(long zxid, int at, int length, long checksum) implements
     public static ValueName read(BinaryReader in) {
         ValueName name = new ValueName(in.readNotNegative("a zxid"), in.readInt(), in.readInt(), in.readLong());
         if (name.at < 0 || name.length < LENGTH_MIN) {
-            throw new MalformedBytesException("no value has " + name.length + " bytes at " + name.at);
+            throw new MalformedBytesException("invalid blob reference: " + name.length + " bytes at offset " + name.at);
         }
         return name;
     }
@@ -71,7 +71,7 @@ public record ValueName(long zxid, int at, int length, long checksum) implements
     /** @throws MalformedBytesException if the string is not a result of {@link #key} */
     public static ValueName ofKey(String key) {
         if (key.length() != 2 * BYTES || !key.chars().allMatch(HexFormat::isHexDigit)) {
-            throw new MalformedBytesException("the name of a value has " + 2 * BYTES + " hexadecimal digits");
+            throw new MalformedBytesException("a blob key must have " + 2 * BYTES + " hexadecimal digits");
         }
         return read(new BinaryReader(HexFormat.of().parseHex(key)));
     }

@@ -10,7 +10,7 @@ import io.fluxkeeper.core.Invariant;
 public interface ValueSource {
     /** For a state whose blobs are never read. */
     ValueSource NONE = (name, from, to) -> {
-        throw new Invariant.Broken("nobody is there to read " + name);
+        throw new Invariant.Broken("no blob source is set; cannot read " + name);
     };
 
     /** Returns a range of the blob. The caller must not modify the array. */

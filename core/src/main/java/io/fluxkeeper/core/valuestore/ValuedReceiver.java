@@ -36,18 +36,18 @@ final class ValuedReceiver implements StateStores.StateReceiver {
             rows.accept(chunk);
             chunk.showTo(named);
         } else {
-            throw new DamagedStateException("rows of the state came behind its values");
+            throw new DamagedStateException("the state has rows after its large values");
         }
     }
 
     private void acceptValues(StateChunk chunk) throws IOException {
         if (!chunk.isIntact()) {
-            throw new DamagedStateException("a chunk of values came in damaged");
+            throw new DamagedStateException("a received chunk of large values is damaged");
         }
         for (byte[] value : chunk.values()) {
             ValueName name = expected().hasNext() ? expected().next() : null;
             if (name == null || value.length > 0 && !name.names(value)) {
-                throw new DamagedStateException("a value came that is not the next one that the state names");
+                throw new DamagedStateException("a received large value does not match the state's next reference");
             }
             writer.add(name, value);
         }
@@ -64,7 +64,7 @@ final class ValuedReceiver implements StateStores.StateReceiver {
     public String finish(StateMeta meta) throws IOException {
         if (expected().hasNext()) {
             throw new DamagedStateException(
-                    "the state came without " + expected().next());
+                    "the received state is missing " + expected().next());
         }
         writer.publish();
         writer.close();

@@ -130,7 +130,7 @@ class AnswerRoomTest {
         assertThat(peer.asked(ReplicaEffect.CloseConnection.class))
                 .first()
                 .satisfies(close -> assertThat(close.connection()).isEqualTo(101))
-                .satisfies(close -> assertThat(close.reason()).contains("takes nothing"));
+                .satisfies(close -> assertThat(close.reason()).contains("is not reading"));
     }
 
     @Test

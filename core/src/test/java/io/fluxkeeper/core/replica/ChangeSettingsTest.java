@@ -87,7 +87,7 @@ class ChangeSettingsTest {
     void aVersionThatIsNotKnownHereEndsThePeer() {
         assertThatThrownBy(() -> state.apply(change("semanticsVersion", NEWEST + 1)))
                 .isInstanceOf(UnknownFormatException.class)
-                .hasMessage("The log has at 1:1 what this version cannot read (semantics version " + (NEWEST + 1)
+                .hasMessage("The log entry at 1:1 has a format that this version cannot read (semantics version " + (NEWEST + 1)
                         + " is not known): start a newer version.");
     }
 
@@ -103,7 +103,7 @@ class ChangeSettingsTest {
         assertRefused(
                 "missing",
                 change("semanticsVersion", NEWEST),
-                "peer 3 is not linked with the leader, peer 1, and every peer has to say first that it knows semantics"
+                "peer 3 is not connected to the leader, peer 1, and every peer must first confirm that it supports semantics"
                         + " version " + NEWEST);
 
         peer.consensus(new Input.LinkUp(THIRD, LINK + 2, NEWEST));
@@ -151,7 +151,7 @@ class ChangeSettingsTest {
                 "early",
                 change("ephemeralsMax", 5),
                 "settings can be changed from semantics version 2 on, and 1 is in force: `fluxkeeper settings"
-                        + " semanticsVersion=2` raises it, for good: programs that do not know it can then no longer read"
+                        + " semanticsVersion=2` raises it irreversibly: older releases can then no longer read"
                         + " the data");
     }
 

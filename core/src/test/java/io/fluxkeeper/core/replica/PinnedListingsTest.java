@@ -143,7 +143,7 @@ class PinnedListingsTest {
         assertThat(page("b", 1, pin)).isInstanceOfSatisfying(Refused.class, ended -> {
             assertThat(ended.code()).isEqualTo(ErrorCode.PIN_ENDED);
             assertThat(ended.path()).isEqualTo("/p");
-            assertThat(ended.message()).endsWith("go on without it, or with a new one, after b");
+            assertThat(ended.message()).endsWith("continue without a pin, or with a new one, after b");
         });
         assertThat(((ChildNames) page("b", 1, null)).names()).containsExactly("c");
     }

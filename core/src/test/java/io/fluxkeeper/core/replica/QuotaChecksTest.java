@@ -87,7 +87,7 @@ class QuotaChecksTest {
                         ServerReply.Refused.class,
                         refused -> assertThat(refused.message())
                                 .isEqualTo(LIMITS
-                                        + " has counted for nothing so far, and would limit /a from semantics version 4 on:"
+                                        + " has not been enforced so far, and would limit /a from semantics version 4 on:"
                                         + " delete it, and set it again afterwards"));
 
         write(List.of(StateHarness.delete(LIMITS, -1)));

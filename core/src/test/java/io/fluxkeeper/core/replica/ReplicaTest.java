@@ -100,7 +100,7 @@ class ReplicaTest {
         assertRefused(
                 ask(create("/a", new WriteStamp(session, 2, 1))),
                 ErrorCode.SESSION_EXPIRED,
-                "session " + session + " is over; open a new one");
+                "session " + session + " has expired or was closed; open a new one");
     }
 
     @Test
@@ -114,7 +114,7 @@ class ReplicaTest {
                 .contains(new ReplicaEffect.EndSubscription(
                         1,
                         Refused.of(
-                                Zxid.ZERO, ErrorCode.NOT_SERVING, "this peer does not serve now; try another peer")));
+                                Zxid.ZERO, ErrorCode.NOT_SERVING, "this peer is not serving; try another peer")));
     }
 
     @Test
@@ -135,7 +135,7 @@ class ReplicaTest {
         input(tick());
         assertThat(ask(new ClientRequest.Heartbeat(session))).isNull();
 
-        assertRefused(ticks(WAIT_TICKS), ErrorCode.NOT_SERVING, "this peer reaches no leader now; try another peer");
+        assertRefused(ticks(WAIT_TICKS), ErrorCode.NOT_SERVING, "this peer cannot reach a leader; try another peer");
     }
 
     @Test
@@ -153,7 +153,7 @@ class ReplicaTest {
     void asManyReadsWaitAsMay() {
         lead();
         ask(get("/", new ReadStamp(null, 0, Zxid.of(9, 9))));
-        String busy = "this peer has as many reads waiting as it may (1); try again later";
+        String busy = "too many reads are waiting on this peer (1); try again later";
 
         assertRefused(ask(get("/", new ReadStamp(null, 0, Zxid.of(9, 9)))), ErrorCode.TOO_BUSY, busy);
         assertRefused(ask(new ClientRequest.Sync(ReadStamp.NONE)), ErrorCode.TOO_BUSY, busy);
@@ -166,14 +166,14 @@ class ReplicaTest {
         assertRefused(
                 ask(create("/b", null)),
                 ErrorCode.TOO_BUSY,
-                "this peer has as many writes under way as it may (1); nothing was taken, try again later");
+                "too many writes are pending on this peer (1); nothing was applied, try again later");
     }
 
     @Test
     void aLeaderWithTooMuchUnderWayOrWithItsStoreBehindTakesNothing() {
         lead();
         broadcast.availability = Availability.FULL;
-        String busy = "too many writes are under way; nothing was taken, try again later";
+        String busy = "too many writes are in flight; nothing was applied, try again later";
 
         assertRefused(ask(create("/a", null)), ErrorCode.TOO_BUSY, busy);
         broadcast.availability = Availability.READY;
@@ -193,7 +193,7 @@ class ReplicaTest {
         assertRefused(
                 input(tick()),
                 ErrorCode.OUTCOME_UNKNOWN,
-                "the leader was lost while this write was under way; it may have been applied");
+                "the leader was lost while this write was in flight; it may have been applied");
     }
 
     @Test
@@ -224,7 +224,7 @@ class ReplicaTest {
         assertRefused(
                 ask(create("/a", null)),
                 ErrorCode.TOO_BUSY,
-                "a peer is being sent the state, and writes at this speed would outrun it; nothing was taken, try again"
+                "writes are throttled while a peer receives a snapshot; nothing was applied, try again"
                         + " later");
         open();
         broadcast.transferRoom = true;
@@ -344,7 +344,7 @@ class ReplicaTest {
                         5,
                         ErrorCode.TOO_BUSY,
                         0,
-                        "the new leader has as many writes waiting as it may; nothing was taken, try again later"));
+                        "too many writes are waiting for the new leader; nothing was applied, try again later"));
     }
 
     @Test
@@ -384,7 +384,7 @@ class ReplicaTest {
     void aWatchIsNoSingleRequest() {
         lead();
 
-        assertRefused(ask(watch()), ErrorCode.BAD_ARGUMENTS, "a watch is a stream, not a single request");
+        assertRefused(ask(watch()), ErrorCode.BAD_ARGUMENTS, "a watch must be requested as a stream, not as a single request");
     }
 
     @Test

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
  */
 class UnnumberedWritesTest {
     private static final String UNKNOWN =
-            "the leader was lost while this write was under way; it may have been applied";
+            "the leader was lost while this write was in flight; it may have been applied";
 
     private final ReplicaHarness leader = new ReplicaHarness().leads();
     private final ReplicaHarness follower = new ReplicaHarness().follows();

@@ -273,7 +273,7 @@ class ValuesOnDiskTest {
         }
 
         assertThatThrownBy(() -> receiver.finish(pin.meta()))
-                .hasMessageStartingWith("the state came without the 1000 bytes");
+                .hasMessageStartingWith("the received state is missing the 1000 bytes");
         receiver.abort();
         assertThat(other.files.list()).isEqualTo(before);
     }

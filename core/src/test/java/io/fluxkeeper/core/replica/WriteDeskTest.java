@@ -210,8 +210,8 @@ class WriteDeskTest {
         assertThat(peer.reply("a")).isInstanceOfSatisfying(ServerReply.Refused.class, refused -> {
             assertThat(refused.code()).isEqualTo(ErrorCode.TOO_BUSY);
             assertThat(refused.message())
-                    .isEqualTo("the leader has no room for it now, and may have taken it before: send it again, a write"
-                            + " under its number");
+                    .isEqualTo("the leader has no capacity now, and an earlier attempt may have been applied; retry, and"
+                            + " for a write use the same cxid");
         });
         assertThat(peer.replica.view().pendingWrites()).isZero();
     }

@@ -54,7 +54,7 @@ class AcceptLossTest {
             peer.recovered.store().fold(new StateDelta(Zxid.of(1, 20), 666, digest, List.of()));
             peer.recovered.store().commit();
         }
-        assertThatThrownBy(() -> start(false)).hasMessageStartingWith("Journal and state file are not of one history");
+        assertThatThrownBy(() -> start(false)).hasMessageStartingWith("The journal and the state file have different histories");
         requireGoesOnFromState(20);
     }
 
@@ -64,7 +64,7 @@ class AcceptLossTest {
             assertThat(peer.log().membership()).isEqualTo(Membership.FOUNDED);
             assertThat(peer.log().note())
                     .contains("acknowledged writes may be lost")
-                    .endsWith("History goes on from the state in " + STATE + ", at " + applied + ".");
+                    .endsWith("History continues from the state in " + STATE + ", at " + applied + ".");
             assertThat(peer.log().base()).isEqualTo(applied);
             assertThat(peer.log().last()).isEqualTo(applied);
             assertThat(peer.recovered.state().sessions()).hasSize(sessions);
@@ -85,7 +85,7 @@ class AcceptLossTest {
         try (StartedPeer peer = start(true)) {
             assertThat(peer.log().membership()).isEqualTo(Membership.FOUNDED);
             assertThat(peer.log().note())
-                    .endsWith("history begins with an empty tree, and state files are kept as kept-*.");
+                    .endsWith("starting with an empty tree. The old files are kept as kept-*.");
             assertThat(peer.log().last()).isEqualTo(Zxid.ZERO);
             assertThat(stores.names()).containsExactly("state-0000000000000000-1.mv");
         }

@@ -87,7 +87,7 @@ class DefectsTest {
 
         assertThatThrownBy(() -> harness.state.apply(harness.zxid, new byte[0]))
                 .isInstanceOf(Invariant.Broken.class)
-                .hasMessage("1:1 was to be applied after 1:1");
+                .hasMessage("cannot apply 1:1: 1:1 is already applied");
     }
 
     private Applied run(Zxid zxid, Transaction.Body body) {

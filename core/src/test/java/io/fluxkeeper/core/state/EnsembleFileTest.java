@@ -78,7 +78,7 @@ class EnsembleFileTest {
                 .isInstanceOf(DataDirectoryException.class)
                 .hasMessage(
                         "The data directory memory belongs to an ensemble of the peers 1, 2, 3, and this peer is started"
-                                + " with peer 1 alone: no majority of them would be there. Start it with all of these peers in"
+                                + " with peer 1 alone, which cannot form a majority of them. Start it with all of these peers in"
                                 + " --ensemble, and keep the directory. If the others are lost for good, start it once with --accept-loss.");
         start(false, 1, 2).close();
         start(true, 1).close();
@@ -123,7 +123,7 @@ class EnsembleFileTest {
             assertThat(read.starts().newest()).isEqualTo(2);
             assertThat(read.starts().bits()).containsExactly(2, 1);
             assertThat(peer.log().acceptsLoss()).as("it counted before").isFalse();
-            assertThat(peer.log().note()).contains("counts for one start");
+            assertThat(peer.log().note()).contains("applies to one start only");
         }
         start(false, 1, 2, 3).close();
         try (StartedPeer peer = start(true, 1, 2, 3)) {

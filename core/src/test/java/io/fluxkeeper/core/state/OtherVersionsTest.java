@@ -81,7 +81,7 @@ class OtherVersionsTest {
         for (int twice = 0; twice < 2; twice++) {
             assertThatThrownBy(this::start)
                     .isInstanceOf(DataDirectoryException.class)
-                    .hasMessage("The log has at 1:1 what this version cannot read (transaction kind 99 is unknown):"
+                    .hasMessage("The log entry at 1:1 has a format that this version cannot read (transaction kind 99 is unknown):"
                             + " start a newer version.");
         }
     }

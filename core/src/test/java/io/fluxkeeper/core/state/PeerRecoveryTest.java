@@ -268,7 +268,7 @@ class PeerRecoveryTest {
         }
         try (StartedPeer peer = start()) {
             assertThat(peer.log().membership()).isEqualTo(Membership.LEARNER);
-            assertThat(peer.log().note()).startsWith("Journal and state file are not of one history at 1:2");
+            assertThat(peer.log().note()).startsWith("The journal and the state file have different histories at 1:2");
             assertThat(peer.log().entries()).isEmpty();
         }
     }
@@ -306,7 +306,7 @@ class PeerRecoveryTest {
             assertThat(peer.recovered.state().sessions()).isEmpty();
             assertThat(peer.log().note())
                     .isEqualTo(
-                            "The state was found to differ from what a quorum has: this peer does not vote until it has"
+                            "The state was found to differ from the quorum's: this peer does not vote until it has"
                                     + " recovered its data from the others.");
             peer.append(new DurableRecord.MembershipMark(Membership.FOUNDED, 77));
         }

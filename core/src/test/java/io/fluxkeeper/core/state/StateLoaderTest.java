@@ -152,7 +152,7 @@ class StateLoaderTest {
         assertThatThrownBy(() -> harness.load(new StateMeta(harness.zxid, 0, 0x1f)))
                 .isInstanceOf(DamagedStateException.class)
                 .hasMessage("the rows have digest " + StateRows.hex(harness.state.digest())
-                        + ", and 000000000000001f was written for 1:1");
+                        + ", but 000000000000001f was written for 1:1");
     }
 
     @Test
@@ -166,11 +166,11 @@ class StateLoaderTest {
         assertDamaged(StateTable.ZNODES, "\u0001p", "row /p/e of ZNODES: /p/e has no parent");
         assertDamaged(StateTable.ZNODES, "\u0001p\u0001e", "/p has not as many children as it says");
         assertDamaged(StateTable.ZNODES, "\u0001zookeeper\u0001quota", "/zookeeper/quota is missing");
-        assertDamaged(StateTable.REPLIES, id + StateRows.hex(2), "reply 3 of session " + session + " comes behind 1");
-        assertDamaged(StateTable.SESSIONS, id, "a reply belongs to session " + session + ", which is not there");
+        assertDamaged(StateTable.REPLIES, id + StateRows.hex(2), "reply 3 of session " + session + " is out of order: the previous one was 1");
+        assertDamaged(StateTable.SESSIONS, id, "a reply belongs to session " + session + ", which does not exist");
         assertDamaged(StateTable.SETTINGS, "lastTimeMillis", "setting lastTimeMillis is missing");
         harness.table(StateTable.REPLIES).clear();
-        assertDamaged(StateTable.SESSIONS, id, "session " + session + " owns ephemeral znodes and is not there");
+        assertDamaged(StateTable.SESSIONS, id, "session " + session + " owns ephemeral znodes but does not exist");
     }
 
     @Test

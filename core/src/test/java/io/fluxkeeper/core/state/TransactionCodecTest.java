@@ -174,7 +174,7 @@ class TransactionCodecTest {
                 .isEqualTo(new Transaction(0x0102030405060708L, transaction.origin(), transaction.body()));
         assertThatThrownBy(() -> TransactionCodec.stampTime(new byte[7], 1))
                 .isInstanceOf(MalformedBytesException.class)
-                .hasMessage("a transaction of 7 bytes has no time");
+                .hasMessage("a transaction of 7 bytes is too short for a timestamp");
     }
 
     @Test

@@ -148,7 +148,7 @@ class RestoreTest {
         Path cut = Files.write(directory.resolve("cut"), Arrays.copyOf(whole, whole.length - 1));
         Files.createDirectories(directory.resolve("restored-1/lost+found"));
         try (RestoredPeers peers = new RestoredPeers(directory, "zab")) {
-            assertThatThrownBy(() -> peers.restore(1, cut)).hasMessageContaining("not whole");
+            assertThatThrownBy(() -> peers.restore(1, cut)).hasMessageContaining("is truncated");
             peers.restore(1, backups.resolve("zab"));
         }
     }

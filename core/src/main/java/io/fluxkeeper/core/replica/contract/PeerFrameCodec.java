@@ -60,6 +60,6 @@ public final class PeerFrameCodec {
                 return family;
             }
         }
-        throw new MalformedBytesException("no peer message has the tag " + tag);
+        throw new MalformedBytesException("unknown peer message tag " + tag);
     }
 }

@@ -87,7 +87,7 @@ public final class ReplicaMessageCodec implements PeerMessageCodec {
             case READ_INDEX_ANSWERED -> new ReadIndexAnswered(epoch, number, zxid(in));
             case DIGEST_TOLD -> new DigestTold(epoch, zxid(number), in.readLong());
             case DIGEST_REFUTED -> new DigestRefuted(epoch, zxid(number), in.readLong());
-            default -> throw new MalformedBytesException("no replica message has tag " + tag);
+            default -> throw new MalformedBytesException("unknown replica message tag " + tag);
         };
     }
 
@@ -110,7 +110,7 @@ public final class ReplicaMessageCodec implements PeerMessageCodec {
 
     private static Zxid zxid(long value) {
         if (value < 0) {
-            throw new MalformedBytesException("a zxid is not negative: " + value);
+            throw new MalformedBytesException("a zxid must not be negative: " + value);
         }
         return new Zxid(value);
     }
@@ -121,6 +121,6 @@ public final class ReplicaMessageCodec implements PeerMessageCodec {
                 return code;
             }
         }
-        throw new MalformedBytesException("no error has code " + wireCode);
+        throw new MalformedBytesException("unknown error code " + wireCode);
     }
 }

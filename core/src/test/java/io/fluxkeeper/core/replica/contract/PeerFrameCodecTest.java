@@ -42,7 +42,7 @@ class PeerFrameCodecTest {
     void anUnknownTagAndAFrameCutShortAreRefused() {
         assertThatThrownBy(() -> codec.read(new BinaryReader(new byte[] {2, 0, 0})))
                 .isInstanceOf(MalformedBytesException.class)
-                .hasMessage("no peer message has the tag 2");
+                .hasMessage("unknown peer message tag 2");
         byte[] whole = written(List.of(new Counted(1, 10), new Counted(64, 20)));
         for (int length = 1; length < whole.length; length++) {
             if (length == whole.length / 2) {

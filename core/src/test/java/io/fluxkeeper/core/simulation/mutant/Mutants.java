@@ -373,7 +373,7 @@ public final class Mutants {
                             "return new WriteStamp(session(), place.cxid, place.cxid - 1);")
                     .and(
                             LINE_DESK,
-                            "        endAll(\"this peer took over another state\");\n",
+                            "        endAll(\"this peer has installed a snapshot\");\n",
                             "        for (Line line : List.copyOf(lines.values())) {\n"
                                     + "            if (registrations.has(line.connection)) {\n"
                                     + "                end(line, \"its watches are of another state\");\n"
@@ -390,7 +390,7 @@ public final class Mutants {
                     "a connection with watches outlives a state transfer",
                     "event before reply, one-shot watches",
                     LINE_DESK,
-                    "        endAll(\"this peer took over another state\");\n",
+                    "        endAll(\"this peer has installed a snapshot\");\n",
                     ""),
             Mutant.of(
                     "an event comes after the reply that shows its change",

@@ -47,7 +47,7 @@ class DivergedStateIT {
             ensemble.awaitServing(wrong);
             assertThat(wrong.outputSinceStart())
                     .contains(
-                            "The state was found to differ from what a quorum has: this peer does not vote until it has"
+                            "The state was found to differ from the quorum's: this peer does not vote until it has"
                                     + " recovered its data from the others.")
                     .contains("synchronised with leader");
             write(ensemble, "after");
