@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the znodes along a path that need not exist, without a lookup for each of its levels. */
+/** Finds the existing znodes along a path, which itself need not exist, without one lookup per level. */
 public final class Ancestry {
     private Ancestry() {}
 
@@ -19,7 +19,7 @@ public final class Ancestry {
         }
     }
 
-    /** The shortest prefix of the path at which there is no znode, or the path itself if it exists. */
+    /** Returns the shortest prefix of the path that does not exist, or the path itself if it exists. */
     public static String firstMissing(ZnodeTree tree, String path) {
         ZnodeTree.Entry deepest = deepest(tree, path);
         int end = deepest == null ? -1 : path.indexOf('/', deepest.path().length() + 1);

@@ -11,15 +11,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * One entry of the change log.
  *
- * @param zxid the transaction
- * @param ordinal its place in the transaction, from 0
- * @param last whether it is the last of its transaction
- * @param path the znode it happened to
- * @param stat the znode after it; null when it was deleted
- * @param data the data after it; null when deleted or null, and when they have a name and were written earlier
- * @param acl of the znode, as it was at the change (before it, for a delete); null for open to all
- * @param otherAcl of its parent at the change; of a changed ACL, the one before. Null for open to all
- * @param valueName of the data, if they stay in the journal
+ * @param zxid the transaction that made the change
+ * @param ordinal the index of the change within its transaction, from 0
+ * @param last whether this is the last change of its transaction
+ * @param path the changed znode
+ * @param stat the stat after the change; null for a delete
+ * @param data the data after the change; null for a delete, for null data, and for a blob that an earlier change wrote
+ * @param acl the znode's ACL after the change (before it, for a delete); null means open to all
+ * @param otherAcl the parent's ACL or, for an ACL change, the znode's previous ACL; null means open to all
+ * @param valueName the blob reference, if the data is stored in the journal
  */
 public record Change(
         Zxid zxid,

@@ -3,12 +3,12 @@ package io.fluxkeeper.core.tree;
 import io.fluxkeeper.core.protocol.EventType;
 import org.jspecify.annotations.Nullable;
 
-/** What happened to a znode. The log has the place of each as its number. */
+/** The kind of change to a znode. The change log stores the ordinal, so the order must not change. */
 public enum ChangeType {
     CREATED(EventType.CREATED),
     DATA_CHANGED(EventType.DATA_CHANGED),
     DELETED(EventType.DELETED),
-    /** No event of its own: whoever may read it from now on sees it created, and whoever may not any more, deleted. */
+    /** Has no event type: clients that gain read access see a create, and clients that lose it see a delete. */
     ACL_CHANGED(null);
 
     private final @Nullable EventType event;
@@ -17,7 +17,7 @@ public enum ChangeType {
         this.event = event;
     }
 
-    /** What watches call it; null for what they are not told. */
+    /** Returns the event type that watches report, or null if this change has none. */
     public @Nullable EventType event() {
         return event;
     }

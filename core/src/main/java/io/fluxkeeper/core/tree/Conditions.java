@@ -9,7 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Whether conditions are true of the tree as it is before a transaction. */
+/** Evaluates the conditions of a transaction against the tree as it is before that transaction. */
 public final class Conditions {
     private static final Condition.Handler<ZnodeTree, Boolean> TRUE = new Condition.Handler<>() {
         @Override
@@ -53,7 +53,11 @@ public final class Conditions {
         this.conditions = conditions;
     }
 
-    /** Refuses what the writer may not read, also behind a condition that is not true; null when it may read all. */
+    /**
+     * Checks that the writer may read the znode of every condition, including those after a false condition.
+     *
+     * @return the rejection, or null if all reads are allowed
+     */
     public @Nullable Refused whyNotAsked(PlanAccess access, Zxid zxid) {
         for (Condition condition : conditions) {
             String path = condition.path().value();
@@ -66,7 +70,7 @@ public final class Conditions {
         return null;
     }
 
-    /** Whether all of them are true. */
+    /** Whether all conditions are true. */
     public boolean hold() {
         for (Condition condition : conditions) {
             if (!condition.handledBy(TRUE, tree)) {

@@ -5,7 +5,7 @@ import java.util.NoSuchElementException;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Two orders of names without a common one, as one order. */
+/** Reconstructs an earlier child listing by merging two disjoint sorted sequences: current and deleted names. */
 final class EarlierNames implements Iterator<String> {
     private final Iterator<String> present;
     private final Set<String> leftOut;

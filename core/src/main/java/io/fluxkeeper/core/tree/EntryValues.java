@@ -6,9 +6,9 @@ import io.fluxkeeper.core.value.ValueName;
 import java.util.IdentityHashMap;
 import java.util.function.ObjIntConsumer;
 
-/** Names the large values of one log entry. It is told where they are while the entry is decoded. */
+/** Creates the blob references of one log entry. The decoder reports the offset of each value to this class. */
 public final class EntryValues implements ObjIntConsumer<byte[]> {
-    /** The service reads what is below it while it executes, so that stays in the heap. */
+    /** Execution reads the znodes under this prefix, so their data always stays on the heap. */
     private static final String OF_THE_SERVICE = "/zookeeper/";
 
     private final Zxid zxid;
@@ -25,7 +25,7 @@ public final class EntryValues implements ObjIntConsumer<byte[]> {
         }
     }
 
-    /** The znode that was just given data of this entry, with their name in their place if they stay in the journal. */
+    /** Replaces the data that this entry wrote to the znode with a blob reference, if the data qualifies as a blob. */
     Znode named(String path, Znode znode) {
         byte[] data = znode.data();
         if (data == null || data.length < ValueName.LENGTH_MIN || path.startsWith(OF_THE_SERVICE)) {

@@ -8,8 +8,8 @@ import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A map from paths to values that finds the values at all ancestors of a path in one pass over it (a radix tree). A hash
- * map would need a lookup for each level, which is quadratic in the length of a deep path.
+ * A radix tree from paths to values that finds the values of all ancestors of a path in one pass. A hash map would need
+ * one lookup per level, which is quadratic in the length of a deep path.
  */
 public final class PathTrie<V> {
     private static final class Node<V> {
@@ -18,7 +18,7 @@ public final class PathTrie<V> {
 
         @Nullable V value;
 
-        /** By the first character of the label. */
+        /** Keyed by the first character of the child's label. */
         Map<Character, Node<V>> children = Map.of();
 
         Node(String label) {
@@ -32,7 +32,7 @@ public final class PathTrie<V> {
             children.put(child.label.charAt(0), child);
         }
 
-        /** The child whose whole label is in the path at that offset. */
+        /** Returns the child whose whole label matches the path at the given offset, or null. */
         @Nullable Node<V> child(String path, int offset) {
             Node<V> child = offset < path.length() ? children.get(path.charAt(offset)) : null;
             return child != null && path.startsWith(child.label, offset) ? child : null;
@@ -71,7 +71,7 @@ public final class PathTrie<V> {
         node.value = value;
     }
 
-    /** Returns a new parent for the node, labelled with what its label and the path have in common. */
+    /** Returns a new parent for the node, labelled with the common prefix of the node's label and the path. */
     private static <V> Node<V> split(Node<V> node, String path, int offset) {
         int common = 1;
         while (offset + common < path.length() && path.charAt(offset + common) == node.label.charAt(common)) {
@@ -119,7 +119,7 @@ public final class PathTrie<V> {
         }
     }
 
-    /** The values at and above a valid path, from the root down. */
+    /** Returns the values at a valid path and its ancestors, from the root down. */
     List<V> along(String path) {
         List<V> found = new ArrayList<>(1);
         forEachAlong(path, (value, pathLength) -> found.add(value));

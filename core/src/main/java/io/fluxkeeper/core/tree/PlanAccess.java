@@ -8,14 +8,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether the writer of one transaction may do what it wants. Where access control lists are not enforced, nothing is
- * refused for them, and {@link #denied} says what would be.
+ * Checks the permissions of one transaction's writer. While ACLs are not enforced, violations are allowed, and
+ * {@link #denied} reports the first one.
  */
 public final class PlanAccess {
-    /** Nobody's write: what the ensemble does by itself. */
+    /** Allows everything. Used for writes that the ensemble makes itself. */
     static final PlanAccess FREE = new PlanAccess(List.of(Identity.SUPER), true, false);
 
-    /** Everybody reads it, and the ensemble alone writes it: clients of ZooKeeper connect to what it says. */
+    /** Readable by all and writable only by the ensemble, because ZooKeeper clients connect to the addresses in it. */
     public static final String CONFIG = "/zookeeper/config";
 
     private static final List<Acl> READ_ONLY = List.of(new Acl(Acl.READ, Identity.ANYONE));
@@ -24,13 +24,13 @@ public final class PlanAccess {
     private final boolean enforced;
     private final boolean configClosed;
 
-    /** What was done and is to be refused once lists are enforced; null for nothing. The first of several. */
+    /** The first violation that was allowed only because ACLs are not enforced; null if there was none. */
     private @Nullable String denied;
 
     /**
-     * @param writer everything that was proved of whoever writes
-     * @param enforced whether lists count
-     * @param configClosed whether {@link #CONFIG} is closed to clients in any case
+     * @param writer the authenticated identities of the writer
+     * @param enforced whether ACLs are enforced
+     * @param configClosed whether {@link #CONFIG} is read-only for clients even if ACLs are not enforced
      */
     public PlanAccess(List<Identity> writer, boolean enforced, boolean configClosed) {
         this.writer = writer;
@@ -38,21 +38,21 @@ public final class PlanAccess {
         this.configClosed = configClosed;
     }
 
-    /** As the end of a log line, such as {@code WRITE on /a}; null when everything was allowed. */
+    /** Describes the first tolerated violation for a log line, such as {@code WRITE on /a}; null if there was none. */
     public @Nullable String denied() {
         return denied;
     }
 
     /**
-     * Why an operation is refused, in words; null when it is not.
+     * Returns the rejection message for an operation, or null if the operation is allowed.
      *
-     * @param path of the znode whose list decides
+     * @param path the znode whose ACL applies
      */
     @Nullable String whyNot(Operation operation, String path, @Nullable List<Acl> acl) {
         return whyNot(operation.permission(), path, acl);
     }
 
-    /** Likewise, for whatever needs that permission. */
+    /** Returns the rejection message if the writer lacks the permission, or null. */
     @Nullable String whyNot(int permission, String path, @Nullable List<Acl> acl) {
         boolean config = configClosed && path.equals(CONFIG);
         if (acl == null && !config || AccessRules.allow(config ? READ_ONLY : acl, permission, writer)) {
@@ -66,17 +66,17 @@ public final class PlanAccess {
         return "this needs the permission " + needed + ", which the ACL there does not give";
     }
 
-    /** Whether the list gives that permission, enforced or not. */
+    /** Whether the ACL grants the permission, regardless of whether ACLs are enforced. */
     boolean isListed(int permission, @Nullable List<Acl> acl) {
         return AccessRules.allow(acl, permission, writer);
     }
 
-    /** Whether a refusal may say what a quota counts: also znodes that few may read. */
+    /** Whether a rejection may reveal quota usage. That needs ADMIN, since the usage includes unreadable znodes. */
     boolean mayLimit(@Nullable List<Acl> acl) {
         return AccessRules.allow(acl, Acl.ADMIN, writer, enforced);
     }
 
-    /** Whether a refusal may say what is there. */
+    /** Whether a rejection may reveal details of a znode with this ACL. */
     boolean mayRead(@Nullable List<Acl> acl) {
         return AccessRules.allow(acl, Acl.READ, writer, enforced);
     }

@@ -14,7 +14,7 @@ final class PlannedChildren {
     private final ZnodeTree tree;
     private final TreePlan plan;
 
-    /** The names that the transaction has created, by parent. It may have deleted some of them again. */
+    /** The child names that the transaction has created, by parent path. Some may have been deleted again. */
     private final Map<String, TreeSet<String>> created = new HashMap<>();
 
     private final Map<String, Map<String, String>> paths = new HashMap<>();
@@ -41,7 +41,7 @@ final class PlannedChildren {
         return names == null ? Collections.emptyNavigableSet() : names;
     }
 
-    /** Returns the same instance each time, so that look-ups neither hash nor compare the path again. */
+    /** Returns the same string instance each time, so that lookups need not hash or compare the path again. */
     String pathOf(String parent, String name) {
         return paths.computeIfAbsent(parent, none -> new HashMap<>()).computeIfAbsent(name, none -> {
             String path = ZnodeTree.childOf(parent, name);

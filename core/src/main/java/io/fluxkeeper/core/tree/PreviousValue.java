@@ -8,21 +8,21 @@ import io.fluxkeeper.core.protocol.ServerReply.Refused;
 import io.fluxkeeper.core.znode.Acl;
 import org.jspecify.annotations.Nullable;
 
-/** What an operation replaces or deletes, for its result. */
+/** Provides the data and stat that an operation replaces or deletes, for the operation's result. */
 final class PreviousValue {
     private PreviousValue() {}
 
-    /** Null where it was not asked for. */
+    /** Returns null unless the operation requested the previous value. */
     static @Nullable Previous of(Operation operation, Znode znode) {
         return operation.returnsPrevious() ? new Previous(znode.data(), znode.stat()) : null;
     }
 
     /**
-     * Refuses to return what the writer may not read, or what is too long: without it, whoever asked for it would have lost
-     * it for good.
+     * Rejects an operation whose requested previous value is too large or not readable by the writer. Applying the
+     * operation without returning the value would lose that value for good.
      *
-     * @param znode null for one that is not there
-     * @return null where nothing is asked for that must not be returned
+     * @param znode null if the znode does not exist
+     * @return the rejection, or null if the operation may proceed
      */
     static @Nullable Refused whyNot(Operation operation, @Nullable Znode znode, PlanAccess access, Zxid zxid) {
         if (!operation.returnsPrevious() || znode == null) {

@@ -7,7 +7,7 @@ import io.fluxkeeper.core.znode.QuotaUse;
 import java.util.Map;
 import java.util.Set;
 
-/** Counts anew what {@link Quotas} keeps, in the simplest way there is. */
+/** Verifies the counters of {@link Quotas} by recounting them naively. */
 final class QuotaAudit {
     private final Map<String, ZnodeTree.Entry> entries;
 

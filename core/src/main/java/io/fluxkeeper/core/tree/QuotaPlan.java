@@ -12,25 +12,30 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether one transaction keeps within the quotas: what it has planned so far counts, and so do limits that it sets. All
- * limits at or above a znode apply, or whoever may create a znode could give it wider ones.
+ * Checks one transaction against the quotas, including the changes and limits that it has planned so far. The limits of
+ * all ancestors apply; otherwise a client that may create a znode could escape a quota by setting a larger one below.
  */
 final class QuotaPlan {
-    /** Why a quota refuses something. @param limited the path that has it @param numbers what it allows, and what there is */
+    /**
+     * A quota violation.
+     *
+     * @param limited the path that has the quota
+     * @param numbers the usage and the limit, as text
+     */
     record Excess(String limited, String numbers) {}
 
     private final Quotas quotas;
 
-    /** Limits that it sets, by the path they are for; none where it removes them. */
+    /** The limits that the transaction sets, by limited path; an empty value means that it removes them. */
     private final Map<String, Optional<QuotaLimits>> limits = new HashMap<>();
 
-    /** The keys of {@link #limits}, for finding those above a path. */
+    /** The keys of {@link #limits}, indexed for ancestor lookups. */
     private final PathTrie<String> replanned = new PathTrie<>();
 
-    /** The planned changes that alter a count, in order. */
+    /** The planned changes that affect quota usage, in order. */
     private final List<Delta> deltas = new ArrayList<>(1);
 
-    /** The use of each limited path that was asked about, with the planned changes. */
+    /** The usage of each limited path checked so far, including planned changes. */
     private final Map<String, Use> uses = new HashMap<>();
 
     private record Delta(String path, int count, long bytes) {}
@@ -39,7 +44,7 @@ final class QuotaPlan {
         private long count;
         private long bytes;
 
-        /** How many of the deltas are included. */
+        /** The number of deltas already included. */
         private int deltas;
 
         Use(QuotaUse before) {
@@ -52,7 +57,12 @@ final class QuotaPlan {
         this.quotas = quotas;
     }
 
-    /** One znode takes the place of another. @param before null where there was none @param after null for deleted */
+    /**
+     * Records a planned change.
+     *
+     * @param before null for a create
+     * @param after null for a delete
+     */
     void changed(String path, @Nullable Znode before, @Nullable Znode after) {
         String limited = QuotaPaths.limitedBy(path);
         if (limited != null) {
@@ -71,16 +81,16 @@ final class QuotaPlan {
     }
 
     /**
-     * Why there must not be more at that path; null when there may. As in ZooKeeper, data that are shorter than before are
-     * refused as well if there is still too much.
+     * Returns the quota that a change at the path would violate, or null. As in ZooKeeper, even shrinking a znode's
+     * data is rejected if the usage stays above the limit.
      *
-     * @param count znodes more than before
-     * @param bytes of data more than before
+     * @param count the change in the number of znodes
+     * @param bytes the change in data size
      */
     @Nullable Excess whyNot(String path, int count, long bytes) {
         List<String> limited = replanned.along(path);
         quotas.applying(path).forEach(quota -> limited.add(quota.path()));
-        limited.sort(Comparator.comparingInt(String::length).reversed()); // the closest limit refuses first
+        limited.sort(Comparator.comparingInt(String::length).reversed()); // check the closest quota first
         for (String at : limited) {
             QuotaLimits found = limitsOf(at);
             Excess excess = found == null ? null : whyNot(at, found, count, bytes);

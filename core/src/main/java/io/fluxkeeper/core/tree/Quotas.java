@@ -12,25 +12,25 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The limits that the tree has for itself, and what counts for each: everything at and below its path, whether or not there
- * are closer limits. Derived from the znodes, and kept up to date with each of them; nothing here is stored.
+ * The tree's quotas and their usage. A quota counts its whole subtree, including parts that have a nested quota. This
+ * index is derived from the znodes and updated on every change; it is not persisted.
  */
 public final class Quotas {
-    /** Of all znodes; a subtree with more than that is counted by looking at all of them. */
+    /** A subtree with more than one eighth of all znodes is counted by a full scan instead of a walk. */
     private static final int WALKED_PART = 8;
 
-    /** By the path that is limited. */
+    /** Keyed by the limited path. */
     private final Map<String, Quota> byPath = new HashMap<>();
 
-    /** The same, for finding those above a path. */
+    /** The same quotas, indexed for ancestor lookups. */
     private final PathTrie<Quota> byPrefix = new PathTrie<>();
 
-    /** Those with more than a soft limit has, in order. */
+    /** The quotas whose soft limit is exceeded, by path. */
     private final TreeMap<String, Quota> exceeded = new TreeMap<>();
 
     private final Map<String, ZnodeTree.Entry> entries;
 
-    /** The limits of one path, and what there is. */
+    /** The limits and current usage of one path. */
     public static final class Quota {
         private final String path;
         private QuotaLimits limits;
@@ -71,34 +71,38 @@ public final class Quotas {
         }
     }
 
-    /** @param entries all znodes, by path */
+    /** @param entries all znodes of the tree, by path */
     Quotas(Map<String, ZnodeTree.Entry> entries) {
         this.entries = entries;
     }
 
-    /** Nearly always: then nothing is counted. */
+    /** Whether no quota is set. This is the common case, and no usage is tracked then. */
     public boolean isEmpty() {
         return byPath.isEmpty();
     }
 
-    /** The limits of that path itself; null for none. */
+    /** Returns the quota set on exactly this path, or null. */
     public @Nullable Quota of(String path) {
         return byPath.get(path);
     }
 
-    /** The limits that apply to a change at that path, the closest first. */
+    /** Returns the quotas that apply to a change at the path, the closest first. */
     public List<Quota> applying(String path) {
         List<Quota> found = byPrefix.along(path);
         Collections.reverse(found);
         return found;
     }
 
-    /** The words of a refusal. @param numbers what there is; null for a writer who may not know */
+    /**
+     * Builds the rejection message. It is stored in the reply table, so its text must not change.
+     *
+     * @param numbers the usage; null if the writer may not see it
+     */
     static String refusal(String limited, @Nullable String numbers) {
         return "this exceeds the quota of " + limited + (numbers == null ? "" : ": it has " + numbers);
     }
 
-    /** The limits that have refused a change at that path in those words; null if they are not there. */
+    /** Finds the quota that produced the given rejection message for the path; null if it no longer exists. */
     public @Nullable Quota refusing(String path, String words) {
         return applying(path).stream()
                 .filter(quota -> words.equals(refusal(quota.path, null)) || words.startsWith(refusal(quota.path, "")))
@@ -106,12 +110,12 @@ public final class Quotas {
                 .orElse(null);
     }
 
-    /** The path of any limits; null where there are none. The first in order, so that all peers name the same. */
+    /** Returns the first path that has a quota, so that all peers report the same one; null if there are no quotas. */
     public @Nullable String anyPath() {
         return byPath.keySet().stream().min(String::compareTo).orElse(null);
     }
 
-    /** Those with more znodes or bytes than a soft limit allows, by path; a view. */
+    /** Returns a view of the quotas whose soft limit is exceeded, ordered by path. */
     public Iterable<Quota> exceeded() {
         return exceeded.values();
     }
@@ -120,7 +124,7 @@ public final class Quotas {
         return exceeded.size();
     }
 
-    /** There are more znodes or bytes at a place, or less. */
+    /** Adds the given deltas, which may be negative, to every quota that covers the entry. */
     void count(ZnodeTree.Entry place, int znodes, long bytes, long excess) {
         if (byPath.isEmpty() || znodes == 0 && bytes == 0 && excess == 0) {
             return;
@@ -136,11 +140,15 @@ public final class Quotas {
         }
     }
 
-    /** A znode was put, or deleted: it may have limits. @param znode null for deleted */
+    /**
+     * Updates the index if the changed znode holds quota limits.
+     *
+     * @param znode null for a delete
+     */
     void changed(String path, @Nullable Znode znode) {
         String limited = QuotaPaths.limitedBy(path);
         if (limited == null) {
-            return; // nearly always
+            return; // the common case
         }
         QuotaLimits limits = znode == null ? null : QuotaLimits.parse(znode.data());
         Quota quota = byPath.get(limited);
@@ -168,15 +176,15 @@ public final class Quotas {
     }
 
     /**
-     * What there is at and below a path, for the moment when limits are set. All peers wait for it: to find each of many
-     * znodes by its path takes several times as long as to look at all there are.
+     * Computes the usage of a subtree when its quota is first set. This blocks execution on all peers, so a large
+     * subtree is counted by a full scan, which is several times faster than a lookup per znode.
      */
     Quota counted(String top, QuotaLimits limits) {
         Quota few = walked(new Quota(top, limits), entries.size() / WALKED_PART);
         return few == null ? scanned(new Quota(top, limits)) : few;
     }
 
-    /** Null if there are more znodes than that. */
+    /** Counts the subtree by walking it; returns null if it has more than {@code max} znodes. */
     private @Nullable Quota walked(Quota quota, int max) {
         ArrayDeque<ZnodeTree.Entry> open = new ArrayDeque<>();
         for (ZnodeTree.Entry at = entries.get(quota.path); at != null; at = open.poll()) {
@@ -203,12 +211,12 @@ public final class Quotas {
         return quota;
     }
 
-    /** Whether a path is at or below a limited one, which is never the root. */
+    /** Whether {@code path} is at or below {@code limited}, which is never the root. */
     static boolean covers(String limited, String path) {
         return path.startsWith(limited) && (path.length() == limited.length() || path.charAt(limited.length()) == '/');
     }
 
-    /** Throws unless everything that is kept is what there is. It looks at every znode: for tests. */
+    /** Throws if any counter differs from a full recount. For tests only: it visits every znode. */
     void audit() {
         new QuotaAudit(entries).run(byPath, exceeded.keySet());
     }

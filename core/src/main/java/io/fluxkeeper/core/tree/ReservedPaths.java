@@ -5,11 +5,11 @@ import io.fluxkeeper.core.znode.MemberList;
 import io.fluxkeeper.core.znode.Users;
 import org.jspecify.annotations.Nullable;
 
-/** Znodes that mean something from some semantics version on: until then, anybody can have written them. */
+/** Paths that a semantics version reserves. Before that version, any client may have written to them. */
 public final class ReservedPaths {
     private ReservedPaths() {}
 
-    /** The first that is there and would begin to count if the version rose; null for none. */
+    /** Returns the first existing znode that an upgrade to {@code next} would reserve, or null. */
     public static @Nullable String planted(ZnodeTree tree, int inForce, int next) {
         if (begins(SemanticsVersion.USERS, inForce, next) && tree.get(Users.PATH) != null) {
             return Users.PATH;
@@ -23,7 +23,7 @@ public final class ReservedPaths {
         return inForce < since && next >= since;
     }
 
-    /** Why the version cannot rise with it. */
+    /** Returns the message that explains why the znode blocks the upgrade. It is stored in the reply table. */
     public static String inWords(String planted) {
         boolean users = planted.equals(Users.PATH);
         return planted + " exists, and from semantics version "

@@ -8,8 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a write in {@code /zookeeper} needs beside the lists there, which are open as a rule. No quota limits that part of the
- * tree, so only those add to it whom no quota could keep from filling the rest.
+ * Extra permission checks for writes under {@code /zookeeper}, where ACLs are usually open. No quota covers that
+ * subtree, so only clients that could bypass every quota anyway may add data to it.
  */
 final class ServiceWrites {
     private static final String TOP = "/zookeeper";
@@ -28,7 +28,7 @@ final class ServiceWrites {
         return path.startsWith(TOP) && (path.length() == TOP.length() || path.charAt(TOP.length()) == '/');
     }
 
-    /** Why a change there is refused, in words; null when it is not. */
+    /** Returns the rejection message for a write under {@code /zookeeper}, or null if the write is allowed. */
     @Nullable String whyNot(Operation operation, String path) {
         String limited = QuotaPaths.limitedBy(path);
         String why = limited == null ? null : whyNotAdminister(limited);
@@ -41,7 +41,7 @@ final class ServiceWrites {
                 : access.whyNot(Acl.CREATE, ROOT, aclOf(ROOT));
     }
 
-    /** The znodes of a quota are for whoever may set it, and may lift all limits above it. */
+    /** Writing a quota's znodes requires permission to set that quota and to remove every quota above it. */
     private @Nullable String whyNotForQuota(Operation operation, String path) {
         String subject = subjectOf(path);
         boolean onTheWay = isEmpty(operation, path) && plan.get(path.substring(QuotaPaths.TOP.length())) != null;
@@ -52,20 +52,20 @@ final class ServiceWrites {
         return why;
     }
 
-    /** The path that a znode below {@link QuotaPaths#TOP} is about. */
+    /** Returns the limited path that a znode below {@link QuotaPaths#TOP} refers to. */
     private static String subjectOf(String path) {
         String subject = QuotaPaths.isLimits(path) ? QuotaPaths.limitedBy(path) : QuotaPaths.usedIn(path);
         return subject == null ? path.substring(QuotaPaths.TOP.length()) : subject;
     }
 
-    /** Whether it creates a znode of exactly that name, without data. */
+    /** Whether the operation creates this path with no data and no sequence suffix. */
     private static boolean isEmpty(Operation operation, String path) {
         return operation instanceof Operation.Create create
                 && (!path.equals(create.path()) // a missing parent
                         || !create.mode().isSequential() && (create.data() == null || create.data().length == 0));
     }
 
-    /** Limits are for those who may change the ACL of what they limit, or of the closest znode above while that is not there. */
+    /** Setting a quota requires ADMIN on the limited znode or, if it does not exist, on its nearest ancestor. */
     private @Nullable String whyNotAdminister(String limited) {
         String there = QuotaPaths.canHaveOne(limited) ? plan.nearest(limited) : ROOT;
         return access.whyNot(Acl.ADMIN, there, aclOf(there));

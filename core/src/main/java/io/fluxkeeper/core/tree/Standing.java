@@ -5,11 +5,11 @@ import io.fluxkeeper.core.znode.Users;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Who somebody still is: a user is one for as long as the ensemble has it, and a connection may outlast that a little. */
+/** Drops the identities of deleted users. A connection can briefly outlive the account that it authenticated as. */
 public final class Standing {
     private Standing() {}
 
-    /** The identities that count in that tree: nearly always all of them, as the same list. */
+    /** Returns the identities that are still valid. In the common case that is the given list itself. */
     public static List<Identity> of(List<Identity> proved, ZnodeTree tree) {
         for (int i = 0; i < proved.size(); i++) {
             if (isGone(proved.get(i), tree)) {

@@ -7,8 +7,8 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes subtrees from their end, as far as one transaction may: a longer one would keep everybody else waiting, and each
- * of its changes is kept for the watches.
+ * Deletes subtrees bottom-up, within the limits of one transaction. An unbounded deletion would block all other
+ * requests, and the change log would have to keep every one of its changes.
  */
 final class SubtreeDeletion {
     private final ZnodeTree tree;
@@ -17,10 +17,10 @@ final class SubtreeDeletion {
     private int znodes;
     private int characters;
 
-    /** Of those znodes, how many their writer can know of. */
+    /** How many of the deleted znodes the writer is allowed to know about. */
     private int known;
 
-    /** Of one transaction. */
+    /** One instance serves all subtree deletions of a transaction. */
     SubtreeDeletion(ZnodeTree tree, TreePlan plan) {
         this.tree = tree;
         this.plan = plan;
@@ -28,9 +28,9 @@ final class SubtreeDeletion {
     }
 
     /**
-     * Plans to delete what there is room for.
+     * Plans to delete as much of the subtree as the transaction's limits allow.
      *
-     * @return null if its writer may not delete all of that
+     * @return null if the writer lacks permission to delete one of those znodes
      */
     OperationResult.@Nullable SubtreeDeleted delete(Operation.DeleteSubtree delete) {
         SubtreeEnd end = new SubtreeEnd(tree, plan, children, delete.path().value());
@@ -62,7 +62,7 @@ final class SubtreeDeletion {
         return new OperationResult.SubtreeDeleted(known - before, false);
     }
 
-    /** The first has in any case, so that every transaction brings it forward. */
+    /** The first znode always fits, so that every transaction makes progress. */
     private boolean hasRoomFor(String path) {
         return znodes == 0
                 || znodes < Operation.DeleteSubtree.ZNODES_MAX

@@ -7,8 +7,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The znodes of a subtree from the last to the first, as a transaction has left them so far: what is below a znode comes
- * before it. The plan may take away what was given meanwhile, and nothing else.
+ * Iterates over a subtree in reverse path order, children before their parent, including the changes planned so far.
+ * During the iteration, the plan may only delete znodes that were already returned.
  */
 final class SubtreeEnd {
     private static final TreeSet<String> NONE = new TreeSet<>();
@@ -18,10 +18,10 @@ final class SubtreeEnd {
 
     private final PlannedChildren children;
 
-    /** From the top down to where it is. */
+    /** The stack of znodes from the subtree's root to the current position. */
     private final Deque<Level> open = new ArrayDeque<>();
 
-    /** A znode, and those of its children that are yet to come. */
+    /** A znode and its children that have not been visited yet. */
     private final class Level {
         private final String path;
         private final Iterator<String> known;
@@ -52,7 +52,7 @@ final class SubtreeEnd {
             return children.pathOf(path, name);
         }
 
-        /** Passes over what the transaction has deleted. */
+        /** Returns the next child from the tree, skipping those that the transaction has deleted. */
         private @Nullable String known() {
             while (known.hasNext()) {
                 String name = known.next();
@@ -74,7 +74,7 @@ final class SubtreeEnd {
         }
     }
 
-    /** @param top is there */
+    /** @param top the root of the subtree; must exist */
     SubtreeEnd(ZnodeTree tree, TreePlan plan, PlannedChildren children, String top) {
         this.tree = tree;
         this.plan = plan;
@@ -83,7 +83,7 @@ final class SubtreeEnd {
         open.push(new Level(top));
     }
 
-    /** Null behind the top, which is the last. */
+    /** Returns the next path, or null at the end. The subtree's root comes last. */
     @Nullable String next() {
         while (true) {
             Level level = open.peek();

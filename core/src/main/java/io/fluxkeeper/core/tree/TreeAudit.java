@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Compares what a {@link ZnodeTree} keeps in more than one way. It looks at every znode. */
+/** Checks that the indexes and counters of a {@link ZnodeTree} match its znodes. Visits every znode. */
 final class TreeAudit {
     private final Map<String, ZnodeTree.Entry> entries;
     private final Map<SessionId, TreeSet<ZnodePath>> ephemerals;

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Estimates, before a write is logged, by how much it will enlarge the tree's heap. Deletions are not subtracted. */
+/** Estimates how much heap a write will add to the tree, before it is logged. Deletions are not subtracted. */
 public final class TreeGrowth implements Operation.Handler<ZnodeTree, Boolean> {
     /**
      * The growth caused by one operation.

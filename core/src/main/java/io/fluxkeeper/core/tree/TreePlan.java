@@ -21,14 +21,16 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one transaction would make of the tree. Each operation sees what those before it planned; the tree itself stays
- * as it is until {@link ZnodeTree#install}. After a refusal the plan is thrown away.
+ * Computes the effect of one transaction without changing the tree. Each operation sees the effects of the operations
+ * before it. {@link ZnodeTree#install} applies the plan; a rejected plan is discarded.
  *
- * <p>The checks come in ZooKeeper's order: for a create the parent, the name, the parent's kind, the session's bound;
- * for a delete the znode, its version, its children.
+ * <p>Checks run in ZooKeeper's order. For a create: the parent exists, the name is free, the parent is not ephemeral,
+ * the session is within its ephemeral limit. For a delete: the znode exists, the version matches, it has no children.
+ *
+ * <p>Rejection messages are stored in the replicated reply table. Changing one requires a new semantics version.
  */
 public final class TreePlan {
-    /** Plans an operation, or says why not. */
+    /** Plans an operation. Returns the rejection, or null on success. */
     private static final Operation.Handler<TreePlan, Refused> PLANNED = new Operation.Handler<>() {
         @Override
         public @Nullable Refused onCreate(TreePlan plan, Operation.Create create) {
@@ -61,10 +63,10 @@ public final class TreePlan {
         }
     };
 
-    /** So many places are found by looking at each; most transactions touch one or two. */
+    /** Up to this many planned znodes are searched linearly; most transactions touch one or two. */
     private static final int LOOKED_AT_MAX = 4;
 
-    /** Most parents that one transaction creates beside what it asks for. */
+    /** The maximum number of missing parents that one transaction may create. */
     static final int PARENTS_MAX = 1_000;
 
     private final ZnodeTree tree;
@@ -73,39 +75,39 @@ public final class TreePlan {
     private final SessionId session;
     private final int ephemeralsMax;
 
-    /** In the order of the first touch: a parent comes before what is created below it. */
+    /** In order of first modification, so a parent comes before the znodes created below it. */
     private final List<Planned> planned = new ArrayList<>(1);
 
-    /** By path, once there are more than {@link #LOOKED_AT_MAX}. */
+    /** An index of {@link #planned}, built once it has more than {@link #LOOKED_AT_MAX} elements. */
     private Map<String, Planned> byPath = Map.of();
 
     private final List<Change> changes = new ArrayList<>(1);
     private final List<OperationResult> results = new ArrayList<>(1);
 
-    /** How many more ephemerals the session owns than before. */
+    /** The net change in the number of ephemeral znodes that the session owns. */
     private int ephemeralsAdded;
 
     private int parentsAdded;
 
-    /** Null before the first. */
+    /** Created on the first subtree deletion. */
     private @Nullable SubtreeDeletion subtrees;
 
-    /** Who writes is asked for permission; without any, everything is allowed. */
+    /** Checks the writer's permissions. By default everything is allowed. */
     private PlanAccess access = PlanAccess.FREE;
 
-    /** Whether quotas refuse anything. */
+    /** Whether quotas are enforced. */
     private boolean withinQuotas;
 
-    /** Whether it plans limits of its own. */
+    /** Whether this transaction changes quota limits. */
     private boolean setsLimits;
 
-    /** Null until there is a quota to ask. */
+    /** Created when a quota first has to be checked. */
     private @Nullable QuotaPlan quotas;
 
-    /** Null if all data that it writes stay in the heap. */
+    /** Null if the transaction writes no blobs. */
     private @Nullable EntryValues values;
 
-    /** A place in the tree, and the znode planned for it; null where there is none. */
+    /** A path and its planned znode; {@code after} is null if the znode will not exist. */
     private static final class Planned {
         private final String path;
         private final ZnodeTree.@Nullable Entry entry;
@@ -119,15 +121,18 @@ public final class TreePlan {
         }
     }
 
-    /** Is told what is planned. */
+    /** Receives the planned changes. */
     interface Visitor {
-        /** @param entry null for what is to be added @param after null for what is to be removed */
+        /**
+         * @param entry null for a create
+         * @param after null for a delete
+         */
         void changed(String path, ZnodeTree.@Nullable Entry entry, @Nullable Znode after);
     }
 
     /**
-     * @param session who writes; {@link SessionId#NONE} outside any session
-     * @param ephemeralsMax most ephemeral znodes the session may own
+     * @param session the writer's session; {@link SessionId#NONE} for a write without a session
+     * @param ephemeralsMax the maximum number of ephemeral znodes that the session may own
      */
     TreePlan(ZnodeTree tree, Zxid zxid, long timeMillis, SessionId session, int ephemeralsMax) {
         this.tree = tree;
@@ -137,28 +142,28 @@ public final class TreePlan {
         this.ephemeralsMax = ephemeralsMax;
     }
 
-    /** From now on it does what its writer may do. */
+    /** Checks the writer's permissions for all later operations. */
     public TreePlan by(PlanAccess writer) {
         access = writer;
         return this;
     }
 
-    /** From now on quotas refuse what exceeds them. */
+    /** Enforces quotas for all later operations. */
     public TreePlan withinQuotas() {
         withinQuotas = true;
         return this;
     }
 
-    /** As {@link PlanAccess#denied} has it. */
+    /** See {@link PlanAccess#denied}. */
     public @Nullable String denied() {
         return access.denied();
     }
 
     /**
-     * Plans all of the operations.
+     * Plans the operations in order, stopping at the first rejection.
      *
-     * @param multi whether a refusal says which operation it was
-     * @return why not; null when all of them are planned
+     * @param multi whether a rejection includes the index of the failed operation
+     * @return the rejection, or null if all operations were planned
      */
     public @Nullable Refused execute(List<Operation> operations, boolean multi) {
         for (int i = 0; i < operations.size(); i++) {
@@ -170,7 +175,7 @@ public final class TreePlan {
         return null;
     }
 
-    /** Plans to delete everything the session owns, in path order. */
+    /** Plans to delete all ephemeral znodes of the session, in path order. */
     public void deleteEphemerals() {
         for (ZnodePath path : tree.ephemeralsOf(session)) {
             Znode znode = tree.get(path.value());
@@ -181,11 +186,11 @@ public final class TreePlan {
     }
 
     /**
-     * Plans to delete a container that has lost its children. Nobody's new znode must go with it: neither a child nor one
-     * that has taken its place.
+     * Plans to delete a container whose last child is gone. Rejected if the container has had a new child or was
+     * recreated since it was selected for deletion.
      *
-     * @param pzxid of the container when it was looked at
-     * @return why not; null when it is planned
+     * @param pzxid the container's pzxid when it was selected
+     * @return the rejection, or null if the delete was planned
      */
     public @Nullable Refused deleteContainer(ZnodePath path, Zxid pzxid) {
         Znode znode = get(path.value());
@@ -198,10 +203,10 @@ public final class TreePlan {
     }
 
     /**
-     * Plans to delete a znode whose time to live is over.
+     * Plans to delete a znode whose TTL has expired.
      *
-     * @param expiry as it was when the znode was looked at: if it was set since, or has children, it stays
-     * @return why not; null when it is planned
+     * @param expiry the expiry when the znode was selected; the znode stays if it has since been set or has children
+     * @return the rejection, or null if the delete was planned
      */
     public @Nullable Refused deleteExpired(ZnodeTree.Expiry expiry) {
         Znode znode = get(expiry.path());
@@ -213,12 +218,12 @@ public final class TreePlan {
         return null;
     }
 
-    /** One for each operation. */
+    /** Returns one result per operation. */
     public List<OperationResult> results() {
         return results;
     }
 
-    /** What watches will see, numbered, the last one marked. Ask once everything is planned. */
+    /** Returns the changes for the change log, with the last one flagged. Call only after planning is complete. */
     public List<Change> changes() {
         int last = changes.size() - 1;
         if (last >= 0 && !changes.get(last).last()) {
@@ -228,7 +233,7 @@ public final class TreePlan {
         return changes;
     }
 
-    /** @param ofEntry names the data that stay in the journal; null if none do */
+    /** @param ofEntry creates the blob references of this log entry; null if all data stays on the heap */
     public TreePlan naming(@Nullable EntryValues ofEntry) {
         values = ofEntry;
         return this;
@@ -254,7 +259,7 @@ public final class TreePlan {
 
     void forEachChanged(Visitor visitor) {
         for (Planned place : planned) {
-            if (place.entry != null || place.after != null) { // else created and deleted in one transaction
+            if (place.entry != null || place.after != null) { // skip znodes that were created and deleted again
                 visitor.changed(place.path, place.entry, place.after);
             }
         }
@@ -306,7 +311,7 @@ public final class TreePlan {
         return null;
     }
 
-    /** The deepest of the path and those above it that is there. */
+    /** Returns the path itself if it exists, otherwise its nearest existing ancestor. */
     String nearest(String path) {
         String there = path;
         while (get(there) == null) {
@@ -315,7 +320,7 @@ public final class TreePlan {
         return there;
     }
 
-    /** Plans everything below {@code nearest} down to {@code last}. */
+    /** Plans to create the missing znodes below {@code nearest}, down to and including {@code last}. */
     private @Nullable Refused createParents(Operation.Create create, String nearest, String last) {
         String above = nearest;
         while (above.length() != last.length()) {
@@ -332,7 +337,7 @@ public final class TreePlan {
                         create.path() + " cannot be created: a transaction creates at most " + PARENTS_MAX
                                 + " missing parents");
             }
-            Refused refused = whyNotAllowed(create, path, above, null); // what it needs beside CREATE
+            Refused refused = whyNotAllowed(create, path, above, null); // only the /zookeeper checks remain
             refused = refused == null ? whyOverQuota(path, 1, 0) : refused;
             if (refused != null) {
                 return refused;
@@ -466,7 +471,7 @@ public final class TreePlan {
         return null;
     }
 
-    /** Of a znode that is there and has no children. */
+    /** Plans to delete a znode, which must exist and have no children. */
     void delete(ZnodePath path, Znode znode) {
         String parentPath = ZnodeTree.parentOf(path.value());
         Znode parent = get(parentPath);
@@ -512,14 +517,14 @@ public final class TreePlan {
         return refused;
     }
 
-    /** Refuses a znode that is not there, or has another version than the expected one. */
+    /** Rejects the operation if the znode does not exist or its version is not the expected one. */
     private @Nullable Refused whyNotVersion(String path, @Nullable Znode znode, int expected) {
         return znode == null
                 ? refused(ErrorCode.NO_NODE, path, path + " does not exist")
                 : whyNotVersion(path, znode, "version", znode.version(), expected);
     }
 
-    /** @param what is versioned */
+    /** @param what the kind of version, for the message */
     private @Nullable Refused whyNotVersion(String path, Znode znode, String what, int actual, int expected) {
         if (expected == Operation.ANY_VERSION || expected == actual) {
             return null;
@@ -537,10 +542,10 @@ public final class TreePlan {
     }
 
     /**
-     * Refuses what the writer may not do.
+     * Rejects the operation if the writer lacks permission.
      *
-     * @param path what the operation is about
-     * @param asked the znode whose list decides
+     * @param path the target of the operation
+     * @param asked the znode whose ACL applies
      */
     @Nullable Refused whyNotAllowed(Operation operation, String path, String asked, @Nullable List<Acl> acl) {
         String why = access.whyNot(operation, asked, acl);
@@ -550,15 +555,19 @@ public final class TreePlan {
         return why == null ? null : refused(ErrorCode.NO_AUTH, path, why);
     }
 
-    /** Whether the writer may know what is in a znode, and what its children are called. */
+    /** Whether the writer may read the znode's data and list its children. */
     boolean mayRead(Znode znode) {
         return access.mayRead(znode.acl());
     }
 
-    /** Refuses more at a path than a quota allows. @param bytes of data more than before */
+    /**
+     * Rejects a change that would exceed a quota.
+     *
+     * @param bytes the change in data size
+     */
     private @Nullable Refused whyOverQuota(String path, int count, int bytes) {
         if (!withinQuotas || tree.quotas().isEmpty() && !setsLimits) {
-            return null; // nearly always
+            return null; // the common case
         }
         if (quotas == null) {
             quotas = new QuotaPlan(tree.quotas());
@@ -580,7 +589,7 @@ public final class TreePlan {
         return data == null ? 0 : data.length;
     }
 
-    /** A parent that is not planned anew is the one beside the znode's place: no need to look it up. */
+    /** If the plan has not changed the parent, takes it from the znode's entry, which saves a lookup. */
     private @Nullable List<Acl> parentAcl(String path, Planned place) {
         if (place.entry != null && planned.size() == 1) {
             ZnodeTree.Entry parent = place.entry.parent();
@@ -590,7 +599,7 @@ public final class TreePlan {
         return parent == null ? null : parent.acl();
     }
 
-    /** @param written the data that this change gives the znode; null for none */
+    /** @param written the data that this change writes; null if it writes none */
     private void changed(
             ChangeType type,
             ZnodePath path,
@@ -603,7 +612,7 @@ public final class TreePlan {
         changes.add(new Change(zxid, changes.size(), false, type, path, stat, data, znode.acl(), parentAcl, name));
     }
 
-    /** As planned, or as the tree has it. */
+    /** Returns the planned znode if there is one, otherwise the znode in the tree; null if it does not exist. */
     @Nullable Znode get(String path) {
         Planned place = find(path);
         return place == null ? tree.get(path) : place.after;
@@ -631,7 +640,7 @@ public final class TreePlan {
         }
     }
 
-    /** As planned, or as the tree has it; it is not in the plan before something is put there. */
+    /** Returns the plan's slot for the path, or a new one that joins the plan when a znode is put into it. */
     private Planned place(String path) {
         Planned place = find(path);
         return place == null ? new Planned(path, tree.entry(path)) : place;

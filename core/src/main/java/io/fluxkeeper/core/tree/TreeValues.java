@@ -12,12 +12,15 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The data of znodes for answers to clients, wherever they are. Arrays may be filled later: see {@link ValueSource}. */
+/**
+ * Supplies znode data for responses, whether it is on the heap or a blob in the journal. A returned array may be filled
+ * later: see {@link ValueSource}.
+ */
 public final class TreeValues {
     private static final int DESCRIBED_PATHS_MAX = 20;
     private static final int PATH_CHARACTERS_MAX = 200;
 
-    /** Those that neither this peer nor any reachable one can read. */
+    /** Blobs that neither this peer nor any reachable peer can read. */
     private final Set<ValueName> lost = new HashSet<>();
 
     private ValueSource source = ValueSource.NONE;
@@ -30,18 +33,18 @@ public final class TreeValues {
         lost.add(name);
     }
 
-    /** The value is readable again. */
+    /** Marks the blob as readable again. */
     public void restore(ValueName name) {
         lost.remove(name);
     }
 
-    /** Replaces the set of lost values. */
+    /** Replaces the set of lost blobs. */
     public void loseOnly(Set<ValueName> names) {
         lost.clear();
         lost.addAll(names);
     }
 
-    /** Says for an operator whose data these values are. Visits the whole tree. */
+    /** Lists the znodes that hold these blobs, for a message to the operator. Visits the whole tree. */
     public static String describe(ZnodeTree tree, Set<ValueName> names) {
         List<String> paths = new ArrayList<>();
         int count = 0;
@@ -62,12 +65,12 @@ public final class TreeValues {
         return znode.valueName() != null && lost.contains(znode.valueName());
     }
 
-    /** Null also if they are lost. */
+    /** Returns the znode's data; null if the data is null or lost. */
     public byte @Nullable [] of(Znode znode) {
         return of(znode, 0, znode.dataLength());
     }
 
-    /** A part of them, likewise. */
+    /** Returns a range of the znode's data; null if the data is null or lost. */
     public byte @Nullable [] of(Znode znode, int from, int to) {
         ValueName name = znode.valueName();
         if (name != null) {
@@ -77,7 +80,7 @@ public final class TreeValues {
         return data == null || to - from == data.length ? data : Arrays.copyOfRange(data, from, to);
     }
 
-    /** Null if they are lost. */
+    /** Returns the blob's bytes, or null if the blob is lost. */
     public byte @Nullable [] of(ValueName name) {
         return lost.contains(name) ? null : source.bytesOf(name);
     }

@@ -4,17 +4,17 @@ import io.fluxkeeper.core.znode.PackedAcl;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Where the tree has changed since the store was told: a row for each such place, however often its znode changed. */
+/** Tracks the znodes changed since the last flush to the store. Repeated changes to a znode yield one row. */
 final class UntoldRows {
-    /** Some may be gone again. */
+    /** May include entries that have since been removed. */
     private final List<ZnodeTree.Entry> places = new ArrayList<>();
 
     private long bytes;
 
     /**
-     * A znode is about to take its place.
+     * Marks an entry dirty. Call before the entry's znode is replaced.
      *
-     * @param added whether there was none
+     * @param added whether the entry is new
      */
     void put(ZnodeTree.Entry entry, boolean added, Znode znode) {
         if (entry.untold) {
@@ -53,7 +53,7 @@ final class UntoldRows {
         return places.size();
     }
 
-    /** The size of their paths, ACLs and data. */
+    /** The total size of the dirty rows' paths, ACLs and data. */
     long bytes() {
         return bytes;
     }

@@ -17,36 +17,38 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A znode without its name and its children's names. Immutable: a change makes a new one, so that the old one can be
- * encoded by the store thread meanwhile. The array and the list belong to it; nobody changes them.
+ * A znode without its path and its children's names. Immutable, so that the store thread can encode one version while
+ * newer ones are created. Callers must not modify the data array or the ACL.
  */
 public final class Znode {
     private static final int FORMAT = 1;
 
-    /** Of a container. It has no owner; all else is as in {@link #FORMAT}. */
+    /** The format of a container: the same as {@link #FORMAT}, without the owner field. */
     private static final int CONTAINER_FORMAT = 2;
 
-    /** Of one with a time to live, which is in the place of its owner. */
+    /** The format of a TTL znode: the owner field holds the TTL. */
     private static final int TTL_FORMAT = 3;
 
-    /** Stands for the owner of a container, as in ZooKeeper; no session is called so. */
+    /** The owner value that marks a container, as in ZooKeeper. No session has this id. */
     private static final long CONTAINER = Long.MIN_VALUE;
 
-    /** Its bytes, or the {@link ValueName} of those that are in the journal; one field, since there are many znodes. */
+    /** Either the data bytes or the {@link ValueName} of a blob. One field serves both, to keep znodes small. */
     private final @Nullable Object data;
 
-    /** Here as well, so that what replaces the znode need not look at its data. */
+    /** Cached so that replacing the znode does not have to touch its data array. */
     private final int dataLength;
 
-    /** Null for open to all. */
+    /** Null means open to all. */
     private final @Nullable List<Acl> acl;
 
-    // Zxids and the owner as numbers: each write reads those of the znode before it, and objects of their own would lie
-    // anywhere in memory, each a wait for it.
+    // The zxids and the owner are primitives because every write reads them from the previous version, and each
+    // separate object would cost a cache miss.
     private final long czxid;
     private final long mzxid;
     private final long pzxid;
-    /** 0 for none; below 0 the time to live in milliseconds, or {@link #CONTAINER}. */
+    /**
+     * The owning session if positive, 0 for a persistent znode, otherwise {@link #CONTAINER} or the negated TTL in ms.
+     */
     private final long ephemeralOwner;
 
     private final long ctime;
@@ -54,8 +56,8 @@ public final class Znode {
     private final int version;
 
     /**
-     * How often a child was created under it, ever; from it come the numbers of sequential children and the
-     * {@code cversion} that clients see. Wraps at 2^31, as in ZooKeeper.
+     * The number of children ever created. Sequence numbers and the client-visible {@code cversion} are derived from
+     * it. Wraps at 2^31, as in ZooKeeper.
      */
     private final int creates;
 
@@ -91,12 +93,12 @@ public final class Znode {
         this.ephemeralOwner = ephemeralOwner;
     }
 
-    /** One that is there from the start. */
+    /** Returns one of the znodes that every tree starts with. */
     static Znode builtIn(int numChildren) {
         return new Znode(new byte[0], null, 0, 0, 0, 0, 0, 0, 0, 0, numChildren, 0);
     }
 
-    /** One just created. */
+    /** Returns a newly created znode. */
     static Znode created(
             byte @Nullable [] data,
             @Nullable List<Acl> acl,
@@ -113,11 +115,11 @@ public final class Znode {
     }
 
     /**
-     * One that has had a life elsewhere.
+     * Returns a znode imported from ZooKeeper.
      *
-     * @param stat as a client saw it there, of a znode that no session owns
-     * @param creates how often a child was created under it, ever
-     * @param ttlMillis null for none
+     * @param stat the original stat; the znode must not be ephemeral
+     * @param creates the number of children ever created under it
+     * @param ttlMillis null if it has no TTL
      */
     public static Znode brought(
             byte @Nullable [] data,
@@ -141,7 +143,7 @@ public final class Znode {
                 container ? CONTAINER : ttlMillis == null ? 0 : -ttlMillis);
     }
 
-    /** With other data. The version goes on with 0 after 2^31 - 1: a negative one could not be expected by anyone. */
+    /** Returns a copy with new data. The version wraps to 0, because clients cannot expect a negative version. */
     Znode withData(byte @Nullable [] newData, Zxid zxid, long timeMillis) {
         int next = version == Integer.MAX_VALUE ? 0 : version + 1;
         return new Znode(
@@ -159,12 +161,12 @@ public final class Znode {
                 ephemeralOwner);
     }
 
-    /** The same, except that a client sees other data. */
+    /** Returns a copy that shows different data to a client, with unchanged versions and zxids. */
     public Znode showing(byte[] shown) {
         return holding(shown);
     }
 
-    /** The same, with the name of its data in their place. */
+    /** Returns a copy that holds a blob reference instead of the data. */
     Znode naming(ValueName name) {
         return holding(name);
     }
@@ -174,19 +176,19 @@ public final class Znode {
                 held, acl, czxid, mzxid, pzxid, ctime, mtime, version, creates, aversion, numChildren, ephemeralOwner);
     }
 
-    /** With another ACL; all else stays, {@code mzxid} too. */
+    /** Returns a copy with a new ACL and the next ACL version. {@code mzxid} does not change. */
     Znode withAcl(@Nullable List<Acl> newAcl) {
         int next = aversion == Integer.MAX_VALUE ? 0 : aversion + 1;
         return new Znode(
                 data, newAcl, czxid, mzxid, pzxid, ctime, mtime, version, creates, next, numChildren, ephemeralOwner);
     }
 
-    /** With one more child; its own data and {@code mzxid} stay as they are. */
+    /** Returns a copy with one more child. The data and {@code mzxid} do not change. */
     Znode withChildCreated(Zxid zxid) {
         return withChildren(zxid, creates + 1, numChildren + 1);
     }
 
-    /** With one child less; the number of creates only grows. */
+    /** Returns a copy with one child fewer. The count of creates does not change. */
     public Znode withChildDeleted(Zxid zxid) {
         return withChildren(zxid, creates, numChildren - 1);
     }
@@ -196,7 +198,7 @@ public final class Znode {
         return new Znode(new byte[0], acl, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
     }
 
-    /** With as many children as are left after rows were lost. */
+    /** Returns a copy whose child count matches the children that remain after rows were lost. */
     public Znode withNumChildren(int left) {
         return withChildren(pzxid(), Math.max(creates, left), left);
     }
@@ -217,7 +219,7 @@ public final class Znode {
                 ephemeralOwner);
     }
 
-    /** Only of one without a {@link #valueName}; {@link TreeValues} has the data of all. */
+    /** Returns the data, which must not be a blob (see {@link #valueName}). {@link TreeValues} can also read blobs. */
     public byte @Nullable [] data() {
         if (data instanceof ValueName name) {
             throw new Invariant.Broken(name + " are not at hand");
@@ -225,27 +227,27 @@ public final class Znode {
         return (byte[]) data;
     }
 
-    /** Null if its data are in the heap. */
+    /** Returns the blob reference, or null if the data is on the heap. */
     public @Nullable ValueName valueName() {
         return data instanceof ValueName name ? name : null;
     }
 
-    /** What its data, or their name, take in the heap and in its row. */
+    /** The size of the data, or of its blob reference, on the heap and in the stored row. */
     public int heldBytes() {
         return dataLength >= ValueName.LENGTH_MIN && valueName() != null ? ValueName.BYTES : dataLength;
     }
 
-    /** 0 also for null. */
+    /** The length of the data; 0 if the data is null. */
     public int dataLength() {
         return dataLength;
     }
 
-    /** Null for open to all. */
+    /** Null means open to all. */
     public @Nullable List<Acl> acl() {
         return acl;
     }
 
-    /** The transaction that wrote its data. */
+    /** The transaction that last wrote the data. */
     public Zxid mzxid() {
         return new Zxid(mzxid);
     }
@@ -254,12 +256,12 @@ public final class Znode {
         return version;
     }
 
-    /** How often its ACL was changed. */
+    /** The number of ACL changes. */
     int aversion() {
         return aversion;
     }
 
-    /** How often a child was created under it, ever. */
+    /** The number of children ever created. */
     int creates() {
         return creates;
     }
@@ -272,7 +274,7 @@ public final class Znode {
         return ephemeralOwner > 0;
     }
 
-    /** When the ensemble may delete it, by the time of the log; null for never, and while it has children. */
+    /** The log time at which the TTL expires; null if the znode has no TTL or has children. */
     @Nullable Long expiresAt() {
         return ephemeralOwner >= 0 || isContainer() || numChildren != 0 ? null : mtime - ephemeralOwner;
     }
@@ -281,7 +283,7 @@ public final class Znode {
         return ephemeralOwner == CONTAINER;
     }
 
-    /** Whether it is a container that has had children and has none any more. */
+    /** Whether this is an empty container that has had at least one child. */
     boolean isLeftContainer() {
         return isContainer() && creates != 0 && numChildren == 0;
     }
@@ -291,12 +293,12 @@ public final class Znode {
         return new Zxid(pzxid);
     }
 
-    /** {@link SessionId#NONE} for a persistent one and for a container. */
+    /** The owning session; {@link SessionId#NONE} unless the znode is ephemeral. */
     SessionId ephemeralOwner() {
         return isEphemeral() ? new SessionId(ephemeralOwner) : SessionId.NONE;
     }
 
-    /** What a client sees. */
+    /** Returns the stat that clients see. */
     public Stat stat() {
         return new Stat(
                 new Zxid(czxid),
@@ -312,7 +314,7 @@ public final class Znode {
                 new Zxid(pzxid));
     }
 
-    /** Its bytes in the store. */
+    /** Writes the stored form of the znode. */
     public void writeTo(BinaryWriter out) {
         out.writeByte(isContainer() ? CONTAINER_FORMAT : ephemeralOwner < 0 ? TTL_FORMAT : FORMAT);
         out.writeLong(czxid).writeLong(mzxid).writeLong(pzxid);
@@ -329,7 +331,7 @@ public final class Znode {
         }
     }
 
-    /** @throws MalformedBytesException if these are not the bytes of one znode */
+    /** @throws MalformedBytesException if the bytes are not exactly one encoded znode */
     public static Znode decode(byte[] encoded) {
         BinaryReader in = new BinaryReader(encoded);
         int format = in.readByte();
@@ -354,7 +356,7 @@ public final class Znode {
             in.requireEnd();
             return new Znode(
                     data, acl, czxid, mzxid, pzxid, ctime, mtime, version, creates, aversion, numChildren, owner);
-        } catch (IllegalArgumentException e) { // permissions that there are not
+        } catch (IllegalArgumentException e) { // invalid permission bits
             throw new MalformedBytesException("not a znode: " + e.getMessage());
         }
     }

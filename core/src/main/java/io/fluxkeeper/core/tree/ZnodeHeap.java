@@ -8,14 +8,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Estimates the heap that a znode needs. The estimate is computed, not measured, so all peers get the same. It assumes
- * compressed references, which a JVM has up to 32 GiB; a larger heap needs half as much again, apart from the data.
+ * Estimates the heap that a znode needs. The estimate is computed, not measured, so all peers agree on it. It assumes
+ * compressed references, which the JVM uses for heaps up to 32 GiB; with a larger heap, everything except the data
+ * takes 50% more.
  */
 final class ZnodeHeap {
-    /** The map's cell, the tree's entry, the znode, the entry in its parent's set of names, and two string objects. */
+    /** The hash map node, the tree entry, the znode, the node in the parent's name set, and two string objects. */
     static final int FIXED_BYTES = 400;
 
-    /** The reference to data that is stored in the journal, and its index entry. */
+    /** A blob reference and its index entry. */
     static final int NAMED_BYTES = 100;
 
     /** A znode's overhead up to this size does not count against quotas. */
@@ -25,9 +26,9 @@ final class ZnodeHeap {
     private static final int OWNER_INDEX_BYTES = 64;
 
     /**
-     * The end of a session deletes all its ephemeral znodes in one transaction. The change log records each one's path, its
-     * ACL and its parent's ACL, and that record is copied on its way to the store. Ordinary sizes are bounded by
-     * {@code ephemeralsMax}; larger ones are charged in advance.
+     * Ending a session deletes all its ephemeral znodes in one transaction. The change log records each znode's path,
+     * ACL and parent ACL, and that record is copied on its way to the store. {@code ephemeralsMax} bounds the total for
+     * records of ordinary size; larger records are charged in advance.
      */
     private static final int DELETION_COPIES = 3;
 
@@ -47,7 +48,7 @@ final class ZnodeHeap {
         return overhead(path, znode.acl(), znode.isEphemeral(), ephemeralChildren);
     }
 
-    /** The part that depends on the path and the ACL. The path is in the map, and its last name again in the parent. */
+    /** The heap that depends on the path and the ACL. The path counts twice, since the parent also holds the name. */
     static long overhead(String path, @Nullable List<Acl> acl, boolean ephemeral, long ephemeralChildren) {
         int pathBytes = BinaryWriter.utf8Length(path);
         long bytes = (pathBytes == path.length() ? 2L : 4L) * path.length() + PackedAcl.heapBytes(acl);

@@ -20,32 +20,32 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All znodes, by path. A transaction is computed in a {@link TreePlan}, which leaves the tree as it is, and then
- * installed as a whole. Not for several threads.
+ * All znodes, by path. A transaction is first computed in a {@link TreePlan}, which does not change the tree, and then
+ * installed as a whole. Not thread-safe.
  */
 public final class ZnodeTree {
     private static final String ROOT = "/";
     private static final String SYSTEM = "/zookeeper";
 
-    /** There from the start and never deleted, in path order; their names are ZooKeeper's. */
+    /** The znodes that always exist, in path order. They have the same names as in ZooKeeper. */
     public static final List<String> BUILT_IN = List.of(ROOT, SYSTEM, SYSTEM + "/config", SYSTEM + "/quota");
 
-    /** Iterated nowhere: its order means nothing. */
+    /** The iteration order is unspecified, so no result may depend on it. */
     private final Map<String, Entry> entries = new HashMap<>();
 
-    /** What each session owns, in path order. */
+    /** The ephemeral znodes of each session, in path order. */
     private final Map<SessionId, TreeSet<ZnodePath>> ephemerals = new HashMap<>();
 
-    /** Paths of the containers that have had children and have none any more, in order. */
+    /** The sorted paths of empty containers that have had at least one child. */
     private final TreeSet<String> leftContainers = new TreeSet<>();
 
-    /** Znodes that the ensemble deletes some time, the next one first. */
+    /** The TTL znodes that are due to expire, the earliest first. */
     private final TreeSet<Expiry> expiries = new TreeSet<>();
 
-    /** Znodes that are not open to all; without any, nobody's permissions have to be looked at. */
+    /** The number of znodes with an ACL. While it is 0, permission checks can be skipped. */
     private int restricted;
 
-    /** Of all entries, as {@link ZnodeHeap} counts. */
+    /** The heap used by all entries, as estimated by {@link ZnodeHeap}. */
     private long heapBytes;
 
     private final UntoldRows untold = new UntoldRows();
@@ -54,30 +54,31 @@ public final class ZnodeTree {
     private final TreeValues values = new TreeValues();
 
     /**
-     * Is told what an installation changes, and gives each znode a hash that the tree keeps for it. Of znodes that are put
-     * it is told twice: at once, for the digest, and by {@link #tellRows} for the store, once however often they changed.
+     * Receives the changes that {@link #install} makes, and computes the hash that the tree keeps for each znode. A
+     * written znode is reported twice: immediately for the digest, and later by {@link #tellRows} for the store, where
+     * repeated changes yield one row.
      */
     public interface Sink {
         /**
-         * @param hashBefore of the znode in its place; 0 when it is added
-         * @return its hash
+         * @param hashBefore the hash of the replaced znode; 0 for a new znode
+         * @return the hash of {@code znode}
          */
         long znodePut(String path, long hashBefore, Znode znode);
 
         void znodeRemoved(String path, long hash);
 
-        /** @param added whether there is no such row */
+        /** @param added whether the store has no row for this path yet */
         void znodeRowPut(String path, boolean added, Znode znode);
 
         void znodeRowRemoved(String path);
     }
 
     /**
-     * A place in the tree: the znode as it is now, and its children's names in order, null for none. It stays as long as
-     * there is a znode at its path between transactions, and so does that of its parent.
+     * A node of the tree: the current znode and its sorted child names (null if there are none). The same entry is kept
+     * for as long as its path exists between transactions, and so is the parent's entry.
      */
     static final class Entry {
-        /** The one string that everything about this place is known by: who looks for it by that finds it at once. */
+        /** The canonical string instance of the path. Lookups with it need no hashing or character comparison. */
         private final String path;
 
         /** Null for the root. */
@@ -86,12 +87,12 @@ public final class ZnodeTree {
         private Znode znode;
         private @Nullable TreeSet<String> children;
 
-        /** As the sink gave it; 0 before it was told of the znode. */
+        /** The hash computed by the sink; 0 until the znode has been reported to the sink. */
         private long hash;
 
         private int ephemeralChildren;
 
-        /** Both are kept by {@link UntoldRows}: whether its row is out of date, and whether there is none yet. */
+        /** Maintained by {@link UntoldRows}: whether the stored row is out of date, and whether there is no row yet. */
         boolean untold;
 
         boolean rowless;
@@ -134,18 +135,17 @@ public final class ZnodeTree {
             return children == null ? Collections.emptyIterator() : children.descendingIterator();
         }
 
-        /** Names in order. */
+        /** Returns the sorted child names. */
         Set<String> children() {
             return children == null ? Set.of() : children;
         }
     }
 
-    /** One with nothing in it, for {@link #restore}. */
     private ZnodeTree() {}
 
     /**
-     * One with the built-in znodes. As in ZooKeeper they count as children and not as creates, so the root's
-     * {@code cversion} starts at -1 and the first sequential child of the root gets number 0.
+     * Returns a tree with only the built-in znodes. As in ZooKeeper, they count as children but not as creates, so the
+     * root's {@code cversion} starts at -1 and its first sequential child gets number 0.
      */
     public static ZnodeTree withBuiltIns() {
         ZnodeTree tree = new ZnodeTree();
@@ -156,18 +156,18 @@ public final class ZnodeTree {
         return tree;
     }
 
-    /** An empty one, to be filled by {@link #restore} in path order. */
+    /** Returns an empty tree, to be filled by {@link #restore} in path order. */
     public static ZnodeTree toRestore() {
         return new ZnodeTree();
     }
 
-    /** Null when there is none. */
+    /** Returns null if the znode does not exist. */
     public @Nullable Znode get(String path) {
         Entry entry = entries.get(path);
         return entry == null ? null : entry.znode;
     }
 
-    /** Null when there is none. */
+    /** Returns null if the znode does not exist. */
     @Nullable Entry entry(String path) {
         return entries.get(path);
     }
@@ -176,17 +176,17 @@ public final class ZnodeTree {
         return entries.size();
     }
 
-    /** Whether any znode has an access control list. */
+    /** Whether any znode has an ACL. */
     public boolean hasAcls() {
         return restricted != 0;
     }
 
-    /** How many znodes have an access control list. */
+    /** The number of znodes that have an ACL. */
     public int aclCount() {
         return restricted;
     }
 
-    /** Limits of parts of the tree, and what counts for them; a view. */
+    /** Returns a live view of the quotas and their usage. */
     public Quotas quotas() {
         return quotas;
     }
@@ -199,17 +199,17 @@ public final class ZnodeTree {
         return znode.acl() == null ? 0 : 1;
     }
 
-    /** What all znodes take of the heap, about. */
+    /** The estimated heap used by all znodes. */
     public long heapBytes() {
         return heapBytes;
     }
 
-    /** What one znode adds to {@link #heapBytes}. */
+    /** The amount that one znode adds to {@link #heapBytes}. */
     public static long heapBytesOf(String path, Znode znode) {
         return ZnodeHeap.bytes(path, znode, 0);
     }
 
-    /** Of all sessions. */
+    /** The number of ephemeral znodes across all sessions. */
     public int ephemeralCount() {
         return ephemerals.values().stream().mapToInt(TreeSet::size).sum();
     }
@@ -219,25 +219,25 @@ public final class ZnodeTree {
         return owned == null ? 0 : owned.size();
     }
 
-    /** What the session owns, in path order; a view. */
+    /** Returns a view of the session's ephemeral znodes, in path order. */
     public SortedSet<ZnodePath> ephemeralsOf(SessionId session) {
         TreeSet<ZnodePath> owned = ephemerals.get(session);
         return owned == null ? new TreeSet<>() : owned;
     }
 
     /**
-     * Containers that have had children and have none any more, in the order of their paths as strings.
+     * Returns empty containers that have had at least one child, in string order of their paths.
      *
-     * @param after only those behind this path; empty from the first
-     * @param limit most to give
+     * @param after the exclusive lower bound; empty to start at the first
+     * @param limit the maximum number of paths to return
      */
     public List<String> leftContainers(String after, int limit) {
         return leftContainers.tailSet(after, false).stream().limit(limit).toList();
     }
 
-    /** A znode, and when it may be deleted. */
+    /** A TTL znode and the time at which it expires. */
     public record Expiry(long atMillis, String path) implements Comparable<Expiry> {
-        /** Before all others. */
+        /** Sorts before every real expiry. */
         public static final Expiry FIRST = new Expiry(Long.MIN_VALUE, "");
 
         @Override
@@ -248,10 +248,10 @@ public final class ZnodeTree {
     }
 
     /**
-     * Znodes whose time to live is over, in order.
+     * Returns the znodes whose TTL has expired, the earliest first.
      *
-     * @param after only those behind this one
-     * @param limit most to give
+     * @param after the exclusive lower bound
+     * @param limit the maximum number to return
      */
     public List<Expiry> expired(long timeMillis, Expiry after, int limit) {
         return expiries.tailSet(after, false).stream()
@@ -260,12 +260,12 @@ public final class ZnodeTree {
                 .toList();
     }
 
-    /** A plan for one transaction. */
+    /** Starts a plan for one transaction. */
     public TreePlan plan(Zxid zxid, long timeMillis, SessionId session, int ephemeralsMax) {
         return new TreePlan(this, zxid, timeMillis, session, ephemeralsMax);
     }
 
-    /** Makes what was planned true. Anything thrown here leaves the tree half changed: the peer must stop. */
+    /** Applies a plan. If this throws, the tree is left half changed and the peer must stop. */
     public void install(TreePlan plan, Sink sink) {
         plan.forEachChanged((path, entry, after) -> {
             Znode before = entry == null ? null : entry.znode;
@@ -283,7 +283,7 @@ public final class ZnodeTree {
         });
     }
 
-    @SuppressWarnings("ReferenceEquality") // a znode keeps its list unless the ACL is set
+    @SuppressWarnings("ReferenceEquality") // a znode keeps its ACL instance unless the ACL is set
     private void put(String path, @Nullable Entry there, Znode znode, Sink sink) {
         Entry entry = there == null ? add(path, znode) : there;
         Znode before = entry.znode;
@@ -300,7 +300,11 @@ public final class ZnodeTree {
         entry.hash = sink.znodePut(entry.path, entry.hash, znode);
     }
 
-    /** Adds a znode to the totals of the tree and its quotas. @param sign -1 to subtract it */
+    /**
+     * Adds a znode to the totals of the tree and its quotas.
+     *
+     * @param sign 1 to add, -1 to subtract
+     */
     private void count(Entry entry, int sign) {
         Znode znode = entry.znode;
         long overhead = entry.overhead();
@@ -313,7 +317,7 @@ public final class ZnodeTree {
     }
 
     private void countEphemeralChild(Entry parent, int sign) {
-        // A transaction that deletes both may remove the parent first.
+        // A transaction that deletes both the child and its parent may remove the parent first.
         boolean charged = parent.znode.acl() != null && entries.get(parent.path) == parent;
         if (charged) {
             long before = parent.overhead();
@@ -326,22 +330,22 @@ public final class ZnodeTree {
         }
     }
 
-    /** Tells which rows of znodes there are to write since it was last asked. */
+    /** Reports to the sink the rows that have changed since the last call. */
     public void tellRows(Sink sink) {
         untold.tell(sink);
     }
 
-    /** How many rows {@link #tellRows} would tell of, at most. */
+    /** An upper bound on the number of rows that {@link #tellRows} would report. */
     public int untoldRows() {
         return untold.count();
     }
 
-    /** Of the data in those rows. */
+    /** The size of the rows that {@link #tellRows} would report. */
     public long untoldBytes() {
         return untold.bytes();
     }
 
-    /** Tells the sink of the built-in znodes, which it has not been told of. */
+    /** Reports the built-in znodes to the sink. They do not go through {@link #install}. */
     public void tellOfBuiltIns(Sink sink) {
         for (String path : BUILT_IN) {
             Entry entry = Invariant.present(entries.get(path), "%s is not there", path);
@@ -350,15 +354,21 @@ public final class ZnodeTree {
         }
     }
 
-    /** What {@link #children} found. @param names in order @param more whether names follow behind the last one */
+    /**
+     * One page of child names.
+     *
+     * @param names the sorted names
+     * @param more whether more names follow
+     */
     public record Listing(List<String> names, boolean more) {}
 
     /**
-     * Names of the children of a znode that exists.
+     * Lists the children of a znode, which must exist.
      *
-     * @param after only names behind this one; null from the first
-     * @param limit most names to give
-     * @param bytesMax bytes the names may take in a reply; one name is given in any case, so that paging goes on
+     * @param after the exclusive lower bound; null to start at the first name
+     * @param limit the maximum number of names
+     * @param bytesMax the maximum size of the names in a reply; at least one name is returned, so that paging
+     *     progresses
      */
     public Listing children(String path, @Nullable String after, int limit, int bytesMax) {
         Invariant.check(entries.containsKey(path), "children were asked of %s, which is not there", path);
@@ -366,8 +376,8 @@ public final class ZnodeTree {
     }
 
     /**
-     * As {@link #children}, of an earlier moment, whether or not the znode is still there: of the names that are there
-     * now, those {@code created} since are left out, and those {@code deleted} since are added.
+     * Like {@link #children}, but for an earlier point in time: omits the names {@code created} since then and adds
+     * those {@code deleted} since then. The znode need not exist any more.
      */
     public Listing childrenBefore(
             String path,
@@ -405,11 +415,11 @@ public final class ZnodeTree {
     }
 
     /**
-     * The next znode of a subtree, in the order of paths.
+     * Returns the next znode of a subtree in path order.
      *
-     * @param after the path behind which to look; it need not exist (any more); null to begin with {@code top} itself
-     * @param depth levels below {@code top} that belong to it
-     * @return null when there is none
+     * @param after the exclusive lower bound, which need not exist; null to start with {@code top} itself
+     * @param depth the number of levels below {@code top} to include
+     * @return null at the end of the subtree
      */
     public @Nullable String next(String top, @Nullable String after, int depth) {
         if (after == null) {
@@ -431,10 +441,11 @@ public final class ZnodeTree {
     }
 
     /**
-     * How many znodes are below it. Of the root it is known; else each of them is looked at, up to {@code max}.
+     * Counts the descendants of a znode. This takes constant time for the root; other subtrees are walked until the
+     * count exceeds {@code max}.
      *
-     * @param shown whether those below a znode count; of the root, all do
-     * @return any greater number if there are more
+     * @param shown whether a znode's children are counted; ignored if {@code top} is the root
+     * @return the count, or some number above {@code max} if there are more than that
      */
     public int descendants(String top, int max, Predicate<Znode> shown) {
         if (top.equals(ROOT)) {
@@ -460,10 +471,10 @@ public final class ZnodeTree {
     }
 
     /**
-     * Puts a stored znode in its place.
+     * Adds a znode loaded from the store.
      *
-     * @param hash as a {@link Sink} would give it
-     * @return what is wrong with it; null for nothing
+     * @param hash the hash that a {@link Sink} would compute
+     * @return an error message, or null on success
      */
     public @Nullable String restore(String path, Znode znode, long hash) {
         if (!path.equals(ROOT)) {
@@ -479,14 +490,14 @@ public final class ZnodeTree {
         return null;
     }
 
-    /** What is wrong with the whole of what was restored; null for nothing. */
+    /** Checks the restored tree for consistency. Returns an error message, or null if the tree is consistent. */
     public @Nullable String whatIsWrong() {
         for (String path : BUILT_IN) {
             if (!entries.containsKey(path)) {
                 return path + " is missing";
             }
         }
-        String wrong = null; // the least of all, so that the message does not depend on the map's order
+        String wrong = null; // report the smallest path, so that the message does not depend on the map's order
         for (Map.Entry<String, Entry> each : entries.entrySet()) {
             TreeSet<String> children = each.getValue().children;
             int counted = children == null ? 0 : children.size();
@@ -498,13 +509,13 @@ public final class ZnodeTree {
         return wrong == null ? null : wrong + " has not as many children as it says";
     }
 
-    /** Throws unless all that it keeps in more than one way agrees. It looks at every znode: for tests. */
+    /** Throws if an index or counter does not match the znodes. For tests only: it visits every znode. */
     public void audit() {
         new TreeAudit(entries, ephemerals, leftContainers, expiries).run(heapBytes);
         quotas.audit();
     }
 
-    /** Sessions that own something, in order. */
+    /** Returns the sessions that own ephemeral znodes. */
     public SortedSet<SessionId> owners() {
         return new TreeSet<>(ephemerals.keySet());
     }
@@ -593,7 +604,7 @@ public final class ZnodeTree {
         return path.equals(ROOT) ? ROOT + name : path + '/' + name;
     }
 
-    /** Levels below the root. */
+    /** The depth of the path; 0 for the root. */
     private static int levels(String path) {
         int levels = 0;
         for (int i = 0; i < path.length() && path.length() > 1; i++) {
@@ -606,7 +617,7 @@ public final class ZnodeTree {
         return path.substring(path.lastIndexOf('/') + 1);
     }
 
-    /** UTF-8 bytes (no path holds a surrogate), two quotes and a comma. */
+    /** The size of a name in a reply: its UTF-8 bytes (paths have no surrogates), two quotes and a comma. */
     private static int replyBytes(String name) {
         int bytes = 3;
         for (int i = 0; i < name.length(); i++) {

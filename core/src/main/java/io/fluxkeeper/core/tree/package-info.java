@@ -1,7 +1,7 @@
 /**
- * The tree of znodes and its rules. {@link io.fluxkeeper.core.tree.TreePlan} decides what an operation does,
- * {@link io.fluxkeeper.core.tree.ZnodeTree} holds the znodes; begin there. Stands on {@code core.protocol}, whose
- * operations it executes and whose refusals it gives.
+ * The znode tree and its rules. Start with {@link io.fluxkeeper.core.tree.TreePlan}, which computes the effect of an
+ * operation, and {@link io.fluxkeeper.core.tree.ZnodeTree}, which holds the znodes. Depends on {@code core.protocol}
+ * for operations and rejections.
  */
 @NullMarked
 package io.fluxkeeper.core.tree;
