@@ -8,16 +8,16 @@ import org.h2.mvstore.WriteBuffer;
 import org.h2.mvstore.type.BasicDataType;
 
 /**
- * Keys and values in MVStore's pages, as a length and bytes. MVStore's own types believe the length they read and
- * allocate it: one flipped bit in a page could ask for all memory there is.
+ * Length-prefixed key and value types for MVStore that validate the length. MVStore's built-in types allocate whatever
+ * length they read, so one flipped bit in a page could exhaust the heap.
  */
 final class CheckedTypes {
-    /** Rough bytes of an object's header, for MVStore's account of its page cache. */
+    /** The approximate overhead of an object, for MVStore's page cache accounting. */
     private static final int OBJECT_BYTES = 24;
 
     private CheckedTypes() {}
 
-    /** Keys, in the order of their UTF-16 units, which {@code String} has too. */
+    /** Keys, ordered by UTF-16 code unit like {@code String}. */
     static final class Keys extends BasicDataType<String> {
         @Override
         public int compare(String a, String b) {

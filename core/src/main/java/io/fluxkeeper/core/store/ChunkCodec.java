@@ -6,9 +6,9 @@ import io.fluxkeeper.core.binary.MalformedBytesException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The bytes of a {@link StateChunk}, as peers exchange them and backups hold them. */
+/** Encodes a {@link StateChunk} for snapshot transfers and backups. */
 public final class ChunkCodec {
-    /** Of key and value, each with its length. */
+    /** The two length prefixes of a row's key and value. */
     private static final int ROW_BYTES_MIN = 8;
 
     private ChunkCodec() {}
@@ -31,7 +31,11 @@ public final class ChunkCodec {
         return out;
     }
 
-    /** @throws MalformedBytesException if the bytes are no chunk; whether it is intact, {@link StateChunk#isIntact} says */
+    /**
+     * Decodes a chunk without verifying its CRC; use {@link StateChunk#isIntact} for that.
+     *
+     * @throws MalformedBytesException if the bytes are not a chunk
+     */
     public static StateChunk read(BinaryReader in) {
         int table = in.readByte();
         if (table >= StateTable.values().length) {

@@ -9,7 +9,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Cuts the rows of all tables into chunks, reading no further than it is asked, and checks each row's CRC. */
+/** Lazily splits the rows of all tables into chunks, verifying each row's CRC. */
 final class ChunkIterator implements Iterator<StateChunk> {
     private final int chunkBytes;
     private final Runnable onDamage;
@@ -17,14 +17,14 @@ final class ChunkIterator implements Iterator<StateChunk> {
     private int tableIndex;
     private @Nullable Rows rows;
 
-    /** The stored rows of a table, keys in order. */
+    /** A cursor over the stored rows of a table, in key order. */
     interface Rows {
         boolean hasNext();
 
-        /** Moves on. */
+        /** Advances to the next row and returns its key. */
         String nextKey();
 
-        /** Of the key moved to, with its CRC. */
+        /** Returns the current row's stored value, including its CRC. */
         byte[] stored();
     }
 
@@ -39,7 +39,7 @@ final class ChunkIterator implements Iterator<StateChunk> {
         return reportingDamage(this::current) != null;
     }
 
-    /** @throws UncheckedIOException with a {@link DamagedStateException}: this state must not be handed on */
+    /** @throws UncheckedIOException wrapping a {@link DamagedStateException}; the state must then not be transferred */
     @Override
     public StateChunk next() {
         Rows from = reportingDamage(this::current);
@@ -58,7 +58,7 @@ final class ChunkIterator implements Iterator<StateChunk> {
         }
     }
 
-    /** The next rows, up to the one that reaches that many bytes. */
+    /** Reads rows until their total size reaches {@code bytesMax}. */
     static StateChunk chunk(StateTable table, Rows from, int bytesMax) {
         List<String> keys = new ArrayList<>();
         List<byte[]> values = new ArrayList<>();
@@ -73,7 +73,7 @@ final class ChunkIterator implements Iterator<StateChunk> {
         return StateChunk.of(table, keys, values);
     }
 
-    /** The rows that are next; null at the end. */
+    /** Returns the cursor of the first table that has rows left, or null at the end. */
     private @Nullable Rows current() {
         while (tableIndex < StateTable.STORED.size()) {
             if (rows == null) {

@@ -2,7 +2,7 @@ package io.fluxkeeper.core.store;
 
 import java.io.IOException;
 
-/** The stored state is not what was written: it must be healed from a peer and never served. */
+/** The stored state is corrupt. It must never be served, and must be repaired from another peer. */
 public final class DamagedStateException extends IOException {
     private static final long serialVersionUID = 1L;
 

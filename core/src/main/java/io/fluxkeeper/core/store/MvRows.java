@@ -7,20 +7,20 @@ import org.h2.mvstore.MVMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of one map. A damaged page makes MVStore throw whatever its bytes lead to, or go round in circles; here all
- * of it is a {@link DamagedStateException}, wrapped as iterators must.
+ * A cursor over one MVStore map. On a corrupt page, MVStore may throw any exception or loop forever. This class reports
+ * both as a {@link DamagedStateException} wrapped in an {@code UncheckedIOException}.
  */
 final class MvRows implements ChunkIterator.Rows {
     private final StateTable table;
     private final Cursor<String, byte[]> cursor;
     private @Nullable String key;
 
-    /** @param fromKey the first key that may be shown; null from the beginning */
+    /** @param fromKey the inclusive lower bound; null to start at the first key */
     MvRows(StateTable table, MVMap<String, byte[]> map, @Nullable String fromKey) {
         this(table, map, fromKey, null);
     }
 
-    /** @param toKey the last key that may be shown; null to the end */
+    /** @param toKey the inclusive upper bound; null to continue to the last key */
     MvRows(StateTable table, MVMap<String, byte[]> map, @Nullable String fromKey, @Nullable String toKey) {
         this.table = table;
         this.cursor = guarded(() -> map.cursor(fromKey, toKey, false));
@@ -49,7 +49,7 @@ final class MvRows implements ChunkIterator.Rows {
     private <T> T guarded(Supplier<T> read) {
         try {
             return read.get();
-        } catch (RuntimeException | AssertionError unreadable) { // with -ea some of it meets an assertion of MVStore's
+        } catch (RuntimeException | AssertionError unreadable) { // with -ea, corruption can trip MVStore's assertions
             throw damaged(String.valueOf(unreadable.getMessage()), unreadable);
         }
     }

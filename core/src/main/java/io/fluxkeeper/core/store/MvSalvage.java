@@ -8,19 +8,19 @@ import org.h2.mvstore.MVStore;
 import org.h2.mvstore.Page;
 import org.jspecify.annotations.Nullable;
 
-/** Walks MVStore's pages itself, because a cursor cannot skip a damaged one. */
+/** Walks MVStore's pages directly, because a cursor cannot skip a corrupt page. */
 final class MvSalvage implements StateSalvage {
 
-    /** A damaged pointer can form a cycle; no real tree is this deep. */
+    /** A corrupt pointer can form a cycle; no real B-tree is this deep. */
     private static final int DEPTH_MAX = 32;
 
     private final String name;
     private final PeerId peer;
     private final Closeable owned;
-    /** Null if the file does not open at all. */
+    /** Null if the file cannot be opened at all. */
     private final @Nullable MVStore store;
 
-    /** @param owned closed with this, since the file may be shared with a store in use */
+    /** @param owned the resource to close with this object; separate from the file, which a live store may share */
     MvSalvage(String name, PeerId peer, FileSystemPort.OpenFile file, Closeable owned) {
         this.name = name;
         this.peer = peer;
@@ -59,7 +59,7 @@ final class MvSalvage implements StateSalvage {
         } else {
             for (int i = 0; i <= page.getKeyCount() && !rows.isFull(); i++) {
                 int child = i;
-                // The keys of child i are below key i.
+                // All keys of child i are less than key i.
                 if (child == page.getKeyCount() || page.getKey(child).compareTo(from) > 0) {
                     walk(unlessDamaged(() -> page.getChildPage(child)), depth + 1, from, rows);
                 }
@@ -71,7 +71,7 @@ final class MvSalvage implements StateSalvage {
         T run() throws IOException;
     }
 
-    /** What MVStore throws depends on which bit was flipped: it even allocates whatever a damaged length says. */
+    /** Returns null if the read fails. MVStore may throw anything on corrupt data, even {@code OutOfMemoryError}. */
     private static <T> @Nullable T unlessDamaged(Read<T> read) {
         try {
             return read.run();

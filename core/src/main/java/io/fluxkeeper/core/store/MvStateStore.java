@@ -24,21 +24,21 @@ import org.h2.mvstore.MVStoreException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A state in one MVStore file. MVStore's pages carry no checksum of their content, it commits on its own unless told
- * twice not to, and its {@code sync} keeps silent about a closed file; each of these is answered here
+ * A state store in one MVStore file. This class works around three properties of MVStore: page contents have no
+ * checksum, auto-commit has to be disabled by two settings, and {@code sync} does not report a closed file
  * ({@code core/docs/storage.md} has the format).
  */
 final class MvStateStore implements StateStore {
     /**
-     * Of a state of the first semantics version; it rises with that, so that an older program can say that the file is too
-     * new for it. 1 was that of versions before any release: its sessions said how far their writes had come.
+     * The file format of the first semantics version. The format number rises with the semantics version, so that an
+     * older server can report that a file is too new. Format 1 was never released and is not supported.
      */
     static final int FIRST_FORMAT = 2;
 
-    /** Beside the last one: what they need is not written over, since the last one may be found damaged. */
+    /** Older versions protected from being overwritten, as a fallback in case the newest one is corrupt. */
     private static final int VERSIONS_TO_KEEP = 1;
 
-    /** MVStore's own bound, in milliseconds by the wall clock, is none: that clock is set back now and then. */
+    /** Disables MVStore's time-based retention, which relies on a wall clock that can jump backwards. */
     private static final int NO_RETENTION = -1;
 
     static final String META_MAP = "meta";
@@ -72,7 +72,7 @@ final class MvStateStore implements StateStore {
         this.tidying = new Tidying(file, store, tables);
     }
 
-    /** Opens a file that holds a state. */
+    /** Opens an existing state file. */
     static MvStateStore open(FileSystemPort files, String name, PeerId peer, int knows) throws IOException {
         MvStateStore opened = start(files, name, peer);
         try {
@@ -85,7 +85,10 @@ final class MvStateStore implements StateStore {
         }
     }
 
-    /** Executing the journal makes them anew; or others, if that has lost its end. */
+    /**
+     * Removes change log blocks that are ahead of the checkpoint. Replaying the journal rebuilds them, possibly with
+     * different content if the journal has lost its tail.
+     */
     private void dropBlocksAhead() {
         MVMap<String, byte[]> blocks = table(StateTable.CHANGES);
         MvRows ahead = new MvRows(StateTable.CHANGES, blocks, meta.firstKeyAhead());
@@ -94,7 +97,7 @@ final class MvStateStore implements StateStore {
         }
     }
 
-    /** Begins a state in an empty file; there is nothing to open in it before {@link #finish}. */
+    /** Starts a new state in an empty file. The file cannot be opened before {@link #finish} is called. */
     static MvStateStore create(FileSystemPort files, String name, PeerId peer) throws IOException {
         return start(files, name, peer);
     }
@@ -107,7 +110,7 @@ final class MvStateStore implements StateStore {
         return start(files, name, peer, lock, null);
     }
 
-    /** @param shared the file, if it is open already */
+    /** @param shared the file if it is already open, otherwise null */
     private static MvStateStore start(
             FileSystemPort files, String name, PeerId peer, Closeable lock, FileSystemPort.@Nullable OpenFile shared)
             throws IOException {
@@ -116,8 +119,8 @@ final class MvStateStore implements StateStore {
             file = new StateFile(name, shared == null ? files.open(name) : shared);
             return new MvStateStore(files, file, lock, name, peer);
         } catch (IOException | RuntimeException | AssertionError | OutOfMemoryError unreadable) {
-            // Little is read here: running out of memory means that MVStore believed a damaged length. What it throws
-            // otherwise depends on which bit was flipped.
+            // Opening reads very little, so running out of memory means that MVStore trusted a corrupt length. Which
+            // other exception it throws depends on the corruption.
             if (file != null) {
                 file.abandon(unreadable);
             }
@@ -173,7 +176,7 @@ final class MvStateStore implements StateStore {
         }
     }
 
-    /** Nothing is put between two commits: the maps are as the last one left them. */
+    /** The maps only change during a commit, so this always reads the last committed version. */
     @Override
     public StateChunk read(StateTable table, String fromKey, int bytesMax) throws IOException {
         try {
@@ -200,7 +203,7 @@ final class MvStateStore implements StateStore {
             long sizeBefore = next == null ? file.size() : -1;
             try {
                 pending.drainTo(this::put);
-                if (pins == 0) { // what is pinned would stay where it is as well
+                if (pins == 0) { // compaction cannot free space while a version is pinned
                     tidying.beforeCommit();
                 }
                 writeMeta(next == null ? meta : next);
@@ -216,7 +219,9 @@ final class MvStateStore implements StateStore {
         return pins == 0 && tidying.isWorthwhile();
     }
 
-    /** Puts a row that comes encoded from another peer; durable with {@link #finish}. */
+    /**
+     * Writes an encoded row, or removes it if {@code stored} is null. Durable after the next commit or {@link #finish}.
+     */
     void put(StateTable table, String key, byte @Nullable [] stored) {
         if (stored == null) {
             table(table).remove(key);
@@ -225,7 +230,7 @@ final class MvStateStore implements StateStore {
         }
     }
 
-    /** Writes out what was put, to free memory; without a meta record it is not yet a state. */
+    /** Flushes the rows written so far, to free memory. The file is not a valid state until it has a meta record. */
     void commitUnfinished() throws IOException {
         try {
             store.commit();
@@ -234,7 +239,7 @@ final class MvStateStore implements StateStore {
         }
     }
 
-    /** Makes what was put durable, as the version that {@code next} describes. */
+    /** Writes {@code next} as the meta record and makes all rows durable. */
     void finish(StateMeta next) throws IOException {
         try {
             writeMeta(next);
@@ -243,7 +248,7 @@ final class MvStateStore implements StateStore {
         }
     }
 
-    /** MVStore says where in which file; what the operator must know is behind that. */
+    /** Reports the root cause: MVStore's message only gives a file position, which does not help the operator. */
     private IOException cannotWrite(RuntimeException failure) {
         if (failure instanceof MVStoreException corrupt && corrupt.getErrorCode() == DataUtils.ERROR_FILE_CORRUPT) {
             return readError(fileName, corrupt); // a commit reads the pages that it changes
@@ -271,7 +276,7 @@ final class MvStateStore implements StateStore {
         return new VersionPin(() -> {});
     }
 
-    /** Opens a second MVStore, as a start would. The pin on this one keeps the version from being overwritten. */
+    /** Opens a second MVStore on the file, as a restart would. A pin on this store protects the version meanwhile. */
     @Override
     public Pin pinOnDisk() throws IOException {
         if (!files.list().contains(fileName)) {
@@ -319,7 +324,7 @@ final class MvStateStore implements StateStore {
         return fileName;
     }
 
-    /** Without MVStore's own farewell, which would write with a retention time of nothing. All is durable already. */
+    /** Skips MVStore's normal close, which would write with a retention time of zero. All data is already durable. */
     @Override
     public void close() throws IOException {
         try {
@@ -337,7 +342,7 @@ final class MvStateStore implements StateStore {
         return map;
     }
 
-    /** {@code sync} returns normally when an interrupt has closed the file; reading from it does not. */
+    /** Detects a file closed by an interrupt: {@code sync} returns normally in that case, but a read fails. */
     private void checkOpen() throws IOException {
         if (store.isClosed() || store.getPanicException() != null) {
             throw new IOException(fileName + " was closed by MVStore");
@@ -353,7 +358,7 @@ final class MvStateStore implements StateStore {
         return (int) (FIRST_FORMAT + semanticsVersion - SemanticsVersion.FOUNDING);
     }
 
-    /** As the rows say that were put. */
+    /** Derives the file format from the semantics version in the settings table. */
     private int format() throws DamagedStateException {
         String key = SemanticsVersion.SETTING;
         byte[] stored = table(StateTable.SETTINGS).get(key);
@@ -402,12 +407,12 @@ final class MvStateStore implements StateStore {
         }
     }
 
-    /** An exception of MVStore while it reads means damage. */
+    /** Treats any MVStore exception during a read as corruption. */
     private static IOException readError(String file, Throwable cause) {
         if (cause instanceof IOException already) {
             return already;
         }
-        // MVStore appends the file object and its own version.
+        // Strip the file object and the version number that MVStore appends to its messages.
         String reason =
                 String.valueOf(cause.getMessage()).replaceAll("(:? (file )?io\\.fluxkeeper\\.\\S+)| \\[[\\d./]+]$", "");
         IOException damage = new DamagedStateException(file + " cannot be read: " + reason);
@@ -415,7 +420,7 @@ final class MvStateStore implements StateStore {
         return damage;
     }
 
-    /** The maps as they were at the last commit: between commits nothing is put into them. */
+    /** A view of the maps at the last commit. The maps do not change between commits. */
     private final class VersionPin implements Pin {
         private final StateMeta pinned = meta;
         private final MVStore.TxCounter usage = store.registerVersionUsage();

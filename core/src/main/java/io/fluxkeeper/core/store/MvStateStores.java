@@ -7,15 +7,15 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** State files of MVStore in a data directory. Each is used by one thread at a time, which nobody interrupts. */
+/** The MVStore state files of a data directory. Each is used by one thread at a time, which must not be interrupted. */
 public final class MvStateStores implements StateDirectory {
     /**
-     * Bytes received between two commits of a receiver, about; nothing can see these. Few, so that a small buffer does to write
-     * them: in a heap full of large values there may be no room in one piece for another large one.
+     * The approximate number of bytes between two intermediate commits of an incoming snapshot. It is small so that a
+     * small write buffer suffices: a heap full of large values may have no contiguous space for a large one.
      */
     private static final long RECEIVED_BYTES_MAX = 2 << 20;
 
-    /** States that were replaced and are kept for the operator. */
+    /** The maximum number of replaced state files that are kept for the operator. */
     private static final int KEPT_MAX = 3;
 
     private final FileSystemPort files;
@@ -28,7 +28,7 @@ public final class MvStateStores implements StateDirectory {
         this(files, peer, SemanticsVersion.known());
     }
 
-    /** @param knows the newest semantics version that is known here: files of a newer one are not opened */
+    /** @param knows the newest semantics version that this server supports; files of a newer version are rejected */
     public MvStateStores(FileSystemPort files, PeerId peer, int knows) {
         this.files = files;
         this.peer = peer;
@@ -142,7 +142,7 @@ public final class MvStateStores implements StateDirectory {
         return new MvSalvage(fileName, peer, file, file);
     }
 
-    /** Writes into a file that nothing reads before it has its final name. */
+    /** Writes a snapshot to a temporary file, and renames the file once it is complete. */
     private final class Receiver implements StateReceiver {
         private final String name;
         private final MvStateStore store;
@@ -190,7 +190,7 @@ public final class MvStateStores implements StateDirectory {
                 store.close();
                 files.delete(name);
             } catch (IOException left) {
-                // The next start deletes it: its name says that it was never finished.
+                // The file still has its temporary name, so the next startup deletes it.
             }
         }
     }

@@ -9,14 +9,11 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What was folded in and not committed. Of many changes of one key the last one counts, and only that one is ever
- * encoded.
- */
+/** Buffers uncommitted changes. Only the last change of each key is kept and encoded. */
 final class PendingChanges {
     /** The last change of a key. */
     private static final class Pending {
-        /** Whether the store has no such key, so that removing it leaves nothing to do. */
+        /** Whether the key is absent from the store, so that removing it needs no write. */
         private final boolean fresh;
 
         private @Nullable StateValue value;
@@ -49,7 +46,7 @@ final class PendingChanges {
         meta = new StateMeta(delta.applied(), delta.chain(), delta.digest());
     }
 
-    /** Most recorded replies come and go between two commits: those cost the store nothing. */
+    /** A key that is added and removed between two commits, as most replies are, never reaches the store. */
     private void fold(Map<String, Pending> ofTable, StateChange change) {
         Pending pending = ofTable.get(change.key());
         if (pending == null) {
@@ -66,17 +63,17 @@ final class PendingChanges {
         }
     }
 
-    /** What the version to come is; null when nothing was folded in. */
+    /** Returns the metadata of the next checkpoint, or null if nothing is buffered. */
     @Nullable StateMeta meta() {
         return meta;
     }
 
-    /** Of the keys and of the values that would be written now. */
+    /** The size of the keys and values that a commit would write now. */
     long bytes() {
         return bytes;
     }
 
-    /** Hands over the changes, table after table, stored keys in order, and forgets them. */
+    /** Passes the changes to the sink, table by table in stored key order, and clears the buffer. */
     void drainTo(Sink sink) {
         changes.forEach((table, ofTable) -> {
             TreeMap<String, Pending> ordered = new TreeMap<>();
@@ -91,7 +88,7 @@ final class PendingChanges {
         meta = null;
     }
 
-    /** Takes changes. */
+    /** Receives the buffered changes. */
     interface Sink {
         /** @param stored null removes the key */
         void change(StateTable table, String storedKey, byte @Nullable [] stored);

@@ -4,7 +4,10 @@ import io.fluxkeeper.core.journal.FileSystemPort;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** A second reader of an open file. It never closes the file: on POSIX, closing any descriptor would release the file's lock. */
+/**
+ * A read-only view of an open file. It never closes the file: on POSIX, closing any descriptor releases the file's
+ * lock.
+ */
 record ReadOnlyFile(FileSystemPort.OpenFile file) implements FileSystemPort.OpenFile {
     @Override
     public byte[] read(long position, int length) throws IOException {

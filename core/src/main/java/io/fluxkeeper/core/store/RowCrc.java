@@ -3,7 +3,7 @@ package io.fluxkeeper.core.store;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
 
-/** CRC32C over a row: its table, its key and its value, so that a value under a wrong key is found too. */
+/** CRC32C over a row's table, key and value, so that a value stored under the wrong key is detected too. */
 final class RowCrc {
     private RowCrc() {}
 

@@ -7,11 +7,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Consecutive intact rows from a range of a table that may be damaged.
+ * Consecutive intact rows from a key range of a possibly corrupt table.
  *
- * @param gapFollows whether rows are unreadable between these and {@code next}
+ * @param gapFollows whether there are unreadable rows between these rows and {@code next}
  * @param next the key of the next intact row in the range; null if there is none
- * @param damaged the stored bytes of the gap's rows, if it consists of just a few whose checksums are wrong; otherwise empty
+ * @param damaged the stored bytes of the gap's rows if the gap is just a few rows with bad checksums; otherwise empty
  */
 public record RowPage(
         StateChunk rows, boolean gapFollows, @Nullable String next, SortedMap<String, byte[]> damaged) {
@@ -19,10 +19,10 @@ public record RowPage(
     private static final int DAMAGED_ROWS_MAX = 16;
 
     /**
-     * Stored keys of one table.
+     * A range of stored keys in one table.
      *
-     * @param from inclusive
-     * @param before exclusive; null for the end of the table
+     * @param from the inclusive lower bound
+     * @param before the exclusive upper bound; null for the end of the table
      */
     public record Range(
             StateTable table, String from, @Nullable String before) {
@@ -80,7 +80,7 @@ public record RowPage(
             onlyRows = false;
         }
 
-        /** @param stored with its checksum */
+        /** @param stored the stored value, including its checksum */
         void row(String key, byte[] stored) {
             if (lastKey != null && key.compareTo(lastKey) <= 0) {
                 unreadable();

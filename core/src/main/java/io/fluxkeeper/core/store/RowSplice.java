@@ -5,12 +5,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Repairs a row from two copies that are damaged in different places. A block of the change log is one row of up to 32 KiB, so in a
- * small state, damage at different peers often hits the same row.
+ * Repairs a row from two copies that are corrupt in different places. A change log block is one row of up to 32 KiB, so
+ * in a small state, corruption on different peers often hits the same row.
  */
 public final class RowSplice {
 
-    /** Every combination of the differences is tried. */
+    /** Bounds the search, which tries every combination of the differing ranges. */
     private static final int DIFFERENCES_MAX = 10;
 
     private record Difference(int from, int to) {}
@@ -18,9 +18,9 @@ public final class RowSplice {
     private RowSplice() {}
 
     /**
-     * @param damaged the stored bytes, with their checksum
-     * @param other the same row at another peer, perhaps of another checkpoint
-     * @return the value whose checksum is right; null if there is none
+     * @param damaged the stored bytes, including the checksum
+     * @param other the same row from another peer, possibly from a different checkpoint
+     * @return the repaired value, or null if no combination has a valid checksum
      */
     public static byte @Nullable [] repair(StateTable table, String key, byte[] damaged, byte[] other) {
         List<Difference> differences = differences(damaged, other);

@@ -3,25 +3,25 @@ package io.fluxkeeper.core.store;
 import java.util.List;
 
 /**
- * Part of a state under transfer.
+ * One part of a snapshot.
  *
- * @param table the table all its rows are of
- * @param keys in order
- * @param values one for each key
- * @param crc over table, keys and values
+ * @param table the table that all rows belong to
+ * @param keys the sorted keys
+ * @param values one value per key
+ * @param crc the checksum over the table, keys and values
  */
 public record StateChunk(StateTable table, List<String> keys, List<byte[]> values, int crc) {
-    /** A chunk with the CRC that belongs to it. */
+    /** Creates a chunk and computes its CRC. */
     public static StateChunk of(StateTable table, List<String> keys, List<byte[]> values) {
         return new StateChunk(table, keys, values, crcOf(table, keys, values));
     }
 
-    /** Whether it is what its maker made. */
+    /** Whether the content matches the CRC. */
     public boolean isIntact() {
         return keys.size() == values.size() && crc == crcOf(table, keys, values);
     }
 
-    /** Row by row. */
+    /** Passes each row to the visitor. */
     public void showTo(StateVisitor visitor) {
         for (int row = 0; row < keys.size(); row++) {
             visitor.accept(table, keys.get(row), values.get(row));

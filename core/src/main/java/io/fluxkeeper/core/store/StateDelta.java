@@ -5,15 +5,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the transactions since the last delta changed, in order: many changes of one key may be folded into the last.
+ * The changes made by the transactions since the previous delta, in order. Repeated changes of a key may be merged.
  *
- * @param applied the last transaction in it
- * @param chain the chain at that transaction
- * @param digest the digest of the whole state after it
- * @param loggedBytes of those transactions in the journal, from where a start reads them until they are committed
- * @param ahead null as a rule. Else the position is that of the delta before, and the changes are full blocks of the change
- *     log from behind it up to this transaction: to be committed now, so that they leave the heap while the rows wait. They
- *     can be read, and are no part of a state before its position has passed them
+ * @param applied the last transaction included
+ * @param chain the chain hash at that transaction
+ * @param digest the digest of the whole state after that transaction
+ * @param loggedBytes the journal size of these transactions, which a restart must replay until they are checkpointed
+ * @param ahead usually null. If set, the delta keeps the previous delta's position and holds only full change log
+ *     blocks up to this zxid. They are committed early to free heap while the other rows wait. Such blocks are
+ *     readable, but become part of the state only when a checkpoint passes them
  */
 public record StateDelta(
         Zxid applied,
@@ -22,7 +22,7 @@ public record StateDelta(
         List<StateChange> changes,
         long loggedBytes,
         @Nullable Zxid ahead) {
-    /** Of transactions that take no room worth counting. */
+    /** Creates a delta whose journal size is negligible. */
     public StateDelta(Zxid applied, long chain, long digest, List<StateChange> changes) {
         this(applied, chain, digest, changes, 0, null);
     }

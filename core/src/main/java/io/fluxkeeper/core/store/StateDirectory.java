@@ -3,35 +3,34 @@ package io.fluxkeeper.core.store;
 import java.io.IOException;
 import java.util.List;
 
-/** The state files as recovery sees them, before the peer runs. */
+/** The operations on state files that recovery needs before the peer starts. */
 public interface StateDirectory extends StateStores {
-    /** Whether there is a file of that name. */
     boolean exists(String fileName) throws IOException;
 
-    /** The state files, sorted, without those of transfers that have not finished. */
+    /** Returns the sorted names of the state files, excluding incomplete snapshot transfers. */
     List<String> names() throws IOException;
 
-    /** Those that are kept for the operator, sorted. */
+    /** Returns the sorted names of the files that are kept for the operator. */
     List<String> kept() throws IOException;
 
-    /** Whether a damaged one is kept until the peer has healed. */
+    /** Whether a corrupt state file is being kept until the peer is repaired. */
     boolean hasDamaged() throws IOException;
 
-    /** Gives every state file but this one a name under which nothing looks for it, or deletes it. No other may be open. */
+    /** Renames or deletes every other state file, so that recovery ignores them. Those files must not be open. */
     void keepAllBut(String fileName) throws IOException;
 
     /**
-     * Gives a state file that must not be used again a name under which nothing looks for it, to be there until the peer
-     * has healed. Where one is kept already nothing happens: it is the one from before the trouble began. Not while it is open.
+     * Renames a corrupt state file so that recovery ignores it, and keeps it until the peer is repaired. Does nothing
+     * if such a file is already kept, since the earlier one predates the failure. The file must not be open.
      */
     void keepDamaged(String fileName) throws IOException;
 
-    /** Deletes every state file but this one, with all that interrupted transfers left. No other may be open. */
+    /** Deletes every other state file and the remains of interrupted transfers. Those files must not be open. */
     void deleteAllBut(String fileName) throws IOException;
 
-    /** The file of {@link #keepDamaged}, whatever it was called, and the one that {@link #keepAllBut} has made of this file. */
+    /** Returns any file kept by {@link #keepDamaged}, and the given file if {@link #keepAllBut} has renamed it. */
     List<String> setAside(String fileName) throws IOException;
 
-    /** Opens a file that is not in use, however damaged it is. */
+    /** Opens a possibly corrupt file to read its intact rows. The file must not be in use. */
     StateSalvage salvage(String fileName) throws IOException;
 }

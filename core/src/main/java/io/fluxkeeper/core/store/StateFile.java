@@ -20,32 +20,32 @@ import org.h2.mvstore.WriteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file below an MVStore, on the disk that everything else of a peer is on: MVStore's own file reads more into a path
- * than its name ({@code ~}, {@code \}, {@code nio:}), and says nothing when it is synced after it was closed.
+ * MVStore's file, implemented on the peer's file system abstraction. MVStore's own implementation interprets parts of a
+ * path ({@code ~}, {@code \}, {@code nio:}) and silently ignores a sync after close.
  *
- * <p>Its write buffer is kept from commit to commit. MVStore keeps none of over 4 MiB and grows the next one anew, by
- * halves: a commit of 10 MiB leaves 27 MiB of garbage, in arrays so large that G1 begins to mark the heap for them long
- * before it is full ("humongous allocation").
+ * <p>The write buffer is reused across commits. MVStore discards buffers over 4 MiB and regrows them in steps of 50%,
+ * so a 10 MiB commit would leave 27 MiB of garbage. Those humongous allocations make G1 start marking long before the
+ * heap is full.
  *
- * <p>For one thread at a time, as {@link StateStore} is.
+ * <p>Not thread-safe, like {@link StateStore}.
  */
 final class StateFile extends RandomAccessStore {
-    /** Up to there MVStore keeps a buffer itself. */
+    /** The largest write buffer that MVStore would reuse by itself. */
     private static final int SMALL_BYTES_MAX = 4 << 20;
 
-    /** A larger buffer is not kept: scattered writes to a large state need one only now and then. */
+    /** The largest write buffer that is reused. Only occasional commits to a large state need more. */
     static final int KEPT_BYTES_MAX = (int) MemoryBudgets.ofThisJvm().storeBuffer();
 
-    /** Half of MVStore's default for random updates of a million rows costs half as much. */
+    /** Half of MVStore's default, which halves the cost of random updates to a million rows. */
     private static final int PAGE_SPLIT_BYTES = 4096;
 
-    /** For inner pages. No read of a client comes here, and a larger cache would fill with blocks that nobody reads again. */
+    /** Sized for inner pages. Client reads never reach the store, so a larger cache would only hold cold blocks. */
     private static final int CACHE_MIB = 4;
 
-    /** MVStore removes it from the header with the first chunk that it writes, and writes the header therefore. */
+    /** If this flag is set, MVStore clears it when it writes the next chunk, which forces a header write. */
     private static final String CLEAN_MARK = "clean";
 
-    /** MVStore's: of this size is the header, twice. */
+    /** MVStore's block size. The file starts with two copies of the header, one block each. */
     private static final int BLOCK_BYTES = 4096;
 
     private static final Pattern BLOCK = Pattern.compile("\\bblock:([0-9a-f]{1,15})\\b");
@@ -55,19 +55,19 @@ final class StateFile extends RandomAccessStore {
     private int bufferBytes = 1 << 20;
     private @Nullable WriteBuffer kept;
 
-    /** @param file closed with this */
+    /** @param file closed when this object is closed */
     StateFile(String name, FileSystemPort.OpenFile file) throws IOException {
-        // Here and not with MVStore's builder, which says it only to files of its own making.
+        // Configured here because MVStore's builder applies these settings only to files that it creates itself.
         super(new HashMap<>(Map.of("pageSplitSize", PAGE_SPLIT_BYTES, "cacheSize", CACHE_MIB)));
         this.file = file;
         init(name, false);
         setSize(file.size());
         if (size() > SMALL_BYTES_MAX && !(file instanceof ReadOnlyFile)) {
-            kept = largestBuffer(); // before what is read fills the heap
+            kept = largestBuffer(); // allocate before loading the state fills the heap
         }
     }
 
-    /** For a second store on the same file. */
+    /** Returns a read-only view, for opening a second store on the same file. */
     FileSystemPort.OpenFile readOnly() {
         return new ReadOnlyFile(file);
     }
@@ -86,14 +86,14 @@ final class StateFile extends RandomAccessStore {
     }
 
     /**
-     * Lets the next commit write the header too, which says where the newest chunk is. MVStore does so now and then, and
-     * finds what came later by a chain of chunks: after a crash that chain ends where a chunk in it was written over.
+     * Forces the next commit to rewrite the header, which points to the newest chunk. By default MVStore does so only
+     * occasionally and finds later chunks by following a chain; after a crash, an overwritten chunk breaks that chain.
      */
     void nameNextChunk() {
         storeHeader.put(CLEAN_MARK, 1);
     }
 
-    /** The header comes behind the chunk that it names, and must not be durable before it. */
+    /** Syncs before writing the header, which must not become durable before the chunk that it points to. */
     @Override
     protected void writeFully(@Nullable SFChunk chunk, long position, ByteBuffer source) {
         int length = source.remaining();
@@ -109,15 +109,15 @@ final class StateFile extends RandomAccessStore {
     }
 
     /**
-     * Looks at the whole file where the header names a chunk that is not sound: MVStore would take the last one in the file
-     * for the newest, and that may be any.
+     * Scans the whole file if the header points to a corrupt chunk. MVStore would otherwise assume that the last chunk
+     * in the file is the newest, which need not be true.
      */
     @Override
     protected void readStoreHeader(boolean recoveryMode) {
         super.readStoreHeader(recoveryMode || !isNewestSound());
     }
 
-    /** What the header's two copies name; a new file's header names nothing. */
+    /** Whether both header copies point to a valid chunk. The header of a new file points to none. */
     private boolean isNewestSound() {
         String header = new String(readFully((SFChunk) null, 0, 2 * BLOCK_BYTES).array(), StandardCharsets.ISO_8859_1);
         return isNewestSound(header.substring(0, BLOCK_BYTES)) && isNewestSound(header.substring(BLOCK_BYTES));
@@ -137,7 +137,7 @@ final class StateFile extends RandomAccessStore {
         return size() > 2 * BLOCK_BYTES;
     }
 
-    /** How the file is filled. Walks over all chunks, of which there are about as many as commits in three states. */
+    /** Computes the file's space usage. Visits every chunk: about one per commit, over three rewrites of the state. */
     StateFileUse use() {
         Map<Integer, SFChunk> chunks = getChunks();
         return StateFileUse.of(size(), chunks.values());
@@ -185,7 +185,9 @@ final class StateFile extends RandomAccessStore {
         }
     }
 
-    /** Closes a file that came to be no store: MVStore closes a layout first, which there may not be. */
+    /**
+     * Closes the file after MVStore failed to open it. MVStore's close may then throw, because it has no layout map.
+     */
     void abandon(Throwable reason) {
         try {
             close();
@@ -222,15 +224,15 @@ final class StateFile extends RandomAccessStore {
     }
 
     /**
-     * Where a small one does not do, the next one is as large as may be, and stays: in a heap full of large values there
-     * is in the end no room in one piece into which a buffer could grow, though there is enough in all.
+     * Once the buffer outgrows the small size, switches to a buffer of the maximum size and keeps it. A heap full of
+     * large values becomes too fragmented to grow a buffer later, even if enough memory is free in total.
      */
     @Override
     public void releaseWriteBuffer(WriteBuffer buffer) {
         if (buffer.capacity() > SMALL_BYTES_MAX && bufferBytes < KEPT_BYTES_MAX) {
             bufferBytes = KEPT_BYTES_MAX;
         } else {
-            kept = buffer.clear(); // and as small again as it was made, if it grew beyond
+            kept = buffer.clear(); // clear() also shrinks a grown buffer to its initial size
         }
     }
 }

@@ -5,17 +5,17 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** How state files are called: by the zxid they begin with, and a number where that name is taken. */
+/** Names state files after their initial zxid, with a numeric suffix if that name is taken. */
 final class StateFileNames {
     static final String PREFIX = "state-";
     static final String SUFFIX = ".mv";
-    /** A state that is still coming in; void after a restart. */
+    /** An incomplete snapshot transfer; discarded on restart. */
     static final String RECEIVING_PREFIX = "receiving-";
 
-    /** What was passed over though it may hold what nobody else has; for the operator to look at and to delete. */
+    /** A replaced state that may hold data no other peer has. Kept for the operator to inspect and delete. */
     static final String KEPT_PREFIX = "kept-";
 
-    /** What a start found damaged, until the peer has healed; one at most. */
+    /** A state found corrupt at startup, kept until the peer is repaired. There is at most one. */
     static final String DAMAGED_PREFIX = "damaged-";
 
     private StateFileNames() {}

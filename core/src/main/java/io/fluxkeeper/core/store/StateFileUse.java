@@ -4,19 +4,19 @@ import java.util.Collection;
 import org.h2.mvstore.SFChunk;
 
 /**
- * What the bytes of a state file are for. A commit writes a chunk, which stays until nothing in it counts any more, and
- * then for some commits more.
+ * The space usage of a state file, in bytes. Each commit writes a chunk, which is freed a few commits after its last
+ * live row is superseded.
  *
- * @param file all of them
- * @param state rows that count
- * @param inUse chunks with such rows
- * @param free between the chunks
+ * @param file the size of the file
+ * @param state the size of the live rows
+ * @param inUse the size of the chunks that contain live rows
+ * @param free the space between chunks
  */
 record StateFileUse(long file, long state, long inUse, long free) {
-    /** MVStore's: the unit of a chunk's length. */
+    /** MVStore's unit for the length of a chunk. */
     private static final int BLOCK_BYTES = 4096;
 
-    /** A file of up to this size may be as void as it is. */
+    /** Files up to this size are never compacted. */
     private static final long SMALL_BYTES_MAX = 1 << 20;
 
     static StateFileUse of(long file, Collection<SFChunk> chunks) {
@@ -36,17 +36,17 @@ record StateFileUse(long file, long state, long inUse, long free) {
         return file <= SMALL_BYTES_MAX;
     }
 
-    /** Whether the file is larger than it should become. Twice the state is well: the commits to come need room. */
+    /** Whether the file needs compaction. Up to twice the live size is fine, since future commits need space. */
     boolean isLarge() {
         return !isSmall() && file > 2 * state;
     }
 
-    /** Bytes that do not count in chunks that do, beyond a quarter of the state. */
+    /** The dead bytes in live chunks, minus an allowance of a quarter of the live size. */
     long excess() {
         return inUse - state - state / 4;
     }
 
-    /** Whether there is more room between the chunks than the state needs, so that something must lie behind it. */
+    /** Whether the free space exceeds the live size, which means that chunks near the end keep the file large. */
     boolean hasHole() {
         return free > state;
     }

@@ -4,18 +4,18 @@ import io.fluxkeeper.core.Zxid;
 import java.util.HexFormat;
 
 /**
- * Says what a version of the state is.
+ * Identifies a checkpoint.
  *
- * @param applied the last transaction in it
- * @param chain the chain at that transaction
- * @param digest the order-independent digest of all tables, as the state machine computes it
+ * @param applied the last transaction included
+ * @param chain the chain hash at that transaction
+ * @param digest the order-independent digest of all tables, computed by the state machine
  */
 public record StateMeta(Zxid applied, long chain, long digest) {
-    /** Blocks of the change log from this key on were written ahead: see {@link StateDelta}. */
+    /** Change log blocks from this key on were written ahead of the checkpoint: see {@link StateDelta}. */
     public String firstKeyAhead() {
         return HexFormat.of().toHexDigits(applied.value() + 1);
     }
-    /** No block of this state has a higher key. */
+    /** The highest key that a change log block of this checkpoint can have. */
     String lastKeyOfChanges() {
         return HexFormat.of().toHexDigits(applied.value());
     }

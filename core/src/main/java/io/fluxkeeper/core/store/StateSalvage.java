@@ -3,12 +3,12 @@ package io.fluxkeeper.core.store;
 import java.io.Closeable;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the intact rows of a state file's newest version from the disk, however damaged the file is. Never writes. */
+/** Reads the intact rows of the newest checkpoint from a possibly corrupt state file. Never writes. */
 public interface StateSalvage extends Closeable {
 
-    /** Null if it is unreadable; rows may be intact even so. */
+    /** Returns null if the meta record is unreadable. Rows may still be intact in that case. */
     @Nullable StateMeta meta();
 
-    /** The first rows of the range, up to a gap or about {@code bytesMax}. */
+    /** Reads the first rows of the range, stopping at a gap or after about {@code bytesMax} bytes. */
     RowPage read(RowPage.Range range, int bytesMax);
 }

@@ -4,90 +4,90 @@ import java.io.IOException;
 import java.util.Iterator;
 
 /**
- * Keeps a state. One thread, the store thread, calls it, and nobody interrupts that thread. After an
- * {@link IOException} it must not be used again and its peer stops.
+ * Stores checkpoints of the state. Only the store thread may call it, and that thread must not be interrupted. After an
+ * {@link IOException} the store must not be used again, and the peer stops.
  */
 public interface StateStore extends AutoCloseable {
-    /** What the last durable version is; all zero for a new store. */
+    /** Returns the metadata of the last checkpoint; all zero for a new store. */
     StateMeta meta();
 
     /**
-     * Shows the whole state of the last durable version.
+     * Passes every row of the last checkpoint to the visitor.
      *
      * @throws DamagedStateException if a value does not match its CRC
      */
     void load(StateVisitor visitor) throws IOException;
 
     /**
-     * Rows of one table of the last durable version, in order.
+     * Reads rows of one table from the last checkpoint, in key order.
      *
-     * @param fromKey the first key that may be among them
-     * @param bytesMax ends behind the row that reaches it
+     * @param fromKey the inclusive lower bound
+     * @param bytesMax reading stops after the row that reaches this size
      * @throws DamagedStateException if a value does not match its CRC
      */
     StateChunk read(StateTable table, String fromKey, int bytesMax) throws IOException;
 
-    /** Folds a delta in; nothing of it is durable, or seen by {@link #pin}, before {@link #commit}. */
+    /** Buffers a delta. It is neither durable nor visible to {@link #pin} until {@link #commit}. */
     void fold(StateDelta delta) throws IOException;
 
-    /** Bytes folded and not committed, roughly. */
+    /** The approximate size of the buffered changes. */
     long uncommittedBytes();
 
-    /** Makes everything folded so far durable as one version; when this returns, {@link #meta} says so and it is. */
+    /** Writes all buffered changes as one checkpoint. On return it is durable, and {@link #meta} describes it. */
     void commit() throws IOException;
 
-    /** Whether the file is large for what is in it, so that a further {@link #commit} helps, with nothing folded too. */
+    /** Whether the file needs compaction, so that another {@link #commit} helps even with no buffered changes. */
     default boolean hasRoomToGain() {
         return false;
     }
 
     /**
-     * Takes one short step towards giving back the room of large values that nothing needs any more. It may commit.
+     * Performs one short step of reclaiming the space of unreferenced blobs. May commit.
      *
-     * @param anyway whether to look for some even though little was written since the last time
-     * @return whether there is a further step
+     * @param anyway whether to search for such blobs even if little was written since the last search
+     * @return whether more steps remain
      */
     default boolean clean(boolean anyway) throws IOException {
         return false;
     }
 
-    /** Holds the last durable version against being overwritten, until it is closed. */
+    /** Protects the last checkpoint from being overwritten until the returned pin is closed. */
     Pin pin() throws IOException;
 
     /**
-     * Pins the rows of the last durable version, without large values, and reads them from the file rather than from any cache.
+     * Pins the rows of the last checkpoint, excluding blobs. The pin reads from the file and bypasses all caches.
      *
-     * @throws DamagedStateException if the file is gone, or a start would not find that version in it
+     * @throws DamagedStateException if the file is gone, or a restart would not find that checkpoint in it
      */
     default Pin pinOnDisk() throws IOException {
         return pin();
     }
 
-    /** Reads the last durable version from the file, around any damage. It must be closed before the next commit. */
+    /** Opens a reader for the last checkpoint that skips corrupt rows. It must be closed before the next commit. */
     StateSalvage salvage();
 
     /**
-     * If the file has been deleted, writes it again from the descriptor that is still open. Call it last: later commits would not
+     * If the file has been deleted, recreates it from the open descriptor. Call this last: later commits would not
      * reach the new file.
      */
     default void recreateIfDeleted() throws IOException {}
 
-    /** Whether a {@link #pin} has met damage since the last call. The transfer or backup that read it has failed. */
+    /** Whether a {@link #pin} has found corruption since the last call, which failed its snapshot or backup. */
     default boolean pollDamage() {
         return false;
     }
 
-    /** Name of the state file in the data directory. */
+    /** The name of the state file in the data directory. */
     String fileName();
 
     @Override
     void close() throws IOException;
 
-    /** A version that stays readable while newer ones are made. Used by the store thread. */
+    /** A checkpoint that stays readable while newer ones are written. Used only by the store thread. */
     interface Pin extends AutoCloseable {
         StateMeta meta();
 
-        /** The state in chunks of about {@code chunkBytes}; each is read when asked for. */
+        /** Returns the state as lazily read chunks of about {@code chunkBytes} each. */
         Iterator<StateChunk> chunks(int chunkBytes);
 
         @Override

@@ -5,42 +5,44 @@ import org.jspecify.annotations.Nullable;
 
 /** The state files of a data directory. Used by the store thread, except for {@link StateReceiver}s. */
 public interface StateStores {
-    /** Opens a file that is there, verified to be of this peer and ensemble and of a format this code knows. */
+    /** Opens an existing file, after verifying that it belongs to this peer and ensemble and has a supported format. */
     StateStore open(String fileName) throws IOException;
 
-    /** A new file under a name of its own, for a state that comes from another peer; not in use until installed. */
+    /** Creates a new file for a snapshot from another peer. The file is not used until it is installed. */
     StateReceiver receive() throws IOException;
 
-    /** Deletes a file that does not count any more; nothing happens when it is not there. */
+    /** Deletes an obsolete file. Does nothing if the file does not exist. */
     void delete(String fileName) throws IOException;
 
     /**
-     * Gives a file that does not count any more a name under which nothing looks for it, for the operator to look at and to
-     * delete. Only so many are kept; beyond, it is deleted: those from before have more of what went wrong. Not while it is open.
+     * Renames an obsolete file so that recovery ignores it and the operator can inspect it. If the limit of kept files
+     * is reached, deletes it instead, since the earlier files say more about what went wrong. The file must not be
+     * open.
      *
-     * @return its new name; null when it was deleted
+     * @return the new name, or null if the file was deleted
      */
     @Nullable String keep(String fileName) throws IOException;
 
-    /** Deletes the damaged file that was kept until now, if there is one: this peer has a sound state again. */
+    /** Deletes the corrupt file that was kept, if any. Called once this peer has an intact state again. */
     void deleteDamaged() throws IOException;
 
-    /** Takes the chunks of a state transfer. One thread at a time, which nobody interrupts. */
+    /** Receives the chunks of a snapshot. Used by one thread at a time, which must not be interrupted. */
     interface StateReceiver {
         /** @throws DamagedStateException if the chunk does not match its CRC */
         void accept(StateChunk chunk) throws IOException;
 
-        /** Writes the meta data, makes file and directory durable, closes the file and gives its name. */
+        /** Writes the metadata, syncs the file and the directory, closes the file and returns its name. */
         String finish(StateMeta meta) throws IOException;
 
-        /** Closes and deletes it. */
+        /** Closes and deletes the incomplete file. */
         void abort();
     }
 
     /**
-     * The peer serves, so nothing has to be kept for healing any more.
+     * Called when the peer starts serving, to release the files kept for repair.
      *
-     * @param follows whether a leader has confirmed its data; a leader may have gone on without the damaged state
+     * @param follows whether a leader has confirmed this peer's data; if this peer leads, it may have continued without
+     *     the corrupt state, so that file is kept
      */
     default void inService(boolean follows) throws IOException {
         if (follows) {

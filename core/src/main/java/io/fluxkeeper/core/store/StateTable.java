@@ -2,7 +2,7 @@ package io.fluxkeeper.core.store;
 
 import java.util.List;
 
-/** The ordered maps of the state; all of them are committed in one version. */
+/** The sorted tables of the state. A checkpoint commits all of them atomically. */
 public enum StateTable {
     /** Znodes by path, with '/' stored as U+0001 so that subtrees are contiguous. */
     ZNODES {
@@ -20,30 +20,30 @@ public enum StateTable {
     SESSIONS,
     /** Recorded replies by session and cxid. */
     REPLIES,
-    /** Answers of sessions that ended lately. */
+    /** The replies of recently ended sessions. */
     ENDED,
     /** Ensemble settings by name. */
     SETTINGS,
-    /** The change log: blocks by their first transaction. Behind the settings, which say how much of it is kept. */
+    /** Change log blocks, keyed by their first zxid. Must come after the settings, which define the log's retention. */
     CHANGES,
     /**
-     * Large values by name; without bytes, one that is lost. No state file has them: they come behind the others where a
-     * state leaves its peer.
+     * Blobs by reference; an empty value marks a lost blob. This table is not in the state file. It is appended to
+     * snapshots and backups, after the other tables.
      */
     VALUES;
 
-    /** Those that a state file has, in order. */
+    /** The tables in a state file, in order. */
     public static final List<StateTable> STORED = List.of(ZNODES, SESSIONS, REPLIES, ENDED, SETTINGS, CHANGES);
 
-    /** Stands for '/' in the stored keys of znodes; no path contains it. */
+    /** Replaces '/' in the stored keys of znodes. No valid path contains this character. */
     public static final char SLASH_IN_KEYS = '\u0001';
 
-    /** What the store orders by, of a key as {@link StateChange} has it. */
+    /** Converts the key of a {@link StateChange} to the key that the store sorts by. */
     public String storedKey(String key) {
         return key;
     }
 
-    /** The key as {@link StateChange} has it, of one that the store has. */
+    /** The inverse of {@link #storedKey}. */
     public String keyOf(String storedKey) {
         return storedKey;
     }

@@ -2,7 +2,7 @@ package io.fluxkeeper.core.store;
 
 import io.fluxkeeper.core.binary.BinaryWriter;
 
-/** Something the store can keep. Immutable: it is encoded later, on the store thread. */
+/** A value for the store. It must be immutable, because the store thread encodes it later. */
 public interface StateValue {
     void writeTo(BinaryWriter out);
 }

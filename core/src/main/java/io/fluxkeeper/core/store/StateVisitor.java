@@ -1,6 +1,6 @@
 package io.fluxkeeper.core.store;
 
-/** Is shown a whole state, table after table in the order of {@link StateTable}, keys in order. */
+/** Receives all rows of a state, ordered by {@link StateTable} and then by key. */
 @FunctionalInterface
 public interface StateVisitor {
     /** @param value the encoded value, already checked against its CRC; the visitor may keep it */

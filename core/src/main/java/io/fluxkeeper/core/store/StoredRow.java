@@ -4,13 +4,13 @@ import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.BinaryWriter;
 import java.util.Arrays;
 
-/** A value as the stores keep it: four bytes of CRC, then what the state machine encoded. */
+/** The stored form of a value: a four-byte CRC followed by the state machine's encoding. */
 final class StoredRow {
     private static final int CRC_BYTES = 4;
 
     private StoredRow() {}
 
-    /** @param scratch emptied first; reused from row to row */
+    /** @param scratch a reusable buffer, which this method clears first */
     static byte[] encode(StateTable table, String key, StateValue value, BinaryWriter scratch) {
         scratch.clear();
         scratch.writeInt(0);
@@ -26,7 +26,7 @@ final class StoredRow {
                 .toByteArray();
     }
 
-    /** The value without its CRC. */
+    /** Verifies the CRC and returns the value without it. */
     static byte[] decode(StateTable table, String key, byte[] stored) throws DamagedStateException {
         if (!isIntact(table, key, stored)) {
             throw new DamagedStateException(

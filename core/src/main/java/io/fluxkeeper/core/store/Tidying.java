@@ -8,29 +8,30 @@ import org.h2.mvstore.MVStore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a state file small while rows change here and there. With each commit a bounded number of rows is written anew,
- * so that what held them can be written over:
+ * Compacts a state file incrementally. Each commit rewrites a bounded number of rows, so that their old chunks can be
+ * reused:
  *
  * <ul>
- *   <li>those in chunks where few rows count: MVStore finds these;
- *   <li>where a few rows lie behind a great hole, the whole state, one part after the other: it moves into the hole.
+ * <li>MVStore rewrites the rows of chunks that are mostly dead.
+ * <li>If a few rows lie beyond a large free region, this class rewrites the whole state piece by piece, which moves it
+ * into that region.
  * </ul>
  */
 final class Tidying {
-    /** Bounds of what is written anew with one commit; between them it is a quarter of what is too much. */
+    /** The minimum rewrite budget of a commit. Within the bounds, the budget is a quarter of the wasted space. */
     private static final int MOVED_BYTES_MIN = 256 << 10;
 
-    /** Together with the changes that are committed at once it fits into the write buffer that is kept. */
+    /** The maximum rewrite budget, chosen so that a commit with its regular changes fits the reused write buffer. */
     private static final int MOVED_BYTES_MAX = 8 << 20;
 
-    /** Commits for the sake of room alone, one after the other, that may leave the file as large as it was. */
+    /** Compaction gives up after this many consecutive compaction-only commits that do not change the file size. */
     private static final int FRUITLESS_COMMITS_MAX = 16;
 
     private final StateFile file;
     private final MVStore store;
     private final Map<StateTable, MVMap<String, byte[]>> tables;
 
-    /** Where the walk through the whole state goes on; null when there is none. */
+    /** The position at which the full rewrite continues; null if none is in progress. */
     private @Nullable Place walk;
 
     private int fruitlessCommits;
@@ -42,7 +43,7 @@ final class Tidying {
         this.tables = tables;
     }
 
-    /** Called when everything that is to be committed was put. */
+    /** Called after all changes of the commit have been written to the maps. */
     void beforeCommit() {
         StateFileUse use = file.use();
         if (!use.isLarge()) {
@@ -61,7 +62,7 @@ final class Tidying {
         return (int) Math.min(MOVED_BYTES_MAX, Math.max(MOVED_BYTES_MIN, tooMuch / 4));
     }
 
-    /** @return the place behind what was rewritten; null when the whole state was */
+    /** @return the position at which to continue, or null if the end of the state was reached */
     private @Nullable Place rewriteFrom(Place from, int bytesMax) {
         long bytes = 0;
         for (StateTable table : StateTable.STORED) {
@@ -82,20 +83,20 @@ final class Tidying {
         return null;
     }
 
-    /** @param sizeBefore of the file, when all that was committed was there before; -1 when there was something new */
+    /** @param sizeBefore the file size before a compaction-only commit; -1 if the commit contained changes */
     void afterCommit(long sizeBefore) {
         fruitlessCommits = file.size() == sizeBefore && walk == null ? fruitlessCommits + 1 : 0;
         StateFileUse use = file.use();
-        boolean isKnown = sizeBefore >= 0; // MVStore finds out with the next commit what this one has made void
+        boolean isKnown = sizeBefore >= 0; // MVStore accounts for superseded rows one commit later
         isWorthwhile = fruitlessCommits < FRUITLESS_COMMITS_MAX && (isKnown ? use.isLarge() : !use.isSmall());
     }
 
-    /** Whether a further commit may make the file smaller. */
+    /** Whether another commit may shrink the file. */
     boolean isWorthwhile() {
         return isWorthwhile;
     }
 
-    /** @param key null for the first one */
+    /** @param key null for the first key of the table */
     private record Place(StateTable table, @Nullable String key) {
         static final Place START = new Place(StateTable.values()[0], null);
     }

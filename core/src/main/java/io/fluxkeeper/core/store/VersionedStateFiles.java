@@ -12,13 +12,13 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * State files in memory as a disk keeps them: a commit makes a version, {@link #synced} makes it certain, and a crash
- * leaves any version from the last certain one to the last committed. Damage is found when a file is opened or loaded.
+ * Simulates state files in memory. A commit adds a version, {@link #synced} makes it durable, and a crash leaves any
+ * version from the last durable one to the last committed one. Corruption is detected on open or load.
  */
 public final class VersionedStateFiles implements StateDirectory {
     private final TreeMap<String, StateFile> files = new TreeMap<>();
 
-    /** One committed version. Immutable once made. */
+    /** One committed version. Immutable. */
     private record Version(StateMeta meta, Map<StateTable, TreeMap<String, byte[]>> rows) {
         TreeMap<String, byte[]> table(StateTable table) {
             return rows.getOrDefault(table, new TreeMap<>());
@@ -33,7 +33,7 @@ public final class VersionedStateFiles implements StateDirectory {
     }
 
     private static final class StateFile {
-        /** The first is certain to survive. */
+        /** The first version is durable; a crash may lose the others. */
         final List<Version> versions = new ArrayList<>();
 
         boolean unreadable;
@@ -47,7 +47,7 @@ public final class VersionedStateFiles implements StateDirectory {
         }
     }
 
-    /** What a bad disk does to a state file. */
+    /** The kinds of corruption that can be injected. */
     public enum Damage {
         FLIPPED_BIT,
         ZEROED_ROW,
@@ -55,14 +55,14 @@ public final class VersionedStateFiles implements StateDirectory {
         UNREADABLE
     }
 
-    /** Everything committed so far is certain to survive. */
+    /** Makes everything committed so far durable. */
     public void synced() {
         for (StateFile file : files.values()) {
             file.versions.subList(0, file.versions.size() - 1).clear();
         }
     }
 
-    /** The machine stops: of the versions that were committed and not synced, chance keeps one. */
+    /** Simulates a crash: each file reverts to a random version between the last synced and the last committed. */
     public void crash(RandomGenerator random) {
         for (StateFile file : files.values()) {
             int kept = random.nextInt(file.versions.size());
@@ -72,7 +72,7 @@ public final class VersionedStateFiles implements StateDirectory {
         }
     }
 
-    /** Of every state that can be read, also of those put aside. */
+    /** Returns the metadata of every readable file, including files that were set aside. */
     public List<StateMeta> metas() {
         return files.values().stream()
                 .filter(file -> !file.unreadable)
@@ -80,7 +80,7 @@ public final class VersionedStateFiles implements StateDirectory {
                 .toList();
     }
 
-    /** Another directory with the same files. */
+    /** Returns a directory with the same files. */
     public VersionedStateFiles copy() {
         VersionedStateFiles copy = new VersionedStateFiles();
         files.forEach((name, file) -> {
@@ -92,13 +92,13 @@ public final class VersionedStateFiles implements StateDirectory {
         return copy;
     }
 
-    /** Damage of what only the newest version consists of: the one before is opened. */
+    /** Simulates corruption that affects only the newest version, so that the file opens at the previous one. */
     public void loseNewestVersion(String fileName) {
         List<Version> versions = Objects.requireNonNull(files.get(fileName), fileName).versions;
         versions.remove(versions.size() - 1);
     }
 
-    /** @return false when the file holds nothing that could be damaged so */
+    /** @return false if the file has nothing that this kind of corruption could affect */
     public boolean damage(String fileName, Damage damage, RandomGenerator random) {
         StateFile file = files.get(fileName);
         if (file == null) {
@@ -260,7 +260,7 @@ public final class VersionedStateFiles implements StateDirectory {
 
         @Override
         public void close() {
-            // It holds nothing but memory.
+            // Nothing to release.
         }
     }
 
@@ -346,7 +346,7 @@ public final class VersionedStateFiles implements StateDirectory {
 
                 @Override
                 public void close() {
-                    // A version holds nothing but memory.
+                    // Nothing to release.
                 }
             };
         }
@@ -363,7 +363,7 @@ public final class VersionedStateFiles implements StateDirectory {
 
         @Override
         public void close() {
-            // What was committed stays in the file.
+            // Committed versions stay in the file.
         }
     }
 
@@ -416,7 +416,7 @@ public final class VersionedStateFiles implements StateDirectory {
 
         @Override
         public void abort() {
-            // Nothing was put where it could be found.
+            // Nothing to delete: the file is only registered by finish().
         }
     }
 }

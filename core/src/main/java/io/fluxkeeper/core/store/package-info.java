@@ -1,8 +1,8 @@
 /**
- * The state store: the durable form of the state machine at one zxid. The port
- * {@link io.fluxkeeper.core.store.StateStore} and its MVStore implementation (nothing else imports
- * {@code org.h2.mvstore}). Sees keys and values; knows nothing of znodes and sessions. Of the journal it knows the
- * directory both live in ({@code DiskFiles}) and how a start is refused.
+ * The state store, which holds checkpoints of the state machine. Contains the
+ * {@link io.fluxkeeper.core.store.StateStore} interface and its MVStore implementation; no other package imports
+ * {@code org.h2.mvstore}. The store handles only keys and values, and knows nothing about znodes or sessions. It shares
+ * only the data directory ({@code DiskFiles}) and the startup exception with the journal.
  */
 @NullMarked
 package io.fluxkeeper.core.store;
