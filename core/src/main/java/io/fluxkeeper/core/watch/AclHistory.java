@@ -16,14 +16,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ACLs that paths had in the past. The change log cannot answer that without being read to its end, so this index is
- * derived from it; it is not replicated state.
+ * An index of the ACLs that paths had in the past. It is derived from the change log, which would otherwise have to be
+ * read to its end for each query. It is not replicated state.
  *
- * <p>Together with the tree, two kinds of change are enough to know every ACL that has protected a znode since an earlier
- * change to it or below it. Setting an ACL shows the old and the new one. Deleting a znode shows the ACL of its parent, and
- * no parent is deleted before its children.
+ * <p>Together with the current tree, two kinds of change reveal every ACL that has protected a znode since an earlier
+ * change at or below it: an ACL change records the old and the new ACL, and a delete records the parent's ACL. A parent
+ * is never deleted before its children.
  *
- * <p>The index is bounded. Where it has dropped entries, it says so, and streams send the current state instead.
+ * <p>The index is bounded. If a query needs evicted entries, the result is marked incomplete, and the stream sends the
+ * current state instead.
  */
 final class AclHistory {
     static final long BYTES_MAX = MemoryBudgets.ACL_HISTORY;
@@ -59,12 +60,12 @@ final class AclHistory {
         return oldestFirst.isEmpty() && completeFrom.zxid().equals(Zxid.ZERO);
     }
 
-    /** Whether {@link #record} has any use for a change of that type. */
+    /** Whether {@link #record} needs changes of this type. */
     static boolean records(ChangeType type) {
         return type == ChangeType.ACL_CHANGED || type == ChangeType.DELETED;
     }
 
-    /** Changes must come in the order of the log. */
+    /** Changes must be recorded in log order. */
     void record(Change change) {
         if (change.type() == ChangeType.ACL_CHANGED) {
             record(change.path(), change.otherAcl(), change);
@@ -132,7 +133,7 @@ final class AclHistory {
         return new ChangePosition(change.zxid(), change.ordinal());
     }
 
-    /** The path is held by the entry and by the trie. */
+    /** The path counts twice, because both the entry and the trie hold it. */
     private static long bytesOf(String path) {
         return PATH_BYTES + 2 * WatchBudget.bytesOf(path);
     }

@@ -20,21 +20,21 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Goes through the transactions of a block and the changes of each, and decodes only what it is asked for: most of what
- * a cursor passes is not for it.
+ * Iterates over the transactions of a block and their changes. Fields are decoded on demand, because a cursor skips
+ * most changes.
  */
 final class BlockReader {
     private static final ChangeType[] TYPES = ChangeType.values();
 
-    /** In the count of changes: the transaction says its {@link History}. */
+    /** A flag in the change count: the transaction's header includes its {@link History} hash. */
     static final int WITH_HISTORY = 1 << 31;
 
-    /** A zxid and a count. */
+    /** A zxid and a change count. */
     private static final int TRANSACTION_HEAD_BYTES = 12;
 
     private static final int HISTORY_BYTES = 4;
 
-    /** In a stat, behind two zxids and a time. */
+    /** The offset of mtime in an encoded stat, after two zxids and ctime. */
     private static final int MTIME_AT = 24;
 
     private final byte[] bytes;
@@ -48,12 +48,12 @@ final class BlockReader {
     private boolean withHistory;
     private int ordinal;
 
-    /** @param bytes of a block, whole transactions up to {@code length} */
+    /** @param bytes a block whose first {@code length} bytes hold only complete transactions */
     BlockReader(byte[] bytes, int length) {
         this(bytes, ChangeBlock.HEAD_BYTES, length);
     }
 
-    /** @param from where a transaction begins */
+    /** @param from the offset of the first transaction to read */
     BlockReader(byte[] bytes, int from, int length) {
         this.bytes = bytes;
         this.nextTransactionAt = from;
@@ -93,12 +93,12 @@ final class BlockReader {
         return count;
     }
 
-    /** Of the change it is at, from 0. */
+    /** The index of the current change within its transaction, from 0. */
     int ordinal() {
         return ordinal;
     }
 
-    /** Where the change begins; {@link #item} takes it, also when the reader has moved on within the transaction. */
+    /** The offset of the current change. It stays valid for {@link #item} until the next transaction is read. */
     int changeAt() {
         return changeAt;
     }
@@ -111,7 +111,7 @@ final class BlockReader {
         return bytes;
     }
 
-    /** Where its path begins, in UTF-8. */
+    /** The offset of the current change's UTF-8 path. */
     int pathAt() {
         return changeAt + 5;
     }
@@ -120,7 +120,7 @@ final class BlockReader {
         return intAt(changeAt + 1);
     }
 
-    /** Goes past how many changes a transaction has, and the history if it says it. @return the count */
+    /** Reads and validates a transaction's change count, and skips the history hash if there is one. */
     static int checkedCount(BinaryReader in) {
         int said = in.readInt();
         int count = said & ~WITH_HISTORY;
@@ -134,7 +134,7 @@ final class BlockReader {
         return count;
     }
 
-    /** Goes past a change of so many bytes, of whose form the methods here rely on what is looked at. */
+    /** Skips a change of the given length, validating the fields that this class reads without checks. */
     static void check(BinaryReader in, int length) {
         int end = in.position() + length;
         int type = in.readByte();
@@ -151,7 +151,7 @@ final class BlockReader {
         in.skip(end - in.position());
     }
 
-    /** The current change, as far as access control needs it. */
+    /** Decodes the current change without its data, which access checks do not need. */
     Change withoutData() {
         ChangeType type = type();
         BinaryReader in = new BinaryReader(bytes, changeAt + 1, length - changeAt - 1);
@@ -165,7 +165,7 @@ final class BlockReader {
                 new Zxid(zxid), ordinal, ordinal == count - 1, type, path, stat, null, acl, AclCodec.readAcl(in), null);
     }
 
-    /** The length of the data of the current change, wherever they are stored. */
+    /** The data length of the current change, whether the data is inline or a blob. */
     int dataLength() {
         BinaryReader in = atData();
         ValueName name = ValueName.readIfMarked(in);
@@ -177,7 +177,7 @@ final class BlockReader {
         return new BinaryReader(bytes, at, length - at);
     }
 
-    /** Tells the names of values in all transactions that are left. */
+    /** Visits the blob references in all remaining transactions. */
     void forEachName(Consumer<ValueName> names) {
         while (nextTransaction()) {
             while (nextChange()) {
@@ -190,10 +190,10 @@ final class BlockReader {
     }
 
     /**
-     * A change of the present transaction.
+     * Decodes a change of the current transaction as a watch item.
      *
-     * @param at as {@link #changeAt} said
-     * @param seenAs the type that the subscriber sees
+     * @param at the offset returned by {@link #changeAt}
+     * @param seenAs the event type that the subscriber sees
      * @param values null for an item without data
      */
     WatchItem.Changed item(
@@ -225,7 +225,7 @@ final class BlockReader {
         return name == null ? in.readNullableBytes() : values.of(name);
     }
 
-    /** As {@link History#after} has it, of the present transaction; the reader stays where it is. */
+    /** Returns the history hash after the current transaction (see {@link History#after}), without advancing. */
     int history(int before) {
         if (withHistory) {
             return intAt(firstChangeAt - HISTORY_BYTES);
@@ -244,7 +244,7 @@ final class BlockReader {
         return History.after(before, zxid, deleted);
     }
 
-    /** As {@link History} has it, up to a position, of a block from its beginning on. */
+    /** Returns the {@link History} hash at the position. The reader must be at the start of the block. */
     int historyUpTo(ChangePosition position, int before) {
         int history = before;
         while (nextTransaction() && !position.precedes(new Zxid(zxid), 0)) {

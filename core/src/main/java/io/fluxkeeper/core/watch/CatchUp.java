@@ -18,32 +18,32 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One turn of a cursor: first the changes behind its position; then, if it shows the state and no change is left, znodes
- * as they are now. Whatever was shown is therefore up to date whenever a further znode is read, and nothing has to be
- * pinned or kept for it: a position and a path are all it needs.
+ * One turn of a cursor. It first sends the changes after the cursor's position. If the cursor is also sending the
+ * current state, it sends more znodes only when no change is left. Everything sent earlier is therefore up to date
+ * whenever a znode is read, so the cursor needs no pinned version: only a position and a path.
  */
 final class CatchUp {
-    /** Bytes of paths and data in the items of a turn, roughly; the last transaction goes beyond. */
+    /** The approximate size limit for the items of one turn. The last transaction may exceed it. */
     private static final int TURN_BYTES_MAX = 256 << 10;
 
-    /** Rough bytes of an item without its path and data. */
+    /** The approximate size of an item without its path and data. */
     private static final int ITEM_BYTES = 160;
 
     /** How a turn ended. */
     enum End {
-        /** It has had its share. */
+        /** The turn has used up its share of work. */
         PAUSED,
-        /** There is something for it, and it has to ask for it. */
+        /** An item is ready, but the subscriber has no demand left. */
         AWAITS_DEMAND,
-        /** There is something for it, and no room in the {@link SendBudget}. */
+        /** An item is ready, but the {@link SendBudget} has no room. */
         AWAITS_ROOM,
-        /** It is up to date. */
+        /** The cursor is up to date. */
         CAUGHT_UP,
-        /** What comes next is in the store alone. */
+        /** The next block has to be loaded from the store. */
         AT_OLD_BLOCK,
-        /** What it would show now is older than what its client has seen. */
+        /** This peer's state is older than what the client has already seen. */
         AHEAD_OF_STATE,
-        /** What its client has seen did not happen here. */
+        /** The client's position belongs to a different history. */
         OF_ANOTHER_HISTORY
     }
 
@@ -62,13 +62,13 @@ final class CatchUp {
     /** Why {@link #reserve} failed. */
     private End shortage = End.AWAITS_DEMAND;
 
-    /** The last znode shown in UTF-8, once it was needed in this turn. */
+    /** The path of the last znode sent, in UTF-8. Computed lazily. */
     private byte @Nullable [] shownBytes;
 
-    /** The first znode with data that no item can carry; nothing behind it is among the items. */
+    /** The first znode whose data is too large for an item. No items are added after it. */
     private @Nullable ZnodePath tooLong;
 
-    /** @param visitsMax changes and znodes to look at */
+    /** @param visitsMax the maximum number of changes and znodes to examine */
     CatchUp(
             ChangeLog log,
             ZnodeTree tree,
@@ -86,17 +86,17 @@ final class CatchUp {
         this.visitsMax = visitsMax;
     }
 
-    /** What to send: no more than it has asked for. */
+    /** The items to send. They never exceed the subscriber's demand. */
     List<WatchItem> items() {
         return items;
     }
 
-    /** The znodes whose ACLs would hide some of those items if they were enforced. */
+    /** The znodes whose ACLs would hide some of the items if ACLs were enforced. */
     List<ZnodePath> onTrial() {
         return onTrial;
     }
 
-    /** Null unless the stream has to end behind these items. */
+    /** The znode whose oversized data ends the stream after these items, or null. */
     @Nullable ZnodePath tooLong() {
         return tooLong;
     }
@@ -105,7 +105,7 @@ final class CatchUp {
         return visits;
     }
 
-    /** Goes on until there is something that was not asked for, or nothing, or its share is used up. */
+    /** Produces items until the cursor is up to date, has to wait, or has used up its share of work. */
     End run() {
         if (!subscription.proven) {
             End doubt = prove();
@@ -154,7 +154,11 @@ final class CatchUp {
         return End.PAUSED;
     }
 
-    /** Whether what the client has seen happened here too. @return null if so */
+    /**
+     * Verifies that the client's position belongs to this ensemble's history.
+     *
+     * @return null if the cursor may proceed, otherwise the reason to end the turn
+     */
     private @Nullable End prove() {
         if (isAheadOfState()) {
             return End.AHEAD_OF_STATE;
@@ -187,7 +191,7 @@ final class CatchUp {
         return items.size() < subscription.demand;
     }
 
-    /** Whether one more item of that size may be sent. */
+    /** Reserves room for one more item. Returns false if there is no demand or no budget for it. */
     private boolean reserve(long itemBytes) {
         shortage = hasRoom() ? End.AWAITS_ROOM : End.AWAITS_DEMAND;
         return hasRoom() && budget.tryReserve(subscription, itemBytes);
@@ -201,7 +205,11 @@ final class CatchUp {
         return subscription.stateNeeded().isAfter(applied);
     }
 
-    /** Begins with the state. @return false when it is older than what the client has seen */
+    /**
+     * Starts sending the current state.
+     *
+     * @return false if this peer's state is older than what the client has seen
+     */
     private boolean reset() {
         if (isAheadOfState()) {
             return false;
@@ -215,7 +223,7 @@ final class CatchUp {
         return true;
     }
 
-    /** @return false when it has come to a change that cannot be sent now, or that needs a reset */
+    /** @return false if reading stopped at a change that cannot be sent now or that requires a reset */
     private boolean read(BlockReader block, int historyBefore) {
         int history = historyBefore;
         ChangePosition from = subscription.position;
@@ -236,7 +244,7 @@ final class CatchUp {
         return true;
     }
 
-    /** Each change it wants waits for the next one, to know whether it is the last. */
+    /** Each matching change is held until the next match is found, so that the last one can be flagged. */
     private boolean readTransaction(BlockReader block, int fromOrdinal, int before, int history) {
         int waitingAt = -1;
         int waitingOrdinal = -1;
@@ -283,7 +291,7 @@ final class CatchUp {
         return subscription.filtered(Visibility.of(change, acls, subscription.sight, subscription.interest));
     }
 
-    /** While the state is sent, a change of a znode that is still to come is not needed. */
+    /** Whether the change is in scope. While the state is being sent, changes to znodes not yet sent are skipped. */
     private boolean concerns(BlockReader change) {
         int at = change.pathAt();
         int length = change.pathLength();
@@ -321,7 +329,11 @@ final class CatchUp {
         add(item, item.path(), item.data());
     }
 
-    /** One znode, or the end of the state. @return false if there is no room for it */
+    /**
+     * Sends the next znode of the state, or the end marker.
+     *
+     * @return false if there is no room for the item
+     */
     private boolean show() {
         visits++;
         subscription.position = ChangePosition.after(applied, log.history());
@@ -358,8 +370,8 @@ final class CatchUp {
     }
 
     /**
-     * Skips everything below a znode that the client may not read. All ancestors of the last znode are checked each time,
-     * because a client that resumes can name any path as the last one.
+     * Skips the subtree of any znode that the client may not read. All ancestors of the last znode are checked each
+     * time, because a resuming client can claim any path as the last one it received.
      */
     private @Nullable String nextToShow(String top) {
         String last = subscription.shown;

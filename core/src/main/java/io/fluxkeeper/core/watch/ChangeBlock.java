@@ -15,50 +15,55 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A row of the change log: consecutive transactions, each whole. It grows until it is sealed; bytes written stay as they
- * are, so that what was handed out before it grew remains good. {@code core/docs/storage.md} has its format.
+ * One row of the change log, holding consecutive complete transactions. A block is append-only until it is sealed, so
+ * bytes handed out earlier stay valid. {@code core/docs/storage.md} has its format.
  */
 public final class ChangeBlock {
-    /** The transaction before it, at the beginning of each block. */
+    /** The size of the block header, which holds the zxid of the preceding transaction. */
     static final int HEAD_BYTES = 8;
 
-    /** Room for a transaction that is a little larger than the others. */
+    /** Spare capacity for a transaction that is slightly larger than the others. */
     static final int SPARE_BYTES = 2 << 10;
 
-    /** About what a change takes besides its path and its data. */
+    /** The approximate size of a change without its path and data. */
     private static final int CHANGE_BYTES = 128;
 
     private final String key;
     private final Zxid previous;
     private Zxid last;
-    /** Changes of the last transaction. */
+    /** The number of changes in the last transaction. */
     private int lastCount;
 
-    /** As {@link History} has it, before the first transaction. */
+    /** The {@link History} hash before the first transaction. */
     private final int historyBefore;
 
     private int count;
     private int length;
     private long hash;
 
-    /** Of the data that it has only the names of. */
+    /** The total size of the blobs that this block references. */
     private long namedBytes;
 
     private boolean sealed;
     /** Null once sealed. */
     private @Nullable BinaryWriter writer;
-    /** The sealed bytes; null while it grows, and once they are in the store alone. */
+    /** The bytes of a sealed block; null while the block is open, and after its bytes are evicted from memory. */
     private byte @Nullable [] bytes;
 
-    /** Made for the second cursor that reads it: one alone has no use for it. */
+    /** Built when the block is read a second time, since a single reader gains nothing from it. */
     private @Nullable PathFilter filter;
 
     private boolean wasRead;
 
-    /** Whether the store was given it before the other rows of its transactions. */
+    /** Whether the block was handed to the store ahead of the checkpoint that covers it. */
     private boolean ahead;
 
-    /** An empty one. @param previous the transaction before it in the log; zero for none @param room for its bytes */
+    /**
+     * Creates an empty block.
+     *
+     * @param previous the preceding transaction in the change log; zero if there is none
+     * @param room the initial buffer
+     */
     ChangeBlock(Zxid first, Zxid previous, int historyBefore, byte[] room) {
         this.key = keyOf(first);
         this.previous = previous;
@@ -68,17 +73,17 @@ public final class ChangeBlock {
         this.length = HEAD_BYTES;
     }
 
-    /** 16 digits, so that keys sort as zxids do. */
+    /** Formats the zxid as 16 hex digits, so that keys sort in zxid order. */
     static String keyOf(Zxid first) {
         return HexFormat.of().toHexDigits(first.value());
     }
 
-    /** The key of its row. */
+    /** The key of the block's row in the store. */
     public String key() {
         return key;
     }
 
-    /** Its bytes so far, in an array that may be longer; null when they are in the store alone. */
+    /** Returns the backing array, which may be longer than {@link #length}; null if only the store has the bytes. */
     public byte @Nullable [] bytes() {
         return writer == null ? bytes : writer.array();
     }
@@ -87,7 +92,7 @@ public final class ChangeBlock {
         return length;
     }
 
-    /** What it counts in the log: the data that it names stay on the disk as long as it does. */
+    /** The size charged to the change log. It includes referenced blobs, which stay on disk as long as the block. */
     long weight() {
         return length + namedBytes;
     }
@@ -96,17 +101,21 @@ public final class ChangeBlock {
         namedBytes += more;
     }
 
-    /** Tells the names of values in a stored block. */
+    /** Visits the blob references in a stored block. */
     public static void forEachName(byte[] stored, Consumer<ValueName> names) {
         new BlockReader(stored, stored.length).forEachName(names);
     }
 
-    /** Is told of one change. */
+    /** Receives the changes of a block. */
     public interface Changes {
         void accept(Zxid zxid, ChangeType type, String path);
     }
 
-    /** Tells the changes in a stored block, in order. @return the last transaction with changes before it; zero for none */
+    /**
+     * Visits the changes of a stored block in order.
+     *
+     * @return the transaction that precedes the block in the change log; zero if there is none
+     */
     public static Zxid forEachChange(byte[] stored, Changes changes) {
         BlockReader reader = new BlockReader(stored, stored.length);
         while (reader.nextTransaction()) {
@@ -118,12 +127,12 @@ public final class ChangeBlock {
         return new Zxid(new BinaryReader(stored).readLong());
     }
 
-    /** The sum of the hashes of its transactions, as {@link ChangeLog.Hash} makes them. */
+    /** The sum of the {@link ChangeLog.Hash} values of the block's transactions. */
     public long hash() {
         return hash;
     }
 
-    /** The last transaction with changes before this block; zero for none. */
+    /** The transaction that precedes this block in the change log; zero if there is none. */
     Zxid previous() {
         return previous;
     }
@@ -136,7 +145,7 @@ public final class ChangeBlock {
         return last;
     }
 
-    /** How many changes the last transaction has. */
+    /** The number of changes in the last transaction. */
     int lastCount() {
         return lastCount;
     }
@@ -145,7 +154,11 @@ public final class ChangeBlock {
         return count;
     }
 
-    /** The store is given it before the other rows of its transactions. @return the last of those */
+    /**
+     * Marks the block as handed to the store ahead of its checkpoint.
+     *
+     * @return the last transaction in the block
+     */
     public Zxid goAhead() {
         ahead = true;
         return last;
@@ -159,7 +172,7 @@ public final class ChangeBlock {
         return sealed;
     }
 
-    /** About what a transaction takes here. */
+    /** Estimates the encoded size of a transaction. */
     static int bytesAbout(List<Change> changes) {
         int bytes = 0;
         for (Change change : changes) {
@@ -170,8 +183,8 @@ public final class ChangeBlock {
     }
 
     /**
-     * @param history up to it; {@link History#UNKNOWN} for a transaction that does not say it
-     * @return where its bytes begin; those of the first transaction begin with the head
+     * @param history the history hash after this transaction; {@link History#UNKNOWN} to omit it
+     * @return the offset of the appended bytes; 0 for the first transaction, whose bytes include the block header
      */
     int append(Zxid zxid, int history, List<Change> changes) {
         BinaryWriter out = writer;
@@ -213,7 +226,7 @@ public final class ChangeBlock {
         AclCodec.writeAcl(out, change.otherAcl());
     }
 
-    /** A transaction is in it. */
+    /** Updates the counters after a transaction was appended or restored. */
     void added(Zxid zxid, int changes, int newLength) {
         last = zxid;
         lastCount = changes;
@@ -221,13 +234,17 @@ public final class ChangeBlock {
         length = newLength;
     }
 
-    /** Whether it is certain, without its bytes, that nothing in it is for a subscription. */
+    /** Whether the Bloom filter proves that the block has no change for the subscription. */
     boolean isOfNoConcernTo(Interest interest) {
         PathFilter known = filter;
         return known != null && known.hasAllOf(length) && !known.mayConcern(interest);
     }
 
-    /** A cursor is about to read it. @param content its bytes */
+    /**
+     * Called before a cursor reads the block. Maintains the Bloom filter from the second read on.
+     *
+     * @param content the bytes of the block
+     */
     void isRead(byte[] content) {
         if (wasRead) {
             PathFilter known = filter == null ? new PathFilter() : filter;
@@ -249,12 +266,16 @@ public final class ChangeBlock {
         }
     }
 
-    /** Takes bytes that were stored; they are whole transactions. */
+    /** Loads stored bytes, which must hold only complete transactions. */
     void restore(byte[] stored) {
         writer = new BinaryWriter(stored.length + SPARE_BYTES).writeRaw(stored, 0, stored.length);
     }
 
-    /** From now on its bytes are in the store alone. @return the array that held them; null if they were there alone */
+    /**
+     * Evicts the bytes from memory.
+     *
+     * @return the array that held them, or null if they were already evicted
+     */
     byte @Nullable [] forgetBytes() {
         byte[] held = bytes;
         bytes = null;

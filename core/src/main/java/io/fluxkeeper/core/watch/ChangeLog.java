@@ -25,33 +25,33 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The latest changes of the tree, in order. It is part of the replicated state: which changes it holds, and in which
- * blocks they lie, follows from the transactions and the settings alone and is the same at every peer. The bytes of
- * older blocks are in the store only; the newest, and all that the store has not committed, are in memory too.
+ * The most recent changes to the tree, in order. This is replicated state: the retained changes and the block
+ * boundaries depend only on the transactions and the settings, so they are the same on every peer. The newest blocks,
+ * and all blocks not yet checkpointed, are in memory; older blocks are only in the store.
  */
 public final class ChangeLog {
-    /** Size of a block: of a row in the store, and of what leaves at a time. */
+    /** The target size of a block, which is the unit of storage and eviction. */
     private static final int BLOCK_BYTES_MAX = 32 << 10;
 
-    /** A small log has this many blocks all the same, so that what leaves at a time is a small part of it. */
+    /** A small log uses smaller blocks, so that evicting one drops only a small part of the log. */
     private static final int BLOCKS_MIN = 16;
 
-    /** Bytes of blocks that a loaded log keeps; {@link #committed} says later what may stay. */
+    /** The bytes kept in memory while the log is loaded. Later calls to {@link #committed} pass the real limit. */
     private static final long LOADED_BYTES_KEPT = 4 << 20;
 
-    /** {@link #truncate} keeps this fraction of the usual size: 1 MiB by default, so that open watches do not fall behind. */
+    /** {@link #truncate} keeps this fraction of the log, 1 MiB by default, so that open watches do not fall behind. */
     private static final int TRUNCATED_DIVISOR = 128;
 
-    /** The newest block may have only just begun. */
+    /** Two blocks, because the newest may be nearly empty. */
     private static final int RECENT_BLOCKS = 2;
 
-    /** By first transaction. */
+    /** Keyed by the zxid of each block's first transaction. */
     private final TreeMap<Zxid, ChangeBlock> blocks = new TreeMap<>();
 
-    /** The last of them, which each transaction asks for; null when there is none. */
+    /** The last block, cached because every append needs it; null if the log is empty. */
     private @Nullable ChangeBlock newest;
 
-    /** Sealed ones whose bytes are here, oldest first. */
+    /** The sealed blocks whose bytes are in memory, oldest first. */
     private final ArrayDeque<ChangeBlock> inMemory = new ArrayDeque<>();
 
     private final AclHistory acls = new AclHistory();
@@ -63,53 +63,58 @@ public final class ChangeLog {
     private long bytes;
     private long bytesInMemory;
 
-    /** The last transaction in it; zero for none. */
+    /** The last transaction in the log; zero if the log is empty. */
     private Zxid last = Zxid.ZERO;
 
-    /** As {@link History} has it, up to the last transaction. */
+    /** The {@link History} hash after the last transaction. */
     private int history = History.BEGINNING;
 
-    /** The same, as if nothing had been before the newest block: the next one begins with it. */
+    /** The history hash computed from the newest block alone. The next block starts from this value. */
     private int historyOfBlock = History.BEGINNING;
 
-    /** Of a log that is being restored: the transaction about which it will be asked; null for none. */
+    /** The transaction whose history hash is captured while the log is restored; null if there is none. */
     private @Nullable Zxid mark;
 
-    /** As {@link History} has it, up to {@link #mark}; null if that is no transaction of this log. */
+    /** The {@link History} hash at {@link #mark}; null if this log does not contain that transaction. */
     private @Nullable Integer historyAtMark;
 
-    /** Is told which rows change. */
+    /** Receives the changes to the log's rows. */
     public interface Sink {
-        /** A transaction was added. @param from where its bytes begin; 0 for a block that is new @param hash of them */
+        /**
+         * Called when a transaction was appended.
+         *
+         * @param from the offset of the appended bytes; 0 for a new block
+         * @param hash the hash of the appended bytes
+         */
         void blockGrew(ChangeBlock block, int from, long hash);
 
         void blockLeft(ChangeBlock block);
     }
 
-    /** A hash of some bytes of a row. */
+    /** Hashes a byte range of a row. */
     public interface Hash {
         long of(String key, byte[] bytes, int from, int length);
     }
 
     /**
-     * @param countMax changes kept at most
-     * @param bytesMax bytes of blocks kept at most; whole blocks leave, but never the last one
+     * @param countMax the maximum number of changes to keep
+     * @param bytesMax the maximum size to keep; whole blocks are evicted, but never the newest
      */
     public ChangeLog(int countMax, long bytesMax) {
         this.countMax = countMax;
         this.bytesMax = bytesMax;
     }
 
-    /** Every change behind this transaction is here. */
+    /** The log contains every change after this transaction. */
     Zxid oldest() {
         return blocks.isEmpty() ? Zxid.ZERO : blocks.firstEntry().getValue().previous();
     }
 
     /**
-     * The only block of a log that has lost its past. An empty log would reach back to every position, so this one has a change: of a
-     * znode to what it is.
+     * Builds the only block of a log whose earlier blocks were lost. An empty log would appear to cover every position,
+     * so the block holds one no-op change that sets a znode to its current data.
      *
-     * @param znode with its data in its row
+     * @param znode a znode whose data is not a blob
      */
     public static byte[] firstBlock(Zxid zxid, ZnodePath path, Znode znode) {
         ChangeBlock block = new ChangeBlock(zxid, new Zxid(zxid.value() - 1), History.UNKNOWN, new byte[64]);
@@ -119,26 +124,26 @@ public final class ChangeLog {
         return Arrays.copyOf(Objects.requireNonNull(block.bytes()), block.length());
     }
 
-    /** Whether every change behind that position is here; of the oldest transaction itself nothing is. */
+    /** Whether the log contains every change after the position. It has no changes of {@link #oldest} itself. */
     boolean reachesBackTo(ChangePosition position) {
         Zxid oldest = oldest();
         return oldest.equals(Zxid.ZERO) || position.compareTo(ChangePosition.after(oldest)) >= 0;
     }
 
-    /** Bytes of blocks that are in memory. */
+    /** The size of the blocks that are in memory. */
     long bytesInMemory() {
         return bytesInMemory + (newest == null || newest.isSealed() ? 0 : newest.length());
     }
 
     /**
-     * Adds one transaction, of one change at least, and lets old blocks go.
+     * Appends a transaction, which must have at least one change, and evicts old blocks.
      *
-     * @param entry the request as it was logged, which tells the {@link History}; null before
+     * @param entry the logged request, from which the {@link History} hash is computed; null before
      *     {@link io.fluxkeeper.core.SemanticsVersion#HISTORY_IN_CHANGES}
      */
     public void append(Zxid zxid, byte @Nullable [] entry, List<Change> changes, Hash hash, Sink sink) {
         Invariant.check(zxid.isAfter(last), "changes of %s come behind those of %s", zxid, last);
-        // from what the newest block alone says: every peer has that, and not every one what was before
+        // Hash from the newest block alone: every peer has that block, but not necessarily the older ones.
         int said = entry == null ? History.UNKNOWN : History.after(historyOfBlock, zxid, entry);
         ChangeBlock block = newest;
         if (block == null || block.isSealed()) {
@@ -165,7 +170,7 @@ public final class ChangeLog {
         evict(bytesMax, sink);
     }
 
-    /** Drops all but the newest changes, which releases the large values that the others name. */
+    /** Drops all but the newest changes, which releases the blobs that the dropped changes reference. */
     public void truncate(Sink sink) {
         evict(bytesMax / TRUNCATED_DIVISOR, sink);
     }
@@ -176,13 +181,13 @@ public final class ChangeLog {
             count -= left.count();
             bytes -= left.weight();
             if (inMemory.peekFirst() == left) {
-                forget(inMemory.removeFirst()); // the store may not have written its bytes yet, and reads them
+                forget(inMemory.removeFirst()); // not recycled: the store may still be writing these bytes
             }
             sink.blockLeft(left);
         }
     }
 
-    /** The store holds everything up to this transaction: its blocks need not be in memory, but for the newest bytes. */
+    /** Evicts checkpointed blocks from memory, oldest first, until at most {@code bytesKept} bytes remain. */
     public void committed(Zxid zxid, long bytesKept) {
         while (bytesInMemory() > bytesKept
                 && !inMemory.isEmpty()
@@ -191,7 +196,7 @@ public final class ChangeLog {
         }
     }
 
-    /** Likewise for the blocks that went ahead, up to this transaction. */
+    /** Like {@link #committed}, for blocks up to {@code zxid} that were stored ahead of their checkpoint. */
     public void storedAhead(Zxid zxid, long bytesKept) {
         Iterator<ChangeBlock> oldest = inMemory.iterator();
         while (bytesInMemory() > bytesKept && oldest.hasNext()) {
@@ -211,10 +216,10 @@ public final class ChangeLog {
     }
 
     /**
-     * Puts a stored block behind those restored before. The bytes become the log's.
+     * Appends a block loaded from the store. The log takes ownership of the array.
      *
-     * @return the hash of the row, as the digest has it
-     * @throws MalformedBytesException if it is not a block, or not the next one
+     * @return the row's contribution to the digest
+     * @throws MalformedBytesException if the bytes are not a valid block, or the block does not follow the previous one
      */
     public long restore(String key, byte[] value, Hash hash) {
         BinaryReader in = new BinaryReader(value);
@@ -273,7 +278,7 @@ public final class ChangeLog {
         return acls;
     }
 
-    /** The block's next transaction, which ends there, is in it. */
+    /** Accounts for the restored block's next transaction, which ends at offset {@code end}. */
     private void restored(ChangeBlock block, byte[] value, Zxid zxid, int changes, int end) {
         long before = block.weight();
         new BlockReader(value, block.length(), end).forEachName(name -> block.addNamed(name.length()));
@@ -296,7 +301,7 @@ public final class ChangeLog {
         return block;
     }
 
-    /** @param left the transaction before the first block, if that has left; else zero */
+    /** @param left the transaction that precedes the first block if older blocks were evicted; otherwise zero */
     private int historyBeforeNext(Zxid left) {
         boolean oldest = blocks.isEmpty();
         history = !oldest ? historyOfBlock : left.equals(Zxid.ZERO) ? History.BEGINNING : History.UNKNOWN;
@@ -309,7 +314,7 @@ public final class ChangeLog {
         newest = block;
     }
 
-    /** Passes over the changes of a transaction, none of which may leave the room they say they have. */
+    /** Skips the changes of a transaction, checking that each stays within its declared length. */
     private static int checkedChanges(BinaryReader in, int end) {
         int changes = BlockReader.checkedCount(in);
         for (int i = 0; i < changes; i++) {
@@ -322,7 +327,7 @@ public final class ChangeLog {
         return changes;
     }
 
-    /** Blocks, and when they are full, depend on what every peer knows, so that all have the same ones. */
+    /** Updates the totals and seals a full block. The rule must be deterministic, so that all peers cut alike. */
     private void added(ChangeBlock block, int changes, long moreBytes) {
         last = block.last();
         count += changes;
@@ -336,7 +341,7 @@ public final class ChangeLog {
         }
     }
 
-    /** For as many transactions like this one as fill a block. */
+    /** Returns a buffer size for a block filled with transactions of this size. */
     private int roomFor(List<Change> changes) {
         int bytes = ChangeBlock.bytesAbout(changes);
         int count = (blockBytesMax() + bytes - 1) / bytes;
@@ -352,23 +357,26 @@ public final class ChangeLog {
         return block.forgetBytes();
     }
 
-    /** The last transaction that changed the tree, as far as this log goes back; zero for none. */
+    /** The last transaction in the log; zero if the log is empty. */
     public Zxid last() {
         return last;
     }
 
-    /** Before the first row is restored: {@link #lineageSince} will be asked about a log that ends with that transaction. */
+    /** Prepares {@link #lineageSince} for a log that ends at the given zxid. Call before restoring the first row. */
     public void mark(Zxid lastOfOther) {
         mark = lastOfOther;
     }
 
-    /** Whether this log, restored with the other's last transaction as its mark, has every change that the other has. */
+    /**
+     * Whether this log has every change of the other log. It must have been restored with the other's last zxid as its
+     * mark.
+     */
     public Lineage lineageSince(ChangeLog other) {
         if (other.last.equals(Zxid.ZERO)) {
             return Lineage.GOES_ON;
         }
         if (!other.last.equals(mark)) {
-            return Lineage.UNKNOWN; // it has gone on since
+            return Lineage.UNKNOWN; // the other log has advanced since it was marked
         }
         Integer here = historyAtMark;
         if (here == null) {
@@ -380,12 +388,12 @@ public final class ChangeLog {
         return here == other.history ? Lineage.GOES_ON : Lineage.LACKS_CHANGES;
     }
 
-    /** Whether that transaction is too old to be in this log. */
+    /** Whether the transaction is too old to be in this log. */
     public boolean beginsAfter(Zxid zxid) {
         return !zxid.isAfter(oldest());
     }
 
-    /** The paths that the last two blocks change, as far as those are in memory; empty if the newest is not. */
+    /** Returns the paths changed by the last two blocks, stopping at the first block that is not in memory. */
     public Set<String> recentPaths() {
         Set<String> paths = new TreeSet<>();
         Iterator<ChangeBlock> newestFirst = blocks.descendingMap().values().iterator();
@@ -405,23 +413,23 @@ public final class ChangeLog {
         return paths;
     }
 
-    /** Up to the last transaction; null when it is not known. */
+    /** The history hash after the last transaction; null if unknown. */
     @Nullable Integer history() {
         return History.told(history);
     }
 
-    /** Before the first change that is here. */
+    /** The history hash before the oldest retained change. */
     int historyBefore() {
         return oldest().equals(Zxid.ZERO) ? History.BEGINNING : History.UNKNOWN;
     }
 
-    /** The block with the last change up to a position; null when that has left, or there was none. */
+    /** Returns the block with the last change at or before the position; null if it was evicted or never existed. */
     @Nullable ChangeBlock blockUpTo(ChangePosition position) {
         Map.Entry<Zxid, ChangeBlock> at = blocks.floorEntry(position.zxid());
         return at == null ? null : at.getValue();
     }
 
-    /** The block with the first change behind a position; null when there is none yet. */
+    /** Returns the block with the first change after the position; null if there is no such change yet. */
     @Nullable ChangeBlock blockBehind(ChangePosition position) {
         Map.Entry<Zxid, ChangeBlock> at = blocks.floorEntry(position.zxid());
         if (at == null) {
@@ -432,7 +440,7 @@ public final class ChangeLog {
         return at == null ? null : at.getValue();
     }
 
-    /** Null when it has left. */
+    /** Returns null if the block has been dropped from the log. */
     @Nullable ChangeBlock block(String key) {
         return blocks.get(new Zxid(HexFormat.fromHexDigitsToLong(key)));
     }

@@ -8,31 +8,31 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Blocks of the change log that only the store has, one page of consecutive ones at a time, however many cursors are that
- * far behind. A page stays while cursors read on in it; then the next one comes for who has waited longest.
+ * Loads old change log blocks from the store. Only one page of consecutive blocks is cached, however many cursors are
+ * behind. Once no cursor reads the page any more, the next page is loaded for the cursor that has waited longest.
  */
 final class ChangePages {
-    /** Bytes of a page, roughly: its last block goes beyond. */
+    /** The approximate size of a page. Its last block may exceed the limit. */
     static final int PAGE_BYTES = 256 << 10;
 
     private final WatchOutput output;
 
-    /** Each has the block it wants; longest waiting first. */
+    /** The subscriptions that wait for a block, the longest waiting first. */
     private final Set<Subscription> waiting = new LinkedHashSet<>();
 
-    /** Who reads in the present page. */
+    /** The subscriptions that are reading the current page. */
     private final Set<Subscription> users = new LinkedHashSet<>();
 
     private Map<String, byte[]> page = Map.of();
 
-    /** The block asked for; null while nothing is. */
+    /** The key of the block being loaded; null if no read is in flight. */
     private @Nullable String asked;
 
     ChangePages(WatchOutput output) {
         this.output = output;
     }
 
-    /** The bytes of a block, wherever they are; null when it must wait for them, and will be told. */
+    /** Returns the bytes of a block, or null if they must be loaded first. The subscription is then woken later. */
     byte @Nullable [] bytesFor(Subscription subscription, ChangeBlock block) {
         byte[] bytes = block.bytes();
         if (bytes != null) {
@@ -49,7 +49,7 @@ final class ChangePages {
         return null;
     }
 
-    /** It does not read in the page any more, nor wait for one. */
+    /** Removes the subscription from both the readers and the waiters. */
     void leave(Subscription subscription) {
         subscription.wantedBlock = null;
         boolean used = users.remove(subscription);
@@ -60,9 +60,9 @@ final class ChangePages {
     }
 
     /**
-     * A page came.
+     * Installs a page that was loaded from the store.
      *
-     * @return who has waited for it, to read on
+     * @return the subscriptions that can now continue
      */
     List<Subscription> arrived(Map<String, byte[]> rows, ChangeLog log) {
         String wanted = asked;
@@ -79,7 +79,7 @@ final class ChangePages {
             if (here || key.equals(wanted)) {
                 waiting.remove(subscription);
                 subscription.wantedBlock = null;
-                subscription.resetDue |= !here; // the log has passed it by
+                subscription.resetDue |= !here; // the block has been dropped from the log
                 users.add(subscription);
                 served.add(subscription);
             }
@@ -93,7 +93,7 @@ final class ChangePages {
         return bytes != null && bytes.length >= block.length();
     }
 
-    /** The log was replaced: who waited looks for its place there. */
+    /** Clears all state after the log was replaced. Waiting subscriptions look up their position in the new log. */
     void logReplaced() {
         waiting.forEach(subscription -> subscription.wantedBlock = null);
         waiting.clear();

@@ -4,21 +4,21 @@ import io.fluxkeeper.core.memory.WatchBudget;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/** A connection as far as its subscriptions are concerned, of which it may have tens of thousands. */
+/** The watch state of one client connection, which may have tens of thousands of subscriptions. */
 final class Connection {
     final long number;
 
     final Set<Subscription> subscriptions = new LinkedHashSet<>();
 
-    /** Whether it has too many unsent bytes: its subscriptions are cursors meanwhile, and do not read. */
+    /** Whether the connection has too many unsent bytes. Its subscriptions are then paused cursors. */
     boolean congested;
 
-    /** Cursors that have something to do once it is not congested any more. */
+    /** The cursors to wake when the congestion ends. */
     final Set<Subscription> resting = new LinkedHashSet<>();
 
     final SendBudget.Account unsent;
 
-    /** Pays for the paths at which its observations have paused. */
+    /** Charged for the paths at which the connection's observations have paused. */
     final WatchBudget.Account memory;
 
     Connection(long number, WatchBudget budget) {

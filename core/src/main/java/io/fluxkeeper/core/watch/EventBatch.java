@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.NoSuchElementException;
 
 /**
- * The events for ZooKeeper's clients from one drain of the replica. Each event is stored once, however many connections
- * get it; a connection holds a {@link Selection}, which takes one bit per event. Neither changes after the drain.
+ * The events for ZooKeeper clients from one batch of the replica. Each event is stored once, however many connections
+ * receive it; each connection holds a {@link Selection} with one bit per event. Both are immutable once the batch ends.
  */
 public final class EventBatch {
     private static final int EVENT_BYTES = 80;
@@ -25,7 +25,7 @@ public final class EventBatch {
         return events.size() - 1;
     }
 
-    /** A selection of all these events, in a batch of their own. */
+    /** Creates a new batch of these events and returns a selection of all of them. */
     public static Selection of(List<WatchedEvent> events) {
         EventBatch batch = new EventBatch();
         Selection selection = batch.new Selection(0);
@@ -33,7 +33,7 @@ public final class EventBatch {
         return selection;
     }
 
-    /** The heap that the events take. */
+    /** The heap used by the events. */
     public long heapBytes() {
         return bytes;
     }
@@ -43,7 +43,7 @@ public final class EventBatch {
         private final int first;
         private final BitSet selected = new BitSet();
 
-        /** @param first no event before this index is added */
+        /** @param first the lowest event index that can be added */
         Selection(int first) {
             this.first = first;
         }
@@ -56,7 +56,7 @@ public final class EventBatch {
             return EventBatch.this;
         }
 
-        /** The heap that it takes beside its batch. */
+        /** The heap used by this selection, excluding its batch. */
         public long heapBytes() {
             return (long) SELECTION_BYTES + selected.size() / Byte.SIZE;
         }

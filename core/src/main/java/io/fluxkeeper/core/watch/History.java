@@ -9,32 +9,36 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A number that tells one history from another, up to each transaction of the change log. It is made of the requests that
- * changed the tree, with their times and where they came in. A service that was set up anew, or restored from a copy, never
- * logs the same ones at the same places again; so it needs no identity that an operator would have to change, and a position is
- * told from one of another history at the very next change.
+ * A rolling hash that identifies the history up to each transaction in the change log. It covers the requests that
+ * changed the tree, including their timestamps and origins. An ensemble that was recreated or restored from a backup
+ * never logs the same requests at the same zxids again. A position from another history is therefore detected at the
+ * very next change, without an ensemble id that an operator would have to update.
  *
- * <p>Transactions logged before {@link io.fluxkeeper.core.SemanticsVersion#HISTORY_IN_CHANGES} do not have the number with
- * them. Theirs is made of what is left of them in their block and the one before: zxid and time, or the path of what was
- * deleted, which leaves no time. So two histories look alike there if they deleted the same and did nothing else.
+ * <p>Transactions logged before {@link io.fluxkeeper.core.SemanticsVersion#HISTORY_IN_CHANGES} do not store the hash.
+ * For them it is computed from their block and the previous one, using zxids and timestamps, or paths for deletes,
+ * which have no timestamp. Two such histories are indistinguishable if they consist only of the same deletes.
  */
 final class History {
-    /** Of a transaction that does not say it, in the oldest block, of which the one before has left. */
+    /** The hash cannot be computed: the transaction does not store it, and the previous block was evicted. */
     static final int UNKNOWN = 0;
 
-    /** Before the first change; and before each block, for the next one. */
+    /** The seed before the first change, and for the per-block hash from which the next block starts. */
     static final int BEGINNING = -1;
 
     private static final long SPREAD = 0x9e37_79b9_7f4a_7c15L;
 
     private History() {}
 
-    /** @param entry what the log of requests has at that place */
+    /** @param entry the log entry of the transaction */
     static int after(int before, Zxid zxid, byte[] entry) {
         return folded(ChainHash.extend(before, zxid, entry));
     }
 
-    /** Of a transaction that does not say it. @param before the history up to the transaction before */
+    /**
+     * Computes the hash for a transaction that does not store it.
+     *
+     * @param before the hash after the previous transaction
+     */
     static int after(int before, Zxid zxid, List<Change> changes) {
         int deleted = 0;
         for (Change change : changes) {
@@ -47,7 +51,7 @@ final class History {
         return after(before, zxid.value(), deleted);
     }
 
-    /** @param content the time, which the stat of a change has; or what tells apart deletions, which leave none */
+    /** @param content the transaction's timestamp or, if it only deletes, a hash of the deleted paths */
     static int after(int before, long zxid, long content) {
         if (before == UNKNOWN) {
             return UNKNOWN;
@@ -60,7 +64,7 @@ final class History {
         return folded == UNKNOWN || folded == BEGINNING ? 1 : folded;
     }
 
-    /** As clients are told it. */
+    /** Converts the hash to the form sent to clients, where null means unknown. */
     static @Nullable Integer told(int history) {
         return history == UNKNOWN ? null : history;
     }

@@ -10,12 +10,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a subscription is about: which paths, and which events there.
+ * The paths and event types that a subscription matches.
  *
- * @param depth levels below the path that belong to the scope {@code SUBTREE}; else of no meaning
- * @param types null for all
- * @param prefix the path in UTF-8; empty for the root, so that a slash follows in every path below
- * @param pathHash of the prefix, as {@link PathFilter} has it
+ * @param depth the number of levels below the path; only used for the scope {@code SUBTREE}
+ * @param types the matching event types; null for all
+ * @param prefix the path in UTF-8; empty for the root, so that every descendant continues with a slash
+ * @param pathHash the {@link PathFilter} hash of the prefix
  */
 record Interest(
         ZnodePath path,
@@ -24,7 +24,7 @@ record Interest(
         @Nullable Set<EventType> types,
         byte[] prefix,
         int pathHash) {
-    /** Depth of a whole subtree. */
+    /** The depth of an unlimited subtree. */
     static final int ALL_LEVELS = Integer.MAX_VALUE;
 
     static Interest of(ClientRequest.StreamRequest request) {
@@ -46,7 +46,7 @@ record Interest(
         return types == null || types.contains(type);
     }
 
-    /** Levels below the path of the lowest znodes in it. */
+    /** The number of levels below the path that are in scope. */
     int lowestLevel() {
         return switch (scope) {
             case ZNODE -> 0;
@@ -55,7 +55,7 @@ record Interest(
         };
     }
 
-    /** Whether the znode itself is in it; the children of one are not the one. */
+    /** Whether the watched znode itself is in scope. It is not for a watch on its children. */
     boolean includesTop() {
         return scope != WatchScope.CHILDREN;
     }
@@ -65,7 +65,7 @@ record Interest(
         return levelOf(znode) - levelOf(path.value()) < lowestLevel();
     }
 
-    /** 0 for the root. */
+    /** The depth of the path; 0 for the root. */
     static int levelOf(String path) {
         int level = 0;
         for (int i = 0; i < path.length() - 1; i++) {
@@ -79,12 +79,16 @@ record Interest(
         return prefix.length == 0 ? length == 1 : Arrays.equals(bytes, at, at + length, prefix, 0, prefix.length);
     }
 
-    /** Whether a path belongs to it. @param bytes have the path in UTF-8, from {@code at} on */
+    /**
+     * Whether a path is in scope.
+     *
+     * @param bytes holds the path in UTF-8, starting at {@code at}
+     */
     boolean covers(byte[] bytes, int at, int length) {
         if (length < prefix.length) {
             return false;
         }
-        for (int i = prefix.length - 1; i >= 0; i--) { // paths of one subtree differ at their ends
+        for (int i = prefix.length - 1; i >= 0; i--) { // backwards: related paths usually differ at the end
             if (bytes[at + i] != prefix[i]) {
                 return false;
             }
@@ -103,7 +107,11 @@ record Interest(
         return levels <= lowest;
     }
 
-    /** In the order of paths, with the slash lowest. @param bytes have a path in UTF-8, from {@code at} on */
+    /**
+     * Compares two UTF-8 paths in path order, where the slash sorts lowest.
+     *
+     * @param bytes holds the first path, starting at {@code at}
+     */
     static int compare(byte[] bytes, int at, int length, byte[] path) {
         int common = Math.min(length, path.length);
         for (int i = 0; i < common; i++) {

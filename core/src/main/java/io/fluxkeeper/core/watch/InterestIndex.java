@@ -14,14 +14,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the live subscriptions that a change of a path concerns. A change costs one lookup for the znode, one for its
- * parent and one pass over its path; subscriptions elsewhere cost nothing.
+ * Finds the live subscriptions that match a changed path. A change costs one lookup for the znode, one for its parent
+ * and one pass over its path; unrelated subscriptions cost nothing.
  */
 final class InterestIndex {
     private final Map<ZnodePath, Set<Subscription>> ofZnode = new HashMap<>();
     private final Map<ZnodePath, Set<Subscription>> ofChildren = new HashMap<>();
 
-    /** The subtree subscriptions of one path by depth, so that those that do not reach down to a change are not visited. */
+    /** The subtree subscriptions of one path, by depth, so that those too shallow for a change are skipped. */
     private record Subtrees(int level, TreeMap<Integer, Set<Subscription>> byDepth) {}
 
     private final PathTrie<Subtrees> ofSubtree = new PathTrie<>();
@@ -47,7 +47,7 @@ final class InterestIndex {
         }
     }
 
-    /** Nothing happens when it is not there. */
+    /** Does nothing if the subscription is not in the index. */
     void remove(Subscription subscription) {
         Interest interest = subscription.interest;
         if (interest.scope() != WatchScope.SUBTREE) {
@@ -71,15 +71,15 @@ final class InterestIndex {
     }
 
     /**
-     * Shows every subscription whose scope has the path, each once, in an order that only registrations decide. None may
-     * be added or removed meanwhile.
+     * Visits each subscription whose scope includes the changed path, once and in a deterministic order. The action
+     * must not add or remove subscriptions.
      */
     void forEachConcernedBy(Change change, Consumer<Subscription> action) {
         ZnodePath changed = change.path();
         forEachAt(ofZnode, changed, action);
         if (!ofChildren.isEmpty()) {
             forEachAt(ofChildren, changed.parent(), action);
-            if (change.type() == ChangeType.ACL_CHANGED) { // it may hide or reveal the children
+            if (change.type() == ChangeType.ACL_CHANGED) { // the new ACL may hide or reveal the children
                 forEachAt(ofChildren, changed, action);
             }
         }
@@ -96,7 +96,7 @@ final class InterestIndex {
                         .forEach(there -> there.forEach(action)));
     }
 
-    /** How often it has looked a path up. */
+    /** The number of path lookups so far. */
     long lookUps() {
         return lookUps;
     }

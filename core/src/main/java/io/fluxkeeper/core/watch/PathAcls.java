@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * The ACLs along one path: those of a znode and of its ancestors, each of which is identified by the length of its path.
- * They are collected once and then checked for each watcher.
+ * The ACLs of a znode and its ancestors, where each znode is identified by the length of its path. They are collected
+ * once and then checked for each watcher.
  */
 final class PathAcls {
-    /** No znode denies access; greater than any path length. */
+    /** Means that no znode denies access. Greater than any path length. */
     static final int NONE = Integer.MAX_VALUE;
 
     private static final PathAcls EMPTY = new PathAcls();
@@ -23,12 +23,12 @@ final class PathAcls {
 
     private final List<Entry> entries = new ArrayList<>(0);
 
-    /** The longest path whose earlier ACLs are not all known; 0 for none. */
+    /** The length of the longest path whose past ACLs are not all known; 0 if there is none. */
     private int unknown;
 
     private PathAcls() {}
 
-    /** Whether any path has or had an ACL that a stream must check beside the one in a change. */
+    /** Whether any path has or had an ACL. If not, a stream only needs to check the ACL in the change itself. */
     static boolean exist(ZnodeTree tree, AclHistory history) {
         return tree.hasAcls() || !history.isEmpty();
     }
@@ -42,7 +42,7 @@ final class PathAcls {
         return acls;
     }
 
-    /** All ACLs from the change until now. */
+    /** Collects every ACL that has applied along the path from the change until now. */
     static PathAcls since(Change change, ZnodeTree tree, AclHistory history) {
         if (!exist(tree, history)) {
             return EMPTY;
@@ -65,12 +65,12 @@ final class PathAcls {
         unknown = Math.max(unknown, pathLength);
     }
 
-    /** Whether all ACLs are known for the znodes whose paths have at least that length. */
+    /** Whether all ACLs are known for the znodes whose paths have at least the given length. */
     boolean isComplete(int fromLength) {
         return unknown < fromLength;
     }
 
-    /** The length of the shortest path, of at least {@code fromLength}, with an ACL that denies; or {@link #NONE}. */
+    /** Returns the length of the shortest denied path that is at least {@code fromLength} long, or {@link #NONE}. */
     int firstDenied(int fromLength, Predicate<List<Acl>> allows) {
         int first = NONE;
         for (Entry entry : entries) {

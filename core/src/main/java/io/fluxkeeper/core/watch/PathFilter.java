@@ -3,15 +3,14 @@ package io.fluxkeeper.core.watch;
 import io.fluxkeeper.core.protocol.WatchScope;
 
 /**
- * Tells of most blocks that they have nothing for a subscription, without a look at their changes (a Bloom filter of the
- * changed paths and of those above them). Thousands of cursors that are behind, as after the loss of a peer, would else go
- * through the same changes one by one.
+ * A Bloom filter of a block's changed paths and their ancestors, which lets cursors skip most blocks. Without it,
+ * thousands of lagging cursors, as after the loss of a peer, would each scan the same changes.
  */
 final class PathFilter {
-    /** A block has some 200 changes: one in a hundred looks as if it concerned a path, and does not. */
+    /** Gives a false positive rate of about 1% for a typical block of 200 changes. */
     private static final int BITS = 4096;
 
-    /** Makes neighbours of the hashes lie apart (Knuth's multiplicative hashing). */
+    /** The multiplier that spreads similar hashes apart (Knuth's multiplicative hashing). */
     private static final long SPREAD = 0x9e37_79b9_7f4a_7c15L;
 
     private static final int ITSELF = 0;
@@ -19,10 +18,10 @@ final class PathFilter {
 
     private final long[] bits = new long[BITS / Long.SIZE];
 
-    /** So many bytes of the block are in it. */
+    /** The number of block bytes that the filter covers. */
     private int length;
 
-    /** Takes what the block has gained since. */
+    /** Adds the changes appended to the block since the last call. */
     void read(byte[] block, int blockLength) {
         if (blockLength == length) {
             return;
@@ -36,14 +35,14 @@ final class PathFilter {
         length = blockLength;
     }
 
-    /** Whether it knows all of a block of that length. */
+    /** Whether the filter covers a whole block of the given length. */
     boolean hasAllOf(int blockLength) {
         return length == blockLength;
     }
 
-    /** False for certain; true for perhaps. */
+    /** Returns false only if no change matches. True may be a false positive. */
     boolean mayConcern(Interest interest) {
-        boolean itself = has(interest.pathHash(), ITSELF); // its ACL concerns a watch of its children too
+        boolean itself = has(interest.pathHash(), ITSELF); // its ACL also affects a watch on its children
         boolean below = interest.scope() != WatchScope.ZNODE && has(interest.pathHash(), BELOW);
         return itself || below;
     }
@@ -59,7 +58,7 @@ final class PathFilter {
         set(pathLength == 1 ? 0 : hash, ITSELF);
     }
 
-    /** Of a path as {@link Interest#prefix} has it. */
+    /** Hashes a path in the form of {@link Interest#prefix}. */
     static int hashOf(byte[] prefix) {
         return hashOf(prefix, 0, prefix.length);
     }
@@ -91,7 +90,7 @@ final class PathFilter {
         return mixed ^ mixed >>> 29;
     }
 
-    /** The word of a bit, which the lowest six bits choose within it. */
+    /** Returns the index of the word that holds the bit. The lowest six bits select the bit within the word. */
     private static int place(long spread) {
         return (int) (spread >>> 6) & (BITS / Long.SIZE - 1);
     }

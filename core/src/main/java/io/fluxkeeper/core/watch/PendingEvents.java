@@ -6,15 +6,15 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the events for ZooKeeper's clients during a drain, so that a burst costs one effect per connection, not one per
- * connection and event. A connection's events must be flushed before anything else is sent to it.
+ * Collects the events for ZooKeeper clients during a batch, so that a burst costs one effect per connection instead of
+ * one per connection and event. A connection's events must be flushed before anything else is sent to it.
  */
 public final class PendingEvents implements Registrations.Output {
     private final BiConsumer<Long, EventBatch.Selection> output;
     private final Map<Long, EventBatch.Selection> byConnection = new LinkedHashMap<>();
     private EventBatch batch = new EventBatch();
 
-    /** The last event in the batch; it comes once for each of its receivers. */
+    /** The last event added. The same instance is passed in once per recipient, and stored only once. */
     private @Nullable WatchedEvent last;
 
     private int lastIndex;
@@ -24,7 +24,7 @@ public final class PendingEvents implements Registrations.Output {
     }
 
     @Override
-    @SuppressWarnings("ReferenceEquality") // equal events of one transaction are distinct events
+    @SuppressWarnings("ReferenceEquality") // one transaction can produce equal but distinct events
     public void event(long connection, WatchedEvent event) {
         if (event != last) {
             last = event;
@@ -45,7 +45,7 @@ public final class PendingEvents implements Registrations.Output {
         }
     }
 
-    /** At the end of a drain. */
+    /** Called at the end of a batch. */
     public void flushAll() {
         if (last != null) {
             byConnection.forEach(output);

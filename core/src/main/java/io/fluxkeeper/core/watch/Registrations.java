@@ -22,43 +22,47 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * ZooKeeper's watches, by path and connection: those that are good for one event, and those that stay. They have no credit
- * and are never behind: an event is told in the step that changed the znode, before any reply that could show it.
+ * ZooKeeper-style watches, both one-shot and persistent, indexed by path and by connection. They have no flow control
+ * and never lag: an event is emitted in the step that changes the znode, before any reply that could reveal the change.
  */
 public final class Registrations {
-    /** The heap that a watch takes beside its path: its key, and its entries in both tables. */
+    /** The heap used by a watch, excluding its path: the key and its entries in both tables. */
     private static final int WATCH_BYTES = 360;
 
-    /** What a recursive watch takes in addition: up to two nodes of the trie. */
+    /** The extra heap used by a recursive watch: up to two trie nodes. */
     private static final int RECURSIVE_BYTES = 280;
 
-    /** What is watched. */
+    /** The kind of watch. */
     public enum Subject {
-        /** The znode itself, also one that does not exist yet. */
+        /** A one-shot watch on the znode itself, which need not exist yet. */
         DATA,
         CHILDREN,
-        /** Both, and for good. */
+        /** A persistent watch on the znode and its list of children. */
         PERSISTENT,
-        /** Each znode of the subtree, and for good. */
+        /** A persistent watch on every znode of the subtree. */
         RECURSIVE
     }
 
-    /** Whom an event is told. */
+    /** Receives the events for each connection. */
     public interface Output {
         void event(long connection, WatchedEvent event);
     }
 
-    /** What clients may read. */
+    /** Checks the read permissions of clients. */
     public interface Readers {
-        /** Whether the client of the connection may be told of a znode with that access control list; it is, if so. */
+        /** Whether the client may be notified about a znode with this ACL. If so, the caller sends the event. */
         boolean mayRead(long connection, String path, List<Acl> acl);
 
-        /** Whether an ACL allows the client to read. @param enforced false if only the ACL of user accounts counts */
+        /**
+         * Returns a test for whether an ACL allows the client to read.
+         *
+         * @param enforced if false, only the ACL that protects user accounts is checked
+         */
         Predicate<List<Acl>> permissions(long connection, boolean enforced);
 
         boolean enforcesAcls();
 
-        /** The client gets an event from below that znode only because ACLs are not enforced. */
+        /** Reports that the client receives an event from below this znode only because ACLs are not enforced. */
         void wouldHide(long connection, String path);
     }
 
@@ -99,7 +103,7 @@ public final class Registrations {
         return size;
     }
 
-    /** How many that connection has. */
+    /** The number of watches that the connection has. */
     public int sizeOf(long connection) {
         return keysOf(connection).size();
     }
@@ -109,7 +113,7 @@ public final class Registrations {
         return owned == null ? Set.of() : owned.keys;
     }
 
-    /** @return false if the watch budget has no room for it */
+    /** @return false if the watch budget has no room for the watch */
     public boolean add(long connection, Subject subject, String path) {
         Key key = new Key(subject, path);
         Owned owned = byConnection.computeIfAbsent(connection, c -> new Owned(new HashSet<>(), budget.newAccount()));
@@ -129,13 +133,13 @@ public final class Registrations {
         return true;
     }
 
-    /** Whether the connection watches any of that there. */
+    /** Whether the connection has a watch of any of these kinds on the path. */
     public boolean has(long connection, Set<Subject> subjects, String path) {
         Set<Key> keys = keysOf(connection);
         return subjects.stream().anyMatch(subject -> keys.contains(new Key(subject, path)));
     }
 
-    /** @return whether there was any of that */
+    /** @return whether any watch was removed */
     public boolean remove(long connection, Set<Subject> subjects, String path) {
         boolean found = false;
         for (Subject subject : subjects) {
@@ -156,7 +160,11 @@ public final class Registrations {
         byConnection.remove(connection);
     }
 
-    /** Removes a watch from its connection and releases its memory. @return whether it was there */
+    /**
+     * Removes a watch from its connection and releases its memory.
+     *
+     * @return whether the watch existed
+     */
     private boolean disown(long connection, Key key) {
         Owned owned = byConnection.get(connection);
         if (owned == null || !owned.keys.remove(key)) {
@@ -171,9 +179,9 @@ public final class Registrations {
     }
 
     /**
-     * One transaction was applied: tells whoever watches what it changed, operation by operation.
+     * Fires the watches for an applied transaction, change by change.
      *
-     * @param tree and {@code log} already contain the transaction
+     * @param tree must already contain the transaction, and so must {@code log}
      */
     public void applied(List<Change> changes, ZnodeTree tree, ChangeLog log) {
         if (size == 0) {
@@ -200,7 +208,7 @@ public final class Registrations {
                     continue;
                 }
                 case DELETED -> {
-                    Set<Long> once = ofZnode(change, tree, log); // also whoever watches both the znode and its children
+                    Set<Long> once = ofZnode(change, tree, log); // a set, so that each watcher gets one event
                     once.addAll(take(new Key(Subject.CHILDREN, path)));
                     tell(once, new WatchedEvent(WatchedEvent.Kind.DELETED, path, zxid), change.acl());
                 }
@@ -214,7 +222,7 @@ public final class Registrations {
         }
     }
 
-    /** Who is to hear of a change of the znode itself. What was good for one event is used up. */
+    /** Returns the connections to notify about a change to the znode itself, and removes their one-shot watches. */
     private Set<Long> ofZnode(Change change, ZnodeTree tree, ChangeLog log) {
         String path = change.path().value();
         Set<Long> watching = new LinkedHashSet<>(take(new Key(Subject.DATA, path)));
@@ -226,7 +234,7 @@ public final class Registrations {
             recursive.forEachAlong(path, (connections, top) -> watching.addAll(connections));
             return watching;
         }
-        Map<Long, Integer> deepestWatch = new LinkedHashMap<>(); // it has the fewest ACLs to pass
+        Map<Long, Integer> deepestWatch = new LinkedHashMap<>(); // the deepest has the fewest ACLs to pass
         recursive.forEachAlong(path, (connections, top) -> connections.forEach(each -> deepestWatch.put(each, top)));
         if (!deepestWatch.isEmpty()) {
             PathAcls acls = PathAcls.since(change, tree, log.acls());
@@ -239,7 +247,7 @@ public final class Registrations {
         return watching;
     }
 
-    /** Whether the client could find the path by listing, from its prefix of length {@code top} on. */
+    /** Whether the client could discover the path by listing downwards from its prefix of length {@code top}. */
     private boolean mayListDownTo(long connection, String path, int top, PathAcls acls) {
         boolean enforced = readers.enforcesAcls();
         Predicate<List<Acl>> allows = readers.permissions(connection, enforced);
@@ -258,7 +266,7 @@ public final class Registrations {
         return byKey.getOrDefault(new Key(subject, path), Set.of());
     }
 
-    /** What a client may not read it is not told; what it watched once is used up all the same, as in ZooKeeper. */
+    /** Notifies only clients that may read the znode. As in ZooKeeper, the others still lose their one-shot watch. */
     private void tell(Set<Long> connections, WatchedEvent event, @Nullable List<Acl> acl) {
         for (long connection : connections) {
             if (acl == null || readers.mayRead(connection, event.path(), acl)) {
@@ -289,7 +297,7 @@ public final class Registrations {
     }
 
     /**
-     * Registers again what a client watched at another peer, and tells it at once what has happened since.
+     * Re-registers the watches of a reconnecting client, and immediately fires those whose znodes have changed.
      *
      * @return false if the watch budget has no room for all of them
      */
@@ -331,7 +339,7 @@ public final class Registrations {
         }
         for (WatchedEvent event : missed) {
             Znode znode = tree.get(event.path());
-            List<Acl> gone = Users.isWithin(event.path()) ? Users.ACL : null; // who is no user is a secret too
+            List<Acl> gone = Users.isWithin(event.path()) ? Users.ACL : null; // hide which users do not exist, too
             tell(Set.of(connection), event, znode == null ? gone : znode.acl());
         }
         return room;
@@ -343,13 +351,13 @@ public final class Registrations {
     }
 
     /**
-     * What a client watched, as it says when it comes back.
+     * The watches that a client reports when it reconnects.
      *
-     * @param seen everything up to there it has been told
-     * @param data znodes that existed when they were looked at
-     * @param absent znodes that did not
-     * @param persistent what was watched for good; nobody is told what happened there meanwhile
-     * @param recursive likewise, with all below it
+     * @param seen the last zxid that the client has seen
+     * @param data data watches on znodes that existed
+     * @param absent watches on znodes that did not exist
+     * @param persistent persistent watches; missed events are not replayed for them
+     * @param recursive persistent recursive watches; missed events are not replayed for them
      */
     public record Watched(
             Zxid seen,
@@ -358,7 +366,7 @@ public final class Registrations {
             List<String> children,
             List<String> persistent,
             List<String> recursive) {
-        /** Nothing for good. */
+        /** Creates a set of one-shot watches only. */
         public Watched(Zxid seen, List<String> data, List<String> absent, List<String> children) {
             this(seen, data, absent, children, List.of(), List.of());
         }

@@ -9,15 +9,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds the watch items that were emitted and not yet written to a socket, per connection and in total. An item is made
- * only when there is room for it. Until then its subscription waits here as a position in the change log, so a burst of
- * any size loses nothing.
+ * Limits the watch items that are emitted but not yet written to a socket, per connection and in total. An item is only
+ * created when there is room for it. Until then its subscription waits as a position in the change log, so no burst can
+ * lose events.
  */
 final class SendBudget {
-    /** Well below the unsent bytes at which the host refuses a connection's requests. */
+    /** Well below the backlog at which the server starts rejecting a connection's requests. */
     static final long CONNECTION_BYTES_MAX = 2 << 20;
 
-    /** More than socket buffers absorb: a connection that has drained such a backlog does read. */
+    /** More than socket buffers can absorb, so draining such a backlog proves that the client is reading. */
     private static final long PROOF_OF_READING_BYTES = 512 << 10;
 
     /** The state of one connection. */
@@ -48,12 +48,14 @@ final class SendBudget {
     /** Accounts that exceed their allowance. */
     private final Set<Account> holders = new LinkedHashSet<>();
 
-    /** Accounts that wait for others to release bytes. Known readers go first, so that a crowd cannot delay them. */
+    /**
+     * Accounts waiting for others to release bytes. Proven readers go first, so that stalled clients cannot delay them.
+     */
     private final Set<Account> waitingReaders = new LinkedHashSet<>();
 
     private final Set<Account> waitingOthers = new LinkedHashSet<>();
 
-    /** The account that {@link #resumeNext} has chosen; it passes the queues for one turn. */
+    /** The account that {@link #resumeNext} chose. It bypasses the queues for one turn. */
     private @Nullable Account resumed;
 
     private long used;
@@ -66,8 +68,8 @@ final class SendBudget {
     }
 
     /**
-     * Reserves room for one more item; {@link #settle} must follow. If there is none, {@link #block} makes the
-     * subscription wait for it.
+     * Reserves room for one more item; {@link #settle} must follow. If this returns false, call {@link #block} to make
+     * the subscription wait for room.
      */
     boolean tryReserve(Subscription subscription, long bytes) {
         if (!subscription.flowControlled) {
@@ -127,7 +129,7 @@ final class SendBudget {
         }
     }
 
-    /** The socket has taken that much; 0 for a part of a large item. */
+    /** Records bytes written to the socket. A value of 0 reports progress within a large item. */
     void sent(Account account, long bytes) {
         add(account, -Math.min(bytes, account.unsent));
         account.progressTick = tick;
@@ -194,12 +196,12 @@ final class SendBudget {
         resumed = null;
     }
 
-    /** The connection is closed, and its subscriptions have been unblocked. */
+    /** Releases the account of a closed connection. Its subscriptions must already be unblocked. */
     void close(Account account) {
         add(account, -account.unsent);
     }
 
-    /** @return the connections to close, because they read nothing while others wait for their bytes */
+    /** @return the connections to close because they have stopped reading while others wait for their budget */
     List<Account> tick(long now) {
         tick = now;
         List<Account> stalled = new ArrayList<>(0);

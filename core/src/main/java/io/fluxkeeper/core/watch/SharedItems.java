@@ -6,14 +6,14 @@ import io.fluxkeeper.core.tree.Change;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the changes of one transaction come to for subscriptions: one object for all who want a change in the same form,
- * so that whoever encodes it can see that it is the same.
+ * Caches the watch items of one transaction. All subscriptions that want a change in the same form share one instance,
+ * so that the encoder can recognize it and encode it once.
  */
 final class SharedItems {
     private static final int LAST = 1;
     private static final int STAT = 2;
     private static final int DATA = 4;
-    /** Of a changed access control list, which some see as a deletion. */
+    /** Distinguishes an ACL change that a subscriber sees as a delete. */
     private static final int GONE = 8;
 
     private static final int FORMS = 16;
@@ -21,15 +21,18 @@ final class SharedItems {
     private final @Nullable WatchItem[] made;
     private final @Nullable Integer history;
 
-    /** @param changes of the transaction, all of them @param history up to it */
+    /**
+     * @param changes the total number of changes in the transaction
+     * @param history the history hash after the transaction
+     */
     SharedItems(int changes, @Nullable Integer history) {
         this.history = history;
         made = new WatchItem[changes * FORMS];
     }
 
     /**
-     * @param seenAs what the subscription is told
-     * @param last whether it is the last of its transaction that the subscription gets
+     * @param seenAs the event type that the subscriber sees
+     * @param last whether this is the subscription's last item of the transaction
      */
     WatchItem of(Change change, EventType seenAs, boolean last, boolean withStat, boolean withData) {
         boolean gone = seenAs == EventType.DELETED;

@@ -13,11 +13,11 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Checks single ACLs for the client of a stream. {@link Visibility} combines those along a path. */
+/** Checks individual ACLs for the client of a stream. {@link Visibility} combines the checks along a path. */
 final class Sight {
     private static final ZnodePath USERS = new ZnodePath(Users.PATH);
 
-    /** Everything. */
+    /** Allows everything. */
     static final Sight FULL = new Sight(List.of(), false, null);
 
     private final List<Identity> who;
@@ -31,22 +31,22 @@ final class Sight {
     }
 
     /**
-     * Of whoever watches that path.
+     * Creates the filter for a client that watches the path.
      *
-     * @param enforced whether access control lists count
-     * @param tree knows which users there are
+     * @param enforced whether ACLs are enforced
+     * @param tree used to look up which users still exist
      */
     static Sight of(List<Identity> who, ZnodePath path, boolean enforced, ZnodeTree tree) {
         boolean mayMeetUsers = path.contains(USERS) || Users.isWithin(path.value());
         return (enforced || mayMeetUsers) && !AccessRules.isSuper(who) ? new Sight(who, enforced, tree) : FULL;
     }
 
-    /** Whether the other one shows a znode by other rules. */
+    /** Whether the two filters differ in whether they enforce ACLs. */
     boolean differsFrom(Sight other) {
         return enforced != other.enforced;
     }
 
-    /** Whether there may be something that it does not show. */
+    /** Whether this filter can hide anything. */
     boolean isLimited() {
         return this != FULL;
     }
@@ -55,7 +55,7 @@ final class Sight {
         return acl == null || tree == null || AccessRules.allow(acl, Acl.READ, Standing.of(who, tree), enforced);
     }
 
-    /** What the change looks like; null for nothing. */
+    /** Returns the event type that the client sees for the change, or null if the change is hidden. */
     @Nullable EventType of(Change change) {
         boolean shown = shows(change.acl());
         if (change.type() != ChangeType.ACL_CHANGED) {

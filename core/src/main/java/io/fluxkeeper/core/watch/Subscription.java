@@ -9,7 +9,7 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One stream of one client: what it is about, how far it has come, and how much it has asked for. */
+/** One watch or observe stream of a client: its scope, its position and its outstanding demand. */
 final class Subscription {
     final long id;
     final Connection connection;
@@ -17,82 +17,82 @@ final class Subscription {
     final boolean withData;
     final boolean withStat;
 
-    /** Everything that was proved of its client when it subscribed. */
+    /** The client's authenticated identities at the time it subscribed. */
     final List<Identity> who;
 
-    /** What it may see, while access control lists are enforced as they are now. */
+    /** The ACL filter under the current enforcement setting. */
     Sight sight;
 
-    /** What it could see if they were enforced; everything once they are, since there is nothing to try any more. */
+    /** The filter that would apply if ACLs were enforced, for the dry run. Allows everything once they are enforced. */
     Sight trial = Sight.FULL;
 
-    /** What it shows of the state is not older: the client has seen this much. */
+    /** The highest zxid that the client has seen. The state sent to it must not be older. */
     Zxid notBefore;
 
-    /** Whether what its client has seen is known to have happened here. */
+    /** Whether the client's position has been verified to belong to this ensemble's history. */
     boolean proven;
 
-    /** Whether it goes on where an earlier one ended, or begins now. */
+    /** Whether this stream resumes an earlier one instead of starting now. */
     final boolean goesOn;
 
-    /** Whether it may begin with the state at any time; else its client is told why it cannot go on. */
+    /** Whether the stream may restart from the current state at any time. If not, it ends with an error instead. */
     final boolean showsState;
 
     /**
-     * Everything up to here was sent or was not for it; it lies ahead of this peer when the client has seen more. While
-     * it is live it stays where it was when that began.
+     * Every change up to this position was sent or did not match. The position is ahead of this peer if the client has
+     * seen more. It is not updated while the subscription is live.
      */
     ChangePosition position;
 
-    /** Items the subscriber still takes. */
+    /** The number of items that the subscriber has requested and not yet received. */
     long demand;
 
-    /** Whether the first item is out. */
+    /** Whether the first item has been sent. */
     boolean started;
 
     /**
-     * Whether it gets matching changes as they happen. Otherwise it is a cursor: it reads on behind {@link #position},
-     * at its own pace.
+     * Whether matching changes are pushed as they happen. Otherwise the subscription is a cursor, which reads the
+     * change log from {@link #position} at its own pace.
      */
     boolean live;
 
-    /** Whether it has yet to say {@code Reset} and begin with the state. */
+    /** Whether the stream must send {@code Reset} next, followed by the current state. */
     boolean resetDue;
 
-    /** Whether it shows the state: znodes in order, and changes of those shown. */
+    /** Whether the stream is sending the state: znodes in path order, plus changes to those already sent. */
     boolean showing;
 
-    /** The last znode shown; null for none yet. */
+    /** The path of the last znode sent; null if none has been sent yet. */
     @Nullable String shown;
 
-    /** What is charged to the watch budget for {@link #shown}. */
+    /** The bytes charged to the watch budget for {@link #shown}. */
     long shownBytesCharged;
 
-    /** Whether the host reports when its items have been sent, so that they count towards the {@link SendBudget}. */
+    /** Whether the server reports when items have been sent. Only then do they count towards the {@link SendBudget}. */
     boolean flowControlled;
 
-    /** Whether it waits in the {@link SendBudget}. */
+    /** Whether the subscription is blocked in the {@link SendBudget}. */
     boolean awaitsRoom;
 
     /** The size of the item for which there was no room. */
     long bytesWanted;
 
-    /** Reserved for items that have not been emitted yet. */
+    /** The budget reserved for items that have not been emitted yet. */
     long bytesReserved;
 
-    /** Whether nothing more can be done for it before it asks for more; so it is at first. */
+    /** Whether the subscription cannot progress until the subscriber requests more items. */
     boolean awaitsDemand = true;
 
-    /** Whether its last items wait for values from the disk; it reads on when they have left. */
+    /** Whether the last items are waiting for blobs from disk. Reading continues once they are sent. */
     boolean awaitsValues;
 
-    /** How often in a row it was found to take nothing while there was something for it. */
+    /** The number of consecutive checks that found items pending and the subscriber not accepting any. */
     int timesFoundStalled;
 
-    /** While it waits for a block of the store, the block's key. */
+    /** The key of the block being loaded from the store for this subscription; null if it is not waiting for one. */
     @Nullable String wantedBlock;
 
-    /** The state it waits for, since its client has seen more than this peer; null when it does not. */
+    /** The zxid that this peer must reach because the client has already seen it; null if not waiting. */
     @Nullable Zxid awaitedState;
 
     /** The zxid of the last item sent; a bookmark must be above it. */
@@ -124,7 +124,7 @@ final class Subscription {
         this.lastSent = position.zxid();
     }
 
-    /** What it shows of the state has to be as new as this. */
+    /** The minimum zxid of any state sent to this client. */
     Zxid stateNeeded() {
         return Zxid.max(notBefore, position.zxid());
     }
@@ -133,21 +133,21 @@ final class Subscription {
         return demand > 0 && !connection.congested;
     }
 
-    /** Whether a cursor may read on; it also does so without demand, to find whether there is something for it. */
+    /** Whether the cursor may read. It reads even without demand, until it finds an item to send. */
     boolean mayRead() {
         return !connection.congested && !awaitsDemand;
     }
 
-    /** Applies the filter on event types, which does not apply while the state is sent. */
+    /** Applies the event type filter, except while the state is being sent. */
     Visibility filtered(Visibility visibility) {
         EventType event = visibility.event();
         return event == null || showing || interest.wants(event) ? visibility : Visibility.HIDDEN;
     }
 
     /**
-     * The znode whose ACL would hide a change from this client if ACLs were enforced; null for none.
+     * Returns the znode whose ACL would hide the change from this client if ACLs were enforced, or null.
      *
-     * @param acls along the path of the change
+     * @param acls the ACLs along the path of the change
      */
     @Nullable ZnodePath deniedInDryRun(Change change, PathAcls acls) {
         if (!trial.shows(change.acl())) {

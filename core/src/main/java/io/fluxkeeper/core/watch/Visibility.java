@@ -7,15 +7,15 @@ import io.fluxkeeper.core.znode.Stat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a change means to one stream under access control. A stream shows a change only if its client has been allowed,
- * from then until now, to read the znode and every ancestor up to the watched path.
+ * How a change appears to one stream under access control. A stream sends a change only if, from the change until now,
+ * its client has been allowed to read the znode and every ancestor up to the watched path.
  */
 enum Visibility {
     HIDDEN(null),
     CREATED(EventType.CREATED),
     DATA_CHANGED(EventType.DATA_CHANGED),
     DELETED(EventType.DELETED),
-    /** Znodes appear or disappear that have no changes of their own to show, so the stream must send the state anew. */
+    /** An ACL change hides or reveals znodes that have no change of their own, so the stream must resend the state. */
     RESET(null);
 
     private final @Nullable EventType event;
@@ -24,7 +24,7 @@ enum Visibility {
         this.event = event;
     }
 
-    /** Null if no change is sent. */
+    /** The event to send; null if none is sent. */
     @Nullable EventType event() {
         return event;
     }
@@ -40,7 +40,10 @@ enum Visibility {
         };
     }
 
-    /** @param change at or below the watched path @param acls along its path, since the change */
+    /**
+     * @param change a change at or below the watched path
+     * @param acls the ACLs along its path since the change
+     */
     static Visibility of(Change change, PathAcls acls, Sight sight, Interest interest) {
         String path = change.path().value();
         int top = interest.path().value().length();
@@ -50,8 +53,8 @@ enum Visibility {
         }
         int denied = acls.firstDenied(top, sight::shows);
         if (denied < path.length()) {
-            // The parent was closed after this deletion, so the client may still have the znode, but may not be told of
-            // it.
+            // If the parent became unreadable after this delete, the client may still have the znode cached but must
+            // not be sent the event, so the stream is reset.
             return childDeleted && denied == Math.max(1, path.lastIndexOf('/')) ? RESET : HIDDEN;
         }
         Visibility own = of(sight.of(change));

@@ -6,7 +6,7 @@ import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
 
-/** Where watches put what they have to say. */
+/** Receives the items and requests that {@link Watches} produces. */
 public interface WatchOutput {
     void emit(long connection, long subscription, List<WatchItem> items);
 
@@ -14,25 +14,27 @@ public interface WatchOutput {
 
     void end(long subscription, ServerReply.Refused why);
 
-    /** A client gets an item of that znode only because access control lists are not enforced. */
+    /** Reports that a client receives an item for this znode only because ACLs are not enforced. */
     default void wouldHide(ZnodePath path, List<Identity> who) {}
 
-    /** Asks how far the service is; {@link Watches#committed} is told. */
+    /** Requests the ensemble's commit point (a read index). The result is passed to {@link Watches#committed}. */
     void askHowFar();
 
-    /** Asks for rows of the change log that the store has, from that key on; {@link Watches#changesRead} takes them. */
+    /** Requests change log rows from the store, starting at the key. They are passed to {@link Watches#changesRead}. */
     void readChanges(String fromKey, int bytesMax);
 
-    /** Whether items emitted for it wait for values from the disk; then {@link Watches#valuesSent} is told. */
+    /** Whether the subscription's emitted items are waiting for blobs. If so, {@link Watches#valuesSent} follows. */
     default boolean holdsBack(long subscription) {
         return false;
     }
 
-    /** Whether further values may be asked from the disk now. */
+    /** Whether more blobs may be requested from disk now. */
     default boolean hasRoomForValues() {
         return true;
     }
 
-    /** A live subscription is about to get the values that were just asked for: no reply may show the change before. */
+    /**
+     * Delays all output until the blobs just requested for a live subscription arrive, so no reply overtakes the event.
+     */
     default void holdAllForValues() {}
 }

@@ -1,14 +1,13 @@
 package io.fluxkeeper.core.watch;
 
 /**
- * What ZooKeeper's watches tell: that something happened, and not what there is now.
+ * A ZooKeeper watch event. It reports that a znode changed, but not its new state.
  *
- * @param zxid of the change; {@link #MISSED} for one that happened while the client was away
+ * @param zxid the zxid of the change; {@link #MISSED} if it happened while the client was disconnected
  */
 public record WatchedEvent(Kind kind, String path, long zxid) {
     public static final long MISSED = -1;
 
-    /** What happened. */
     public enum Kind {
         CREATED,
         DELETED,

@@ -32,18 +32,20 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All watches and observations at this peer. A subscription with demand that is not behind is <em>live</em>: it is found
- * by the path of a change and gets it at once. Any other is a <em>cursor</em> over the change log ({@link CatchUp}),
- * costs a constant, and catches up in slices once it asks for more. So nothing is ever queued for a slow subscriber.
+ * All watches and observations on this peer. A subscription that has demand and is up to date is <em>live</em>: it is
+ * indexed by path and receives changes immediately. Any other subscription is a <em>cursor</em> over the change log
+ * ({@link CatchUp}), which uses constant memory and catches up in slices when demand arrives. Nothing is ever queued
+ * for a slow subscriber.
  *
- * <p>Guarantees: in zxid order; every matching change after {@code Started} or {@code Exact}; each once; those of one
- * transaction together; none from before the start; on at any peer from the position of the last one.
+ * <p>A stream delivers every matching change after {@code Started} or {@code Exact} exactly once, in zxid order, with
+ * the changes of a transaction together and none from before its start. It can resume on any peer from the position of
+ * the last item.
  */
 public final class Watches {
-    /** Bookmarks of a connection in the time between two of one watch. */
+    /** The maximum number of bookmarks per connection in one bookmark interval. */
     private static final int BOOKMARKS_MAX = 1_000;
 
-    /** The part of the path at which an observation pauses that is covered by the fixed price of a watch. */
+    /** The fixed cost of a watch covers this many bytes of the path at which an observation pauses. */
     private static final int SHOWN_BYTES_FREE = 256;
 
     private final Bounds bounds;
@@ -53,19 +55,19 @@ public final class Watches {
     private final ChangePages pages;
     private final Map<Long, Subscription> byId = new HashMap<>();
 
-    /** Those with subscriptions or unsent items, and those that are congested. */
+    /** The connections that have subscriptions or unsent items, or are congested. */
     private final Map<Long, Connection> connections = new HashMap<>();
 
-    /** Cursors that may be sent something, in the order they asked. */
+    /** The cursors that are ready to read, in FIFO order. */
     private final LinkedHashSet<Subscription> catchingUp = new LinkedHashSet<>();
 
-    /** Those whose client has seen more than this peer, by the state they wait for. */
+    /** The subscriptions whose client is ahead of this peer, by the zxid that they wait for. */
     private final TreeMap<Zxid, Set<Subscription>> aheadOfState = new TreeMap<>();
 
-    /** Those of them for which the service was asked how far it is. */
+    /** The subscriptions in {@link #aheadOfState} for which a request for the commit point is in flight. */
     private List<Subscription> doubted = List.of();
 
-    /** Subscriptions by the tick, modulo {@code bookmarkTicks}, at which they are looked at. */
+    /** A timer wheel: the subscriptions to check at each tick, modulo {@code bookmarkTicks}. */
     private final List<Set<Subscription>> buckets = new ArrayList<>();
 
     private ChangeLog log;
@@ -73,19 +75,20 @@ public final class Watches {
     private Zxid applied;
     private long visits;
 
-    /** Whether access control lists count. */
+    /** Whether ACLs are enforced. */
     private boolean limited;
 
     /**
-     * What bounds them.
+     * The limits and timeouts of watches.
      *
-     * @param subscriptionsMax at this peer; beyond, {@code LIMIT_REACHED}
-     * @param bookmarkTicks quiet ticks after which one gets a bookmark
-     * @param stallTicks ticks without taking anything, while there may be something for it, after which one is ended
-     *     with {@code SUBSCRIBER_STALLED}; 0 for never
-     * @param memory the heap for all watches of this peer
-     * @param unsentBytesMax items that have been emitted and not sent, of all connections; beyond, streams wait
-     * @param unsentStallTicks ticks after which a connection that reads nothing is closed, if streams of others wait
+     * @param subscriptionsMax the maximum number of subscriptions on this peer; more fail with {@code LIMIT_REACHED}
+     * @param bookmarkTicks the idle ticks after which a subscription gets a bookmark
+     * @param stallTicks the ticks after which a subscriber that accepts no pending items fails with
+     *     {@code SUBSCRIBER_STALLED}; 0 for never
+     * @param memory the heap budget for all watches on this peer
+     * @param unsentBytesMax the budget for emitted but unsent items of all connections; streams wait when it is used up
+     * @param unsentStallTicks the ticks after which a connection that reads nothing is closed, if other streams are
+     *     waiting
      */
     public record Bounds(
             int subscriptionsMax,
@@ -95,7 +98,7 @@ public final class Watches {
             long unsentBytesMax,
             int unsentStallTicks) {}
 
-    /** @param applied what log and tree are of */
+    /** @param applied the last transaction in the log and the tree */
     public Watches(Bounds bounds, ChangeLog log, ZnodeTree tree, Zxid applied, WatchOutput output) {
         this.bounds = bounds;
         this.sendBudget = new SendBudget(bounds.unsentBytesMax(), bounds.unsentStallTicks());
@@ -109,25 +112,26 @@ public final class Watches {
         }
     }
 
-    /** Subscriptions at this peer. */
+    /** The number of subscriptions on this peer. */
     public int size() {
         return byId.size();
     }
 
-    /** How often the path of a change was looked up to find whom it concerns. */
+    /** The number of index lookups for changed paths so far. */
     long lookUps() {
         return interest.lookUps();
     }
 
-    /** How many subscriptions changes have met so far: live ones that they concern. */
+    /** The number of times so far that a change was offered to a live subscription. */
     long visits() {
         return visits;
     }
 
     /**
-     * Registers a stream; nothing is sent before it asks. Its start is fixed now: {@code from}, or this moment.
+     * Registers a stream. Nothing is sent until it has demand, but its start position is fixed now: either {@code from}
+     * or the last applied transaction.
      *
-     * @param who everything that was proved of its client
+     * @param who the client's authenticated identities
      * @param flowControlled whether {@link #itemsSent} will be called for its items
      */
     public void subscribe(
@@ -136,7 +140,8 @@ public final class Watches {
             ClientRequest.StreamRequest request,
             List<Identity> who,
             boolean flowControlled) {
-        // The peer follows its user accounts as an operator, and clients must not be able to prevent that.
+        // Operators are exempt: the peer itself watches the user accounts, and clients must not be able to prevent
+        // that.
         if (!FairShare.admits(bounds.subscriptionsMax(), byId.size(), sizeOf(connectionNumber), 1)
                 && !AccessRules.isSuper(who)) {
             output.end(
@@ -184,7 +189,7 @@ public final class Watches {
         return connections.computeIfAbsent(number, created -> new Connection(created, bounds.memory()));
     }
 
-    /** Whether access control lists count from now on. Whoever was shown the state is shown it anew, if it is another. */
+    /** Turns ACL enforcement on or off. Streams that mirror the state are reset if their view may change. */
     public void enforcesAcls(boolean enforced) {
         if (limited == enforced) {
             return;
@@ -213,11 +218,11 @@ public final class Watches {
         return limited ? Sight.FULL : Sight.of(subscription.who, subscription.interest.path(), true, tree);
     }
 
-    /** The subscriber takes more items. */
+    /** Adds to the number of items that the subscriber has requested. */
     public void demand(long id, long items) {
         Subscription subscription = byId.get(id);
         if (subscription == null || items <= 0) {
-            return; // cancelled or ended while its request was under way
+            return; // cancelled or ended while the demand was in flight
         }
         long sum = subscription.demand + items;
         subscription.demand = sum < 0 ? Long.MAX_VALUE : sum;
@@ -240,7 +245,9 @@ public final class Watches {
         }
     }
 
-    /** The socket has taken items of that {@link ItemSize}; 0 for a part of a large one. */
+    /**
+     * Records the {@link ItemSize} of items written to the socket. A value of 0 reports progress within a large item.
+     */
     public void itemsSent(long connectionNumber, long bytes) {
         Connection connection = connections.get(connectionNumber);
         if (connection != null) {
@@ -249,18 +256,20 @@ public final class Watches {
         }
     }
 
-    /** How many watches and observations that connection has. */
+    /** The number of watches and observations that the connection has. */
     public int sizeOf(long connection) {
         Connection known = connections.get(connection);
         return known == null ? 0 : known.subscriptions.size();
     }
 
-    /** Connections that have any. */
+    /** The connections that have watch state on this peer. */
     public Set<Long> connections() {
         return Collections.unmodifiableSet(connections.keySet());
     }
 
-    /** While a connection is congested its subscriptions are cursors, also those it makes meanwhile. */
+    /**
+     * Sets back-pressure. While a connection is congested, its subscriptions, including new ones, are paused cursors.
+     */
     public void congested(long connectionNumber, boolean congested) {
         Connection connection = connection(connectionNumber);
         connection.congested = congested;
@@ -278,7 +287,7 @@ public final class Watches {
         }
     }
 
-    /** One transaction was applied, and the log has its changes; called before any reply that could show it. */
+    /** Called after a transaction is applied and added to the log, and before any reply that could reveal it. */
     public void applied(Zxid zxid, List<Change> changes) {
         applied = zxid;
         if (!changes.isEmpty() && !byId.isEmpty()) {
@@ -292,12 +301,12 @@ public final class Watches {
         }
     }
 
-    /** Whether cursors have more to read. */
+    /** Whether any cursor can make progress. */
     public boolean hasMoreToDo() {
         return (!catchingUp.isEmpty() || sendBudget.canResume()) && output.hasRoomForValues();
     }
 
-    /** Lets cursors read on, up to {@code visitsMax} changes and znodes in all; those with more to read go to the end. */
+    /** Runs cursors round-robin, examining about {@code visitsMax} changes and znodes in total. */
     public void catchUp(int visitsMax) {
         int budget = visitsMax;
         while (budget > 0 && hasMoreToDo()) {
@@ -309,12 +318,12 @@ public final class Watches {
         }
     }
 
-    /** Rows of the log that were asked for came from the store, by key. */
+    /** Delivers the requested change log rows from the store, by key. */
     public void changesRead(Map<String, byte[]> rows) {
         pages.arrived(rows, log).forEach(this::wakeReader);
     }
 
-    /** What was held back of that subscription has left. */
+    /** Called when the subscription's items that were waiting for blobs have been sent. */
     public void valuesSent(long id) {
         Subscription subscription = byId.get(id);
         if (subscription != null) {
@@ -323,7 +332,7 @@ public final class Watches {
         }
     }
 
-    /** One tick: subscriptions whose turn it is get a bookmark if they are quiet, and end if they take nothing. */
+    /** Checks the subscriptions due at this tick: sends bookmarks to idle ones and ends stalled ones. */
     public void tick(long tick) {
         askForThoseAhead();
         for (SendBudget.Account account : sendBudget.tick(tick)) {
@@ -344,7 +353,7 @@ public final class Watches {
         stalled.forEach(this::endStalled);
     }
 
-    /** Their clients may have seen more than this peer, or another history. The service knows how far it is. */
+    /** Requests the commit point, which tells whether this peer is lagging or a client has seen another history. */
     private void askForThoseAhead() {
         if (doubted.isEmpty() && !aheadOfState.isEmpty()) {
             doubted = new ArrayList<>();
@@ -354,9 +363,10 @@ public final class Watches {
     }
 
     /**
-     * How far the service is. Who has seen more, of what was committed before this was asked, has seen another history.
+     * Handles the ensemble's commit point. A client that had seen a later zxid before the request was made must have
+     * seen another history.
      *
-     * @param zxid everything that was committed then has this or a lower one; null when nobody could say, for now
+     * @param zxid an upper bound on everything committed at the time of the request; null if it is unavailable for now
      */
     public void committed(@Nullable Zxid zxid) {
         List<Subscription> asked = doubted;
@@ -369,7 +379,7 @@ public final class Watches {
             ChangePosition position = subscription.position;
             if (position.history() == null || position.zxid().isAfter(zxid)) {
                 isOfAnotherHistory(subscription);
-            } else { // its client saw more, by other ways: this one may go on if it has not
+            } else { // only atLeast was too high; the position may still be valid, so verify it
                 notAheadAnyMore(subscription);
                 subscription.notBefore = Zxid.ZERO;
                 wake(subscription);
@@ -377,7 +387,7 @@ public final class Watches {
         }
     }
 
-    /** It begins anew with what there is, or ends with the reason. */
+    /** Restarts the stream from the current state if possible, or ends it with {@code OTHER_HISTORY}. */
     private void isOfAnotherHistory(Subscription subscription) {
         notAheadAnyMore(subscription);
         subscription.notBefore = Zxid.ZERO;
@@ -409,7 +419,7 @@ public final class Watches {
         }
     }
 
-    /** The more watches a connection has, the more seldom each is told: a bookmark only saves reading, should it resume. */
+    /** Throttles bookmarks on connections with many watches. A bookmark only saves work when a stream resumes. */
     private boolean hasItsTurn(Subscription subscription, long tick) {
         int rounds = 1 + subscription.connection.subscriptions.size() / BOOKMARKS_MAX;
         return (tick + subscription.id) / bounds.bookmarkTicks() % rounds == 0;
@@ -444,7 +454,7 @@ public final class Watches {
                         subscription.resetDue || subscription.showing && last == null ? null : subscription.position));
     }
 
-    /** The state was replaced by a later one: each goes on in its log, or with its state where that begins later. */
+    /** Switches to a newer state. Each stream continues in the new log, or is reset if that log starts too late. */
     public void stateReplaced(ChangeLog newLog, ZnodeTree newTree, Zxid zxid) {
         for (Subscription subscription : byId.values()) {
             if (subscription.live) {
@@ -476,7 +486,7 @@ public final class Watches {
         private final Map<Subscription, List<Change>> concerned = new LinkedHashMap<>();
         private final List<Subscription> fallenBehind = new ArrayList<>(0);
 
-        /** Of the current change, once a subscription has needed them. */
+        /** The ACLs along the current change's path. Computed lazily. */
         private @Nullable PathAcls acls;
 
         void offer(Change change) {
@@ -528,7 +538,7 @@ public final class Watches {
             return acls;
         }
 
-        /** The change as it is sent, with room reserved for it; null if it cannot be sent now. */
+        /** Reserves budget for the change and returns it in the form to send; null if it cannot be sent now. */
         private @Nullable Change reserved(Change change, Subscription subscription) {
             Stat stat = change.stat();
             long bytes = ItemSize.of(
@@ -545,8 +555,8 @@ public final class Watches {
     }
 
     /**
-     * A new access control list can show a znode whose data are on the disk alone. Null if only a cursor can go on: the data
-     * are too long for an item, or there is no room to read them now.
+     * Adds the data to a change if necessary: an ACL change can reveal a znode whose data is a blob on disk. Returns
+     * null if a cursor has to take over, because the data is too large for an item or cannot be loaded now.
      */
     private @Nullable Change withData(Change change) {
         ValueName name = change.valueName();
@@ -568,7 +578,7 @@ public final class Watches {
         return pending == null ? 0 : pending.size();
     }
 
-    /** It has to be taken out of the index too. One whose client is ahead of this peer stays ahead. */
+    /** The caller must also remove the subscription from the index. The position never moves backwards. */
     private static void becomeCursor(Subscription subscription, ChangePosition at) {
         subscription.live = false;
         subscription.position = at.compareTo(subscription.position) > 0 ? at : subscription.position;
@@ -577,7 +587,7 @@ public final class Watches {
     private void sendLive(Subscription subscription, List<Change> wanted, SharedItems shared) {
         List<WatchItem> items = new ArrayList<>(wanted.size());
         for (int i = 0; i < wanted.size(); i++) {
-            // one that became a cursor half-way has more of this transaction to come
+            // A subscription that became a cursor mid-transaction still has changes of this transaction to come.
             boolean last = i == wanted.size() - 1 && subscription.live;
             Change change = wanted.get(i);
             EventType seenAs = Objects.requireNonNull(subscription.sight.of(change), "it was wanted");
@@ -586,12 +596,12 @@ public final class Watches {
         send(subscription, items);
     }
 
-    /** @return changes and znodes looked at, at least 1 */
+    /** @return the number of changes and znodes examined, at least 1 */
     private int readOn(Subscription subscription, int visitsMax) {
         if (!subscription.mayRead()) {
             pages.leave(subscription);
             restIfCongested(subscription);
-            return 1; // its connection became congested meanwhile
+            return 1; // its connection has become congested
         }
         CatchUp turn = new CatchUp(log, tree, pages, sendBudget, subscription, applied, visitsMax);
         CatchUp.End end = turn.run();
@@ -616,7 +626,7 @@ public final class Watches {
         return Math.max(turn.visits(), 1);
     }
 
-    /** An observation keeps the path of the last znode that it has sent, which may be far longer than its own. */
+    /** Charges for the path of the last znode sent, which may be much longer than the watched path. */
     private static boolean chargeShown(Subscription subscription) {
         String shown = subscription.shown;
         long bytes = shown == null ? 0 : Math.max(0, WatchBudget.bytesOf(shown) - SHOWN_BYTES_FREE);
@@ -682,7 +692,7 @@ public final class Watches {
         }
     }
 
-    /** It goes on when its connection is not congested any more. */
+    /** Parks the subscription until its connection is no longer congested. */
     private static void restIfCongested(Subscription subscription) {
         if (subscription.connection.congested && !subscription.awaitsDemand) {
             subscription.connection.resting.add(subscription);

@@ -1,8 +1,10 @@
 /**
- * Watches and observations as cursors over the change log: {@link io.fluxkeeper.core.watch.ChangeLog} keeps the changes in
- * blocks, {@link io.fluxkeeper.core.watch.InterestIndex} finds whom one concerns, {@link io.fluxkeeper.core.watch.CatchUp}
- * reads on for who is behind, and {@link io.fluxkeeper.core.watch.Watches} gives each subscription what it has asked for.
- * Imports the shared words, {@code core.znode}, {@code core.protocol} and {@code core.binary}. Begin at {@code Watches}.
+ * Watches and observations, implemented as cursors over the change log. Start with
+ * {@link io.fluxkeeper.core.watch.Watches}, which serves each subscription according to its demand.
+ * {@link io.fluxkeeper.core.watch.ChangeLog} stores the changes in blocks,
+ * {@link io.fluxkeeper.core.watch.InterestIndex} finds the subscriptions that match a change, and
+ * {@link io.fluxkeeper.core.watch.CatchUp} advances those that are behind. Depends on the root package,
+ * {@code core.tree}, {@code core.znode}, {@code core.protocol} and {@code core.binary}.
  */
 @NullMarked
 package io.fluxkeeper.core.watch;
