@@ -29,32 +29,32 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The API's records as JSON or CBOR: the same fields either way, null ones left out. In JSON a number of 64 bits is a
- * decimal string (a browser's numbers have 53 bits) and bytes are base64; CBOR has both natively.
+ * Encodes API messages as JSON or CBOR, with the same fields in both and null fields omitted. JSON uses decimal strings
+ * for 64-bit numbers, because JavaScript numbers have only 53 bits, and base64 for bytes. CBOR supports both natively.
  *
- * <p>Requests are read strictly: a field that does not exist is refused by name, since what the caller meant by it
- * would not happen. Replies are read leniently: a newer peer may say more. Safe for any number of threads.
+ * <p>Requests are parsed strictly: an unknown field is rejected, since ignoring it would silently drop what the caller
+ * asked for. Replies are parsed leniently, since a newer peer may add fields. Thread-safe.
  */
 public final class ApiCodec implements MessageCodec {
-    /** Largest message that can be read, in bytes; what a server takes from its clients is less. */
+    /** The size of the largest message that can be parsed, in bytes. The server's limit for requests is lower. */
     public static final int MESSAGE_BYTES_MAX = 15 << 20;
 
-    /** The longest data that fit one message, also as base64. Longer ones are read in parts, and no stream carries them. */
+    /** The largest data that fits one message, even as base64. Larger data is read in parts and is never streamed. */
     public static final int DATA_BYTES_MAX = 11 << 20;
 
-    /** Largest frame of RSocket: no message that arrived is larger. */
+    /** RSocket's maximum frame size, which bounds every incoming message. */
     private static final int FRAME_BYTES_MAX = 1 << 24;
 
-    /** Deepest nesting; the deepest record, an operation's ACL in a multi, needs 6. */
+    /** The maximum nesting depth. The deepest valid message, a multi with an ACL, needs 6. */
     static final int NESTING_DEPTH_MAX = 16;
 
-    /** Longest field name; the longest that exists has 15 characters. */
+    /** The maximum length of a field name. The longest valid one has 15 characters. */
     static final int NAME_LENGTH_MAX = 100;
 
-    /** Longest number as text: a sign and 19 digits. */
+    /** The maximum length of a number as text: a sign and 19 digits. */
     static final int NUMBER_LENGTH_MAX = 20;
 
-    /** How the bytes are written. */
+    /** The wire format. */
     public enum Format {
         JSON("application/json"),
         CBOR("application/cbor");
@@ -65,12 +65,12 @@ public final class ApiCodec implements MessageCodec {
             this.mimeType = mimeType;
         }
 
-        /** As in RSocket's SETUP. */
+        /** The MIME type used in RSocket's SETUP frame. */
         public String mimeType() {
             return mimeType;
         }
 
-        /** Null for any other type. */
+        /** Returns null for an unsupported MIME type. */
         public static @Nullable Format ofMimeType(String mimeType) {
             return JSON.mimeType.equalsIgnoreCase(mimeType)
                     ? JSON
@@ -81,7 +81,7 @@ public final class ApiCodec implements MessageCodec {
     private static final byte[] EMPTY_OBJECT_JSON = {'{', '}'};
     private static final byte[] EMPTY_OBJECT_CBOR = {(byte) 0xa0};
 
-    /** Made when first asked for: a client that speaks one format does not pay for the other at its start. */
+    /** A lazy holder, so that a client does not pay at startup for a format that it never uses. */
     private static final class Json {
         static final ApiCodec CODEC = new ApiCodec(Format.JSON);
     }
@@ -93,7 +93,7 @@ public final class ApiCodec implements MessageCodec {
     private final Format format;
     private final byte[] emptyObject;
     private final ObjectWriter writer;
-    /** Without the bounds of what is read as a whole: it passes over everything but a stamp. */
+    /** Extracts only the stamp from a request. Its limits are looser, so that it can read oversized requests. */
     private final ObjectReader stamps;
 
     private final Map<Class<?>, ObjectReader> readers;
@@ -124,7 +124,7 @@ public final class ApiCodec implements MessageCodec {
         return readers.containsKey(type);
     }
 
-    /** No bytes at all stand for a request without fields. The refusal names the field and what is allowed. */
+    /** Treats empty input as a request with no fields. An error message names the field and the allowed values. */
     @Override
     public <Q extends ClientRequest> Q readRequest(Class<Q> type, byte[] bytes, int offset, int length)
             throws MalformedRequestException {
@@ -140,7 +140,7 @@ public final class ApiCodec implements MessageCodec {
         }
     }
 
-    /** Written by a person. The refusal names the field and what is allowed, or the line. */
+    /** Parses a transaction written by a user. An error message names the invalid field or line. */
     public Instructions readInstructions(byte[] bytes) throws MalformedRequestException {
         try {
             Object instructions = read(Instructions.class, bytes, 0, bytes.length);
@@ -153,7 +153,7 @@ public final class ApiCodec implements MessageCodec {
         }
     }
 
-    /** Null also when the bytes are not one whole object. */
+    /** Also returns null if the input is not exactly one complete object. */
     @Override
     public @Nullable WriteStamp findStamp(InputStream bytes) {
         try (JsonParser parser = stamps.createParser(bytes)) {
@@ -200,14 +200,14 @@ public final class ApiCodec implements MessageCodec {
         writer.writeValue(out, message);
     }
 
-    /** The data of an ERROR frame: one JSON object, for CBOR clients too. */
+    /** Encodes the data of an ERROR frame. It is always a JSON object, even for CBOR clients. */
     public static String writeError(ServerReply.Refused refused) {
         return new String(Json.CODEC.write(refused), StandardCharsets.UTF_8);
     }
 
     /**
-     * Reads the data of an ERROR frame with an application's code. What a newer peer refuses with, and this version
-     * does not know, is {@code OUTCOME_UNKNOWN}: the one code that promises nothing.
+     * Decodes the data of an ERROR frame that has an application code. An error that this version does not know maps to
+     * {@code OUTCOME_UNKNOWN}, the only code that guarantees nothing.
      */
     public static ServerReply.Refused readError(String json) {
         byte[] bytes = json.getBytes(StandardCharsets.UTF_8);
@@ -235,7 +235,7 @@ public final class ApiCodec implements MessageCodec {
 
     private static Map<Class<?>, ObjectReader> readers(ObjectMapper mapper) {
         Map<Class<?>, ObjectReader> readers = new HashMap<>();
-        // Each type's reader is worked out when it is first used: all of them at once would cost a client's start.
+        // Build each deserializer on first use: building all of them up front would slow down client startup.
         ObjectReader lazy = mapper.reader().without(DeserializationFeature.EAGER_DESERIALIZER_FETCH);
         ObjectReader strict = lazy.with(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
         ObjectReader lenient = lazy.without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
@@ -259,13 +259,13 @@ public final class ApiCodec implements MessageCodec {
     }
 
     private static ObjectMapper mapper(Format format, StreamReadConstraints constraints) {
-        // Names that a stranger sends must not stay in the JVM's table of strings.
+        // Do not intern field names: untrusted input must not fill the JVM's string table.
         return format == Format.JSON
                 ? built(
                         JsonMapper.builder(JsonFactory.builder()
                                 .streamReadConstraints(constraints)
                                 .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
-                                // JSON is also written by hand; a program's CBOR need not pay for the check
+                                // JSON may be written by hand; CBOR is generated, so it skips this check.
                                 .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
                                 .build()),
                         format)
@@ -290,7 +290,7 @@ public final class ApiCodec implements MessageCodec {
                 .build();
     }
 
-    /** The order in which a reader wants to see it. */
+    /** Orders the fields of an error for human readers. */
     @JsonPropertyOrder({"code", "zxid", "path", "message", "failedOperation", "expected", "actual", "resume"})
     private interface ErrorOrder {}
 }

@@ -21,13 +21,13 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How numbers, bytes and the API's one-number words are written and read. Stricter than Jackson by itself, which cuts
- * fractions off, takes an empty string for 0 and text for bytes.
+ * Serializers for numbers, bytes and numeric wrapper types such as zxids. They are stricter than Jackson's defaults,
+ * which truncate fractions, read an empty string as 0 and accept text for bytes.
  */
 final class ApiScalars extends SimpleModule {
     private static final long serialVersionUID = 1L;
 
-    /** Longest decimal of 64 bits, with sign. */
+    /** The maximum length of a signed 64-bit decimal. */
     private static final int DECIMAL_LENGTH_MAX = 20;
 
     ApiScalars(ApiCodec.Format format) {
@@ -50,7 +50,7 @@ final class ApiScalars extends SimpleModule {
         addSerializer(type, new LongWriter<>(type, toLong, json));
     }
 
-    /** A value built of a number; says no in the words of the type's own constructor. */
+    /** Reads a value that wraps a number. Validation errors come from the type's constructor. */
     private abstract static class NumberReader<T> extends StdScalarDeserializer<T> {
         private static final long serialVersionUID = 1L;
 
@@ -75,7 +75,7 @@ final class ApiScalars extends SimpleModule {
             return WhatIsWrong.mismatch(handledType(), parser, context);
         }
 
-        /** Null is the same as left out, and that is 0 where there is no null. */
+        /** Treats null like a missing field, which is 0 for a primitive. */
         @Override
         public @Nullable T getNullValue(DeserializationContext context) {
             return primitive ? fromLong.apply(0) : null;
@@ -119,7 +119,7 @@ final class ApiScalars extends SimpleModule {
             super(type, number -> fromInt.of((int) number), primitive);
         }
 
-        /** A value built of 32 bits. */
+        /** Creates a value from a 32-bit integer. */
         interface IntValue<T> {
             T of(int value);
         }
@@ -172,7 +172,7 @@ final class ApiScalars extends SimpleModule {
         }
     }
 
-    /** Text is not bytes in CBOR: whoever writes "abcd" there means four letters, not three bytes of base64. */
+    /** Rejects text for a bytes field in CBOR: a sender of "abcd" means four letters, not three bytes in base64. */
     private static final class BytesReader extends StdScalarDeserializer<byte[]> {
         private static final long serialVersionUID = 1L;
 

@@ -6,19 +6,18 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A place in the change log, from which a watch goes on. It belongs to one history: that of a service which was set up
- * anew, or restored from a copy, has other changes at the same place. Two positions are equal if they are the same place,
- * whatever is known of their history.
+ * A position in the change log from which a watch can resume. A position belongs to one history: an ensemble that was
+ * recreated or restored from a backup has different changes at the same position. Equality ignores {@code history}.
  *
  * @param zxid a transaction
- * @param ordinal changes of that transaction already seen, counted from 0; {@link #ALL} for all of it
- * @param history tells the history up to there from others; null when it is not known
+ * @param ordinal the number of that transaction's changes already seen; {@link #ALL} for all of them
+ * @param history a hash that identifies the history up to this position; null if unknown
  */
 public record ChangePosition(
         Zxid zxid,
         Integer ordinal,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Integer history) implements Comparable<ChangePosition> {
-    /** After all changes of the transaction. */
+    /** The ordinal after all changes of a transaction. */
     public static final int ALL = Integer.MAX_VALUE;
 
     public ChangePosition {
@@ -31,22 +30,22 @@ public record ChangePosition(
         }
     }
 
-    /** In whatever history there is. */
+    /** Creates a position with an unknown history. */
     public ChangePosition(Zxid zxid, Integer ordinal) {
         this(zxid, ordinal, null);
     }
 
-    /** After everything of that transaction. */
+    /** Returns the position after all changes of the transaction. */
     public static ChangePosition after(Zxid zxid) {
         return new ChangePosition(zxid, ALL);
     }
 
-    /** After everything of that transaction of that history. */
+    /** Returns the position after all changes of the transaction in the given history. */
     public static ChangePosition after(Zxid zxid, @Nullable Integer history) {
         return new ChangePosition(zxid, ALL, history);
     }
 
-    /** Whether that change comes behind this place. */
+    /** Whether the given change comes after this position. */
     public boolean precedes(Zxid changeZxid, int changeOrdinal) {
         int byZxid = changeZxid.compareTo(zxid);
         return byZxid > 0 || byZxid == 0 && changeOrdinal >= ordinal;

@@ -15,21 +15,25 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** What a client asks; one record a route of the API. Each checks its own fields and says what is wrong. */
+/** A client request. There is one record per API route, and each validates its fields in its constructor. */
 public sealed interface ClientRequest {
-    /** Most names a listing gives at once; a larger {@code limit} is refused. */
+    /** The maximum number of names in one page of a listing. A larger {@code limit} is rejected. */
     int CHILDREN_LIMIT_MAX = 10_000;
 
-    /** Most operations in a multi. */
+    /** The maximum number of operations in a multi. */
     int MULTI_OPERATIONS_MAX = 1_000;
 
-    /** Most reads in a {@link MultiRead}. */
+    /** The maximum number of reads in a {@link MultiRead}. */
     int MULTI_READS_MAX = 1_000;
 
-    /** Tells the handler which one this is. @param from goes along, so that one handler serves all who ask */
+    /**
+     * Calls the handler's method for this request type.
+     *
+     * @param from a context passed to the handler, so that one handler can serve all clients
+     */
     <C> void handledBy(Handler<C> handler, C from);
 
-    /** What is done with each: a new kind does not compile until it is handled. */
+    /** A visitor for requests. A new request type does not compile until every visitor handles it. */
     interface Handler<C> {
         void onOpenSession(C from, OpenSession request);
 
@@ -63,20 +67,20 @@ public sealed interface ClientRequest {
     }
 
     /**
-     * {@code session.open}: opens a session, or attaches one again, here.
+     * {@code session.open}: opens a session, or reattaches an existing one to this connection.
      *
-     * @param timeoutMillis the wanted timeout; the reply has the one within bounds
-     * @param session the session to attach again; null to open a new one
-     * @param password of the session to attach; null for a new one
-     * @param atLeast the highest zxid the client has seen; the answer comes from a state that is not older, since the
-     *     opening is in the log behind it
+     * @param timeoutMillis the requested timeout; the reply has the negotiated one
+     * @param session the session to reattach; null to open a new one
+     * @param password the password of the session to reattach; null for a new session
+     * @param atLeast the highest zxid the client has seen; the reply is never older, since this request is logged after
+     *     it
      */
     record OpenSession(
             int timeoutMillis,
             @Nullable SessionId session,
             byte @Nullable [] password,
             @Nullable Zxid atLeast) implements ClientRequest {
-        /** Bytes of a password. */
+        /** The length of a session password. */
         public static final int PASSWORD_BYTES = 16;
 
         public OpenSession {
@@ -94,7 +98,7 @@ public sealed interface ClientRequest {
         }
     }
 
-    /** {@code session.heartbeat}: answered after the leader has counted it. */
+    /** {@code session.heartbeat}: answered once the leader has recorded the heartbeat. */
     record Heartbeat(SessionId session) implements ClientRequest {
         public Heartbeat {
             require(session, "session");
@@ -106,18 +110,18 @@ public sealed interface ClientRequest {
         }
     }
 
-    /** A change of the replicated state. */
+    /** A request that changes the replicated state. */
     sealed interface WriteRequest extends ClientRequest {
-        /** Null: at most once, outside any session; then nothing ephemeral can be created. */
+        /** Null for a write without a session, which is applied at most once and cannot create ephemeral znodes. */
         @Nullable WriteStamp stamp();
     }
 
-    /** A change of the tree. */
+    /** A request that changes the tree. */
     sealed interface TreeWrite extends WriteRequest {
-        /** What it comes to. */
+        /** The operations that this request executes. */
         List<Operation> operations();
 
-        /** Whether the reply lists what each operation did. */
+        /** Whether the reply lists a result for each operation. */
         default boolean listsResults() {
             return false;
         }
@@ -150,7 +154,7 @@ public sealed interface ClientRequest {
             @Nullable Set<CreateOption> options,
             @Nullable WriteStamp stamp)
             implements TreeWrite {
-        /** Without a time to live and options. */
+        /** Creates a request with no TTL and no options. */
         public Create(
                 String path,
                 byte @Nullable [] data,
@@ -248,7 +252,7 @@ public sealed interface ClientRequest {
         }
     }
 
-    /** {@code acl.set}: replaces the access control list. Fields as in {@link Operation.SetAcl}. */
+    /** {@code acl.set}: replaces the ACL. Fields as in {@link Operation.SetAcl}. */
     record SetAcl(
             ZnodePath path,
             @Nullable List<Acl> acl,
@@ -269,7 +273,7 @@ public sealed interface ClientRequest {
         }
     }
 
-    /** {@code znode.multi}: all of the operations or none, as one transaction. */
+    /** {@code znode.multi}: applies the operations atomically, as one transaction. */
     record Multi(List<Operation> operations, @Nullable WriteStamp stamp) implements TreeWrite {
         public Multi {
             require(operations, "operations");
@@ -288,10 +292,10 @@ public sealed interface ClientRequest {
     }
 
     /**
-     * {@code znode.when}: one list of operations if all conditions are true, else the other; all of the list or none, as one
-     * transaction.
+     * {@code znode.when}: a conditional transaction. Atomically applies {@code then} if all conditions are true, and
+     * {@code otherwise} if not.
      *
-     * @param then absent for nothing, as {@code otherwise}
+     * @param then may be omitted for no operations, and so may {@code otherwise}
      */
     record When(
             List<Condition> when,
@@ -330,10 +334,10 @@ public sealed interface ClientRequest {
     sealed interface ReadRequest extends ClientRequest {
         ReadStamp stamp();
 
-        /** The znode that it shows; null for none. */
+        /** The znode being read; null if the request has no single target. */
         @Nullable ZnodePath subject();
 
-        /** What it needs of {@link Acl} there; one of several is enough. */
+        /** The {@link Acl} permissions required on that znode; any one of them is sufficient. */
         default int permission() {
             return Acl.READ;
         }
@@ -343,11 +347,15 @@ public sealed interface ClientRequest {
             handler.onRead(from, this);
         }
 
-        /** Tells the reader which one this is. @param bytesMax what the answer may take */
+        /**
+         * Calls the reader's method for this request type.
+         *
+         * @param bytesMax the maximum size of the reply
+         */
         <R> R readBy(Reader<R> reader, int bytesMax);
     }
 
-    /** What is done with each read: a new kind does not compile until it is handled. */
+    /** A visitor for reads. A new read type does not compile until every visitor handles it. */
     interface Reader<R> {
         R onGetData(GetData request, int bytesMax);
 
@@ -367,13 +375,13 @@ public sealed interface ClientRequest {
     }
 
     /**
-     * {@code znode.get}: the data as a whole, or a part of it.
+     * {@code znode.get}: reads all or part of a znode's data.
      *
-     * @param offset of the first byte wanted; absent for the whole, and then data that do not fit one reply are refused
-     *     with {@code REPLY_TOO_LARGE}
-     * @param length most bytes wanted, from {@code offset}; a reply may have fewer. Absent for as many as fit one reply
-     * @param mzxid the transaction that wrote the data, as the stat of the part before it says; if others are there by
-     *     now, it is {@code VALUE_CHANGED}. Absent for any
+     * @param offset the first byte to read; if omitted, reads all data and fails with {@code REPLY_TOO_LARGE} if it
+     *     does not fit one reply
+     * @param length the maximum number of bytes to read; if omitted, as many as fit one reply
+     * @param mzxid the {@code mzxid} returned with the previous part; the read fails with {@code VALUE_CHANGED} if the
+     *     data has changed since. If omitted, any version is read
      */
     record GetData(
             ZnodePath path,
@@ -407,7 +415,7 @@ public sealed interface ClientRequest {
         }
     }
 
-    /** {@code znode.exists}: a znode that is not there is an answer, not a refusal. */
+    /** {@code znode.exists}: a missing znode is a normal result, not an error. */
     record Exists(ZnodePath path, ReadStamp stamp) implements ReadRequest {
         public Exists {
             require(path, "path");
@@ -426,13 +434,13 @@ public sealed interface ClientRequest {
     }
 
     /**
-     * {@code znode.children}: names in order.
+     * {@code znode.children}: lists child names in sorted order.
      *
-     * @param after lists names behind this one; null from the first
-     * @param limit most names to give, 1 to 10,000; absent for as many as fit one reply, and then a longer listing
-     *     is refused with {@code REPLY_TOO_LARGE}
-     * @param pin absent for a page of the present state; {@link #NEW_PIN} for the first of a listing whose pages are
-     *     all of one state, and what the page before had for the next one
+     * @param after the exclusive lower bound; null to start at the first name
+     * @param limit the maximum number of names, 1 to 10,000; if omitted, a listing that does not fit one reply fails
+     *     with {@code REPLY_TOO_LARGE}
+     * @param pin if omitted, the page shows the current state. To read all pages from the same state, pass
+     *     {@link #NEW_PIN} for the first page and then the pin returned with the previous page
      */
     record Children(
             ZnodePath path,
@@ -465,9 +473,7 @@ public sealed interface ClientRequest {
         }
     }
 
-    /**
-     * {@code acl.get}: the access control list. Who may not change it does not see the digests of passwords in it.
-     */
+    /** {@code acl.get}: reads the ACL. Password digests are masked unless the client may change the ACL. */
     record GetAcl(ZnodePath path, ReadStamp stamp) implements ReadRequest {
         public GetAcl {
             require(path, "path");
@@ -490,7 +496,7 @@ public sealed interface ClientRequest {
         }
     }
 
-    /** {@code znode.reads}: several reads of one moment, each answered or refused by itself. */
+    /** {@code znode.reads}: several reads of the same state. Each succeeds or fails independently. */
     record MultiRead(List<ReadOperation> reads, ReadStamp stamp) implements ReadRequest {
         public MultiRead {
             require(reads, "reads");
@@ -514,11 +520,11 @@ public sealed interface ClientRequest {
     }
 
     /**
-     * {@code znode.list}: children in name order, each with its stat, as many as fit one reply.
+     * {@code znode.list}: lists children with their stats in name order, as many as fit one reply.
      *
-     * @param after lists names behind this one; null from the first
-     * @param limit most children to give, 1 to 10,000; absent for as many as fit
-     * @param data whether their data come, too
+     * @param after the exclusive lower bound; null to start at the first name
+     * @param limit the maximum number of children, 1 to 10,000; if omitted, as many as fit
+     * @param data whether to include each child's data
      */
     record ListChildren(
             ZnodePath path,
@@ -543,16 +549,17 @@ public sealed interface ClientRequest {
     }
 
     /**
-     * {@code session.znodes}: the ephemeral znodes of the session in {@code stamp}, in path order, as many as fit one reply.
+     * {@code session.znodes}: lists the ephemeral znodes of the session in {@code stamp} in path order, as many as fit
+     * one reply.
      *
-     * @param after lists those behind this one; null from the first
+     * @param after the exclusive lower bound; null to start at the first path
      */
     record ListOwned(@Nullable ZnodePath after, ReadStamp stamp) implements ReadRequest {
         public ListOwned {
             require(stamp == null ? null : stamp.session(), "session in stamp");
         }
 
-        /** Whoever owns them knows of them, whatever their lists say by now. */
+        /** No ACL applies: a session may always list its own ephemeral znodes. */
         @Override
         public @Nullable ZnodePath subject() {
             return null;
@@ -568,7 +575,7 @@ public sealed interface ClientRequest {
         }
     }
 
-    /** {@code znode.unpin}: the rest of a pinned listing is not wanted. */
+    /** {@code znode.unpin}: releases a pinned listing before its last page. */
     record Unpin(long pin) implements ClientRequest {
         @Override
         public <C> void handledBy(Handler<C> handler, C from) {
@@ -577,8 +584,8 @@ public sealed interface ClientRequest {
     }
 
     /**
-     * {@code znode.sync}: answered when this peer has applied everything that was committed when the request came,
-     * confirmed by a quorum (unlike ZooKeeper's, ZOOKEEPER-1675): a read after it is linearizable.
+     * {@code znode.sync}: answered once this peer has applied everything that was committed when the request arrived.
+     * Unlike in ZooKeeper (ZOOKEEPER-1675), a quorum confirms this, so a subsequent read is linearizable.
      */
     record Sync(ReadStamp stamp) implements ReadRequest {
         public Sync {
@@ -596,23 +603,23 @@ public sealed interface ClientRequest {
         }
     }
 
-    /** A stream of {@link WatchItem}, produced at its subscriber's demand. */
+    /** A request for a stream of {@link WatchItem}s, produced according to the subscriber's demand. */
     sealed interface StreamRequest extends ClientRequest {
         ZnodePath path();
 
-        /** Where it goes on; null to begin now. */
+        /** The position to resume from; null to start now. */
         @Nullable ChangePosition from();
 
-        /** The last znode that an earlier stream had shown of the state, if it ended before {@code Exact}; else null. */
+        /** The last znode received if the previous stream ended before {@code Exact}; otherwise null. */
         @Nullable ZnodePath shown();
 
-        /** Whether items carry the data. */
+        /** Whether items include the data. */
         boolean data();
 
-        /** Null, or the session it belongs to. */
+        /** The session that the stream belongs to, or null. */
         @Nullable SessionId session();
 
-        /** The highest zxid the client has seen, before which it does not begin; null for none. */
+        /** The highest zxid the client has seen, or null. The stream does not start before it. */
         @Nullable Zxid atLeast();
 
         @Override
@@ -622,16 +629,17 @@ public sealed interface ClientRequest {
     }
 
     /**
-     * {@code watch}: changes.
+     * {@code watch}: streams changes.
      *
-     * @param path what to watch; it need not exist
+     * @param path the path to watch, which need not exist
      * @param scope the znode alone, its children, or the whole subtree
-     * @param depth levels below the path that belong to the subtree, 0 for none; absent for all
-     * @param types what must have happened; absent for anything. While a state is shown, all changes of it come
-     * @param from changes after this position; null for "from now". If they are not kept any more, {@code Reset} and
-     *     the present state come in their place
-     * @param shown with {@code from}, to go on with a state that was being shown: its last znode; else null
-     * @param stat whether items carry the stat; absent for yes
+     * @param depth the number of levels below the path to include, 0 for none; if omitted, all
+     * @param types the event types to report; if omitted, all. The filter does not apply while the state is being sent
+     * @param from the position to resume after; null to start now. If those changes are no longer retained, the stream
+     *     sends {@code Reset} and the current state instead
+     * @param shown the last znode received, to resume an interrupted state transfer together with {@code from}; else
+     *     null
+     * @param stat whether items include the stat; true if omitted
      */
     record Watch(
             ZnodePath path,
@@ -648,7 +656,7 @@ public sealed interface ClientRequest {
         public Watch {
             require(path, "path");
             scope = scope == null ? WatchScope.ZNODE : scope; // absent in JSON
-            stat = stat == null || stat; // likewise
+            stat = stat == null || stat; // absent in JSON
             if (types != null && types.isEmpty()) {
                 throw new IllegalArgumentException("types names one or more; leave it out for all");
             }
@@ -662,13 +670,13 @@ public sealed interface ClientRequest {
     }
 
     /**
-     * {@code observe}: the state of a subtree, and then its changes.
+     * {@code observe}: streams the current state of a subtree, and then its changes.
      *
-     * @param path the znode at its top; it need not exist
-     * @param depth levels below it, 0 for the znode alone; absent for all
-     * @param from to go on where an earlier stream of the same path and depth ended; null to begin with the state
-     * @param shown with {@code from}, when that stream ended before its {@code Exact}: the last path it had shown;
-     *     else null
+     * @param path the root of the subtree, which need not exist
+     * @param depth the number of levels below the path to include, 0 for the znode alone; if omitted, all
+     * @param from the position at which an earlier stream with the same path and depth ended; null to start with the
+     *     state
+     * @param shown the last path received, if that stream ended before {@code Exact}; otherwise null
      */
     record Observe(
             ZnodePath path,
@@ -687,11 +695,11 @@ public sealed interface ClientRequest {
     }
 
     /**
-     * {@code auth}: proves who the client is, for as long as the connection lasts; what it has proved before stays. A wrong
-     * proof ends the connection.
+     * {@code auth}: adds an authenticated identity to the connection, for as long as it is open. Invalid credentials
+     * close the connection.
      *
      * @param scheme such as {@code digest}
-     * @param proof what the scheme takes; of {@code digest}, {@code NAME:PASSWORD}
+     * @param proof the credential; {@code NAME:PASSWORD} for {@code digest}
      */
     record Authenticate(String scheme, byte[] proof) implements ClientRequest {
         public Authenticate {
@@ -705,7 +713,7 @@ public sealed interface ClientRequest {
         }
     }
 
-    /** {@code whoami}: everything that this connection has proved of its client. */
+    /** {@code whoami}: returns the authenticated identities of this connection. */
     record WhoAmI() implements ClientRequest {
         @Override
         public <C> void handledBy(Handler<C> handler, C from) {
@@ -713,7 +721,7 @@ public sealed interface ClientRequest {
         }
     }
 
-    /** {@code ensemble.status}: this peer's view. */
+    /** {@code ensemble.status}: returns this peer's view of the ensemble. */
     record EnsembleStatus() implements ClientRequest {
         @Override
         public <C> void handledBy(Handler<C> handler, C from) {
@@ -721,7 +729,7 @@ public sealed interface ClientRequest {
         }
     }
 
-    /** {@code ensemble.members}: who belongs to the ensemble and who should, as this peer knows it. */
+    /** {@code ensemble.members}: returns the current and the desired members, as known to this peer. */
     record ListMembers() implements ClientRequest {
         @Override
         public <C> void handledBy(Handler<C> handler, C from) {
@@ -729,7 +737,7 @@ public sealed interface ClientRequest {
         }
     }
 
-    /** {@code settings.list}: the ensemble's settings as this peer has them. */
+    /** {@code settings.list}: returns the ensemble settings, as known to this peer. */
     record ListSettings() implements ClientRequest {
         @Override
         public <C> void handledBy(Handler<C> handler, C from) {
@@ -738,13 +746,13 @@ public sealed interface ClientRequest {
     }
 
     /**
-     * {@code settings.change}: gives settings of the ensemble other values, all or none. To change {@code semanticsVersion}
-     * is to raise it, for good.
+     * {@code settings.change}: changes ensemble settings atomically. {@code semanticsVersion} can only be raised, and
+     * that cannot be undone.
      *
-     * @param changes by name
+     * @param changes the new values, by setting name
      */
     record ChangeSettings(Map<String, Long> changes) implements ClientRequest {
-        /** Most changes at once; there are fewer settings. */
+        /** The maximum number of changes per request, which is more than there are settings. */
         private static final int CHANGES_MAX = 100;
 
         public ChangeSettings {
@@ -761,9 +769,9 @@ public sealed interface ClientRequest {
         }
     }
 
-    /** What concerns the peer that gets it, for those who look after the ensemble. */
+    /** An administrative request about the peer that receives it. */
     sealed interface PeerRequest extends ClientRequest {
-        /** Whether everybody may ask; else only operators may, once the ensemble is closed. */
+        /** Whether any client may send this request. If not, only operators may, once access control is enabled. */
         default boolean needsNoOperator() {
             return false;
         }
@@ -775,10 +783,10 @@ public sealed interface ClientRequest {
     }
 
     /**
-     * {@code peer.clients}: who is connected to this peer, the oldest connection first.
+     * {@code peer.clients}: lists the client connections of this peer, oldest first.
      *
-     * @param after the last connection of the page before; null for the first page
-     * @param limit most connections to give; absent for {@link #LIMIT_MAX}
+     * @param after the last connection of the previous page; null for the first page
+     * @param limit the maximum number of connections; {@link #LIMIT_MAX} if omitted
      */
     record ListClients(@Nullable Long after, @Nullable Integer limit) implements PeerRequest {
         public static final int LIMIT_MAX = 1_000;
@@ -790,7 +798,7 @@ public sealed interface ClientRequest {
         }
     }
 
-    /** {@code peer.measure}: how long this peer takes for what others wait for. */
+    /** {@code peer.measure}: returns this peer's recent journal write latency and its free disk space. */
     record MeasurePeer() implements PeerRequest {
         @Override
         public boolean needsNoOperator() {
@@ -799,9 +807,9 @@ public sealed interface ClientRequest {
     }
 
     /**
-     * {@code ensemble.handover}: the leader lets another peer lead, as it does when it stops.
+     * {@code ensemble.handover}: starts a leader transfer, as the leader also does when it shuts down.
      *
-     * @param to who should; null for any
+     * @param to the new leader; null for any peer
      */
     record HandOver(@Nullable PeerId to) implements PeerRequest {}
 

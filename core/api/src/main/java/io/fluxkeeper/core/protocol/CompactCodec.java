@@ -13,18 +13,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The API's messages as bytes in a fixed order without names: for the pipeline, where reading and writing names was a good
- * part of what a request costs both ends. {@code docs/pipeline.md} of the server has it. It never changes: another one gets
- * another route. So messages that come seldom, and may say more one day, are JSON here, too.
+ * A positional binary encoding of API messages for the pipeline, where field names would be a large part of a request's
+ * cost on both ends. {@code docs/pipeline.md} of the server describes it. The format is frozen, and a new format needs
+ * a new route. Infrequent messages that may gain fields are therefore encoded as JSON.
  */
 public final class CompactCodec implements MessageCodec {
     public static final CompactCodec INSTANCE = new CompactCodec();
 
-    /** The routes whose messages have a compact form: all but the streams, whose items have the form of the connection. */
+    /** The routes that this codec supports: all except streams, whose items use the connection's format. */
     public static final Set<Routes.Route<?, ?>> ROUTES =
             Routes.ALL.stream().filter(route -> !route.stream()).collect(Collectors.toUnmodifiableSet());
 
-    /** Of them, those whose messages have fixed fields; the others are JSON. */
+    /** The routes with a fixed binary layout. The other supported routes use JSON. */
     public static final Set<Routes.Route<?, ?>> FIXED = Set.of(
             Routes.SESSION_HEARTBEAT,
             Routes.SESSION_CLOSE,
@@ -51,7 +51,7 @@ public final class CompactCodec implements MessageCodec {
 
     private static final String NO_FORM = "streams have no compact form, but that of their connection";
 
-    /** Of most messages without their data; more makes the writer grow. */
+    /** The initial buffer size, which fits most messages apart from their data. */
     private static final int BYTES_TYPICAL = 256;
 
     private CompactCodec() {}
@@ -122,7 +122,7 @@ public final class CompactCodec implements MessageCodec {
         } catch (MalformedBytesException malformed) {
             throw new MalformedRequestException(
                     ErrorCode.MALFORMED, "the data has not the compact form: " + malformed.getMessage());
-        } catch (IllegalArgumentException refused) { // by the record itself, in words
+        } catch (IllegalArgumentException refused) { // thrown by the record's own validation
             throw new MalformedRequestException(ErrorCode.BAD_ARGUMENTS, String.valueOf(refused.getMessage()));
         }
     }
@@ -162,7 +162,7 @@ public final class CompactCodec implements MessageCodec {
         return new ClientRequest.CloseSession(stamp);
     }
 
-    /** Null for an operation that comes only in a multi. */
+    /** Wraps an operation in its standalone request; returns null for one that is only valid in a multi. */
     private static @Nullable ClientRequest alone(Operation operation, @Nullable WriteStamp stamp) {
         if (operation instanceof Operation.SetData set) {
             return new ClientRequest.SetData(set.path(), set.data(), set.version(), set.previous(), stamp);
@@ -179,7 +179,7 @@ public final class CompactCodec implements MessageCodec {
         return null;
     }
 
-    /** It is the first that a write says. */
+    /** The stamp is the first field of every write. */
     @Override
     public @Nullable WriteStamp findStamp(InputStream bytes) {
         try {

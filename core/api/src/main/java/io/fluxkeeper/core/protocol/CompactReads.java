@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The reads of {@link CompactCodec} and their replies. */
+/** Encodes read requests and their replies for {@link CompactCodec}. */
 final class CompactReads {
     private static final int ABSENT = -1;
 
@@ -28,21 +28,21 @@ final class CompactReads {
     private static final int EXISTS = 2;
     private static final int CHILDREN = 3;
     private static final int GET_ACL = 4;
-    /** Only as a result. */
+    /** Used only for results, never for requests. */
     private static final int REFUSED = 5;
 
-    /** Bytes of the shortest read among several: its kind, the length of its path, the root. */
+    /** The smallest read in a multi-read: its kind, the path length and the root path. */
     private static final int READ_BYTES_MIN = 1 + 4 + 1;
 
-    /** Of the shortest result: that a znode does not exist. */
+    /** The smallest result: an exists result for a missing znode. */
     private static final int RESULT_BYTES_MIN = 1 + 1;
 
     private static final int NAME_BYTES_MIN = 4 + 1;
 
-    /** Of a child without data and stat. */
+    /** The smallest child: one without data or stat. */
     private static final int CHILD_BYTES_MIN = NAME_BYTES_MIN + 4 + 1;
 
-    /** Longer data are written out without a copy. */
+    /** Larger data is written directly to the output, without a copy. */
     private static final int COPIED_BYTES_MAX = 256;
 
     private CompactReads() {}
@@ -102,7 +102,7 @@ final class CompactReads {
         return read instanceof ReadOperation.Children ? CHILDREN : GET_ACL;
     }
 
-    /** @throws IllegalArgumentException for a path or a number that is not allowed */
+    /** @throws IllegalArgumentException if a path or number is invalid */
     static ClientRequest readRequest(Class<?> type, BinaryReader in) {
         long session = in.readLong();
         long after = in.readLong();
@@ -167,7 +167,10 @@ final class CompactReads {
         return reads;
     }
 
-    /** Writes a reply by way of {@code bytes}, but for large data; the rest stays there for the caller to write. */
+    /**
+     * Writes a reply to {@code bytes}. Large data goes directly to {@code out}, after the bytes buffered so far. The
+     * caller must write what remains in {@code bytes}.
+     */
     static void writeReply(BinaryWriter bytes, ServerReply reply, OutputStream out) throws IOException {
         bytes.writeLong(reply.zxid().value());
         if (reply instanceof ServerReply.Data found) {
@@ -245,7 +248,7 @@ final class CompactReads {
         names.forEach(bytes::writeString);
     }
 
-    /** @throws IllegalArgumentException for a number that no zxid or session has */
+    /** @throws IllegalArgumentException if a zxid or session id is invalid */
     static ServerReply readReply(Class<?> type, BinaryReader in) {
         Zxid zxid = new Zxid(in.readLong());
         if (type == ServerReply.Data.class) {
@@ -294,7 +297,7 @@ final class CompactReads {
         };
     }
 
-    /** What a newer peer refuses with, and this version does not know, is the one code that promises nothing. */
+    /** An unknown code from a newer peer maps to {@code OUTCOME_UNKNOWN}, the only code that guarantees nothing. */
     private static ErrorCode readCode(BinaryReader in) {
         try {
             return ErrorCodes.ofWireCode(in.readInt());

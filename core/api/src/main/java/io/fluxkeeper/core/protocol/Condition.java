@@ -6,7 +6,7 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.znode.ZnodePath;
 import org.jspecify.annotations.Nullable;
 
-/** What must be true of a znode for a {@link ClientRequest.When} to do one thing and not the other. */
+/** A condition on a znode, which decides the branch that a {@link ClientRequest.When} takes. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "is")
 @JsonSubTypes({
     @JsonSubTypes.Type(value = Condition.Exists.class, name = "exists"),
@@ -16,13 +16,17 @@ import org.jspecify.annotations.Nullable;
     @JsonSubTypes.Type(value = Condition.Data.class, name = "data")
 })
 public sealed interface Condition {
-    /** What it is about. */
+    /** The znode that the condition tests. */
     ZnodePath path();
 
-    /** Tells the handler which one this is. @param on goes along, so that one handler serves all */
+    /**
+     * Calls the handler's method for this condition type.
+     *
+     * @param on a context passed to the handler, so that the handler can be stateless
+     */
     <C, R> R handledBy(Handler<C, R> handler, C on);
 
-    /** What is done with each: a new kind does not compile until it is handled. */
+    /** A visitor for conditions. A new condition type does not compile until every visitor handles it. */
     interface Handler<C, R> {
         R onExists(C on, Exists condition);
 
@@ -35,27 +39,34 @@ public sealed interface Condition {
         R onData(C on, Data condition);
     }
 
-    /** There is such a znode. @throws IllegalArgumentException that says what is wrong with the path, as all of these */
+    /**
+     * True if the znode exists.
+     *
+     * @throws IllegalArgumentException if the path is invalid, as do all these factory methods
+     */
     static Condition exists(String path) {
         return new Exists(ZnodePath.of(path));
     }
 
-    /** There is no such znode. */
+    /** True if the znode does not exist. */
     static Condition absent(String path) {
         return new Absent(ZnodePath.of(path));
     }
 
-    /** The znode is there with that version of its data. */
+    /** True if the znode exists and has the given data version. */
     static Condition version(String path, int version) {
         return new Version(ZnodePath.of(path), version);
     }
 
-    /** The znode is still the one that this transaction created. */
+    /** True if the znode exists and was created by the given transaction. */
     static Condition czxid(String path, Zxid czxid) {
         return new Czxid(ZnodePath.of(path), czxid);
     }
 
-    /** The znode is there with these data, at most {@link Data#BYTES_MAX} bytes; null differs from empty. */
+    /**
+     * True if the znode exists and has exactly this data, of at most {@link Data#BYTES_MAX} bytes. Null differs from
+     * empty.
+     */
     static Condition data(String path, byte @Nullable [] data) {
         return new Data(ZnodePath.of(path), data);
     }
@@ -110,7 +121,7 @@ public sealed interface Condition {
     }
 
     record Data(ZnodePath path, byte @Nullable [] data) implements Condition {
-        /** Longer data are not compared: a peer need not have them at hand. */
+        /** Larger data cannot be compared, because a peer may not have it in memory. */
         public static final int BYTES_MAX = 511;
 
         public Data {

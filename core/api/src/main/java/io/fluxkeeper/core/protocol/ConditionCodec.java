@@ -8,7 +8,7 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The bytes of conditions in the log: they stay as they are. */
+/** Encodes conditions for the log. This format must not change. */
 public final class ConditionCodec {
     private static final int EXISTS = 1;
     private static final int ABSENT = 2;
@@ -16,7 +16,7 @@ public final class ConditionCodec {
     private static final int CZXID = 4;
     private static final int DATA = 5;
 
-    /** Bytes of the shortest: its kind, the length of its path, the root. */
+    /** The smallest condition: its kind, the path length and the root path. */
     private static final int BYTES_MIN = 1 + 4 + 1;
 
     private static final Condition.Handler<BinaryWriter, BinaryWriter> WRITTEN = new Condition.Handler<>() {
@@ -57,7 +57,7 @@ public final class ConditionCodec {
         conditions.forEach(condition -> condition.handledBy(WRITTEN, out));
     }
 
-    /** @throws IllegalArgumentException for a path or a version that is not allowed */
+    /** @throws IllegalArgumentException if a path or version is invalid */
     public static List<Condition> read(BinaryReader in) {
         int count = in.readCount(BYTES_MIN);
         List<Condition> conditions = new ArrayList<>();

@@ -8,9 +8,9 @@ import java.util.EnumSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Which options go with which znode, and their byte. */
+/** Validates create options and encodes them as one byte. */
 final class CreateOptions {
-    /** Characters of a path whose parents are to be created: each of up to 1,000 has a path of its own. */
+    /** The maximum path length with {@code PARENTS}, since each of up to 1,000 created parents stores its own path. */
     static final int PATH_CHARACTERS_MAX = 4_096;
 
     private static final int PARENTS = 1;
@@ -20,7 +20,11 @@ final class CreateOptions {
 
     private CreateOptions() {}
 
-    /** In order, null for none. @throws IllegalArgumentException for those that do not go with that znode */
+    /**
+     * Returns the options as an ordered set, or null if there are none.
+     *
+     * @throws IllegalArgumentException if an option is not valid for the path or mode
+     */
     static @Nullable Set<CreateOption> checked(@Nullable Set<CreateOption> options, String path, CreateMode mode) {
         if (options == null || options.isEmpty()) {
             return null;

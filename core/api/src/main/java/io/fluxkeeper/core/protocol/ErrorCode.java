@@ -1,100 +1,100 @@
 package io.fluxkeeper.core.protocol;
 
 /**
- * Why a request was refused, and what its caller may do next. The number is the code of the RSocket ERROR frame, from
- * RSocket's range for applications (0x301 and up); it never changes its meaning.
+ * The reason a request was rejected, and what the caller can do next. The number is the code of the RSocket ERROR
+ * frame, from RSocket's application range (0x301 and up). A number never changes its meaning.
  */
 public enum ErrorCode {
     /** The znode, or the parent of a znode to be created, does not exist. */
     NO_NODE(0x301, Next.NOT_APPLIED),
     NODE_EXISTS(0x302, Next.NOT_APPLIED),
-    /** The expected version is not the one the znode has. */
+    /** The znode's version does not match the expected version. */
     BAD_VERSION(0x303, Next.NOT_APPLIED),
     /** A znode with children cannot be deleted. */
     NOT_EMPTY(0x304, Next.NOT_APPLIED),
     NO_CHILDREN_FOR_EPHEMERALS(0x305, Next.NOT_APPLIED),
-    /** The session owns as many ephemeral znodes as it may. */
+    /** The session has reached its limit of ephemeral znodes. */
     TOO_MANY_EPHEMERALS(0x306, Next.NOT_APPLIED),
-    /** Reserved: ACLs are kept and not checked yet, so nothing is refused with it. */
+    /** The client lacks the required permission. */
     NO_AUTH(0x307, Next.NOT_APPLIED),
-    /** Reserved as {@link #NO_AUTH}. */
+    /** The ACL in the request is not valid. */
     INVALID_ACL(0x308, Next.NOT_APPLIED),
     /**
-     * An operation of a multi that was not reached, since one before it was refused. Reserved for ZooKeeper's clients,
-     * which want a result for each operation; here the refusal names the one that failed.
+     * An operation of a multi was skipped because an earlier one failed. Used only for ZooKeeper clients, which expect
+     * a result for each operation; the native API reports the index of the failed operation instead.
      */
     RUNTIME_INCONSISTENCY(0x309, Next.NOT_APPLIED),
-    /** Path, number or combination is not allowed; the message says which and what is. */
+    /** A path, number or combination of arguments is invalid. The message says which, and what is allowed. */
     BAD_ARGUMENTS(0x30a, Next.BAD_REQUEST),
-    /** Known, and not in this version. */
+    /** The request is recognized but not supported by this version. */
     UNIMPLEMENTED(0x30b, Next.BAD_REQUEST),
     UNKNOWN_ROUTE(0x30c, Next.BAD_REQUEST),
-    /** Metadata or data could not be read as what the route takes. */
+    /** The metadata or data could not be parsed for the route. */
     MALFORMED(0x30d, Next.BAD_REQUEST),
     /** The request is larger than the payload limit. */
     TOO_LARGE(0x30e, Next.BAD_REQUEST),
-    /** The reply would be larger than the payload limit; ask for less, with {@code limit} and {@code after}. */
+    /** The reply would exceed the payload limit. Request less, with {@code limit} and {@code after}. */
     REPLY_TOO_LARGE(0x30f, Next.BAD_REQUEST),
-    /** The request names a session that is not attached on this connection. */
+    /** The request names a session that is not attached to this connection. */
     UNKNOWN_SESSION(0x310, Next.BAD_REQUEST),
-    /** The session is over, or its password was wrong. */
+    /** The session has ended, or its password was wrong. */
     SESSION_EXPIRED(0x320, Next.SESSION_OVER),
-    /** The session was attached again since, most likely on another connection. */
+    /** The session has since been reattached, most likely on another connection. */
     SESSION_MOVED(0x321, Next.SESSION_OVER),
-    /** A write before this one has not arrived; {@code expected} is the next cxid. */
+    /** An earlier write of the session has not arrived; {@code expected} is the next cxid. */
     GAP(0x322, Next.RETRY_LATER),
-    /** Too many writes of the session are not acknowledged by it. */
+    /** The session has too many writes whose replies it has not acknowledged. */
     WINDOW_FULL(0x323, Next.RETRY_LATER),
-    /** A queue is full; the request was not taken, or the message says that it may have been before. */
+    /** A queue is full. The request was not accepted, unless the message says that an earlier attempt may have been. */
     TOO_BUSY(0x324, Next.RETRY_LATER),
-    /** This peer is on its way out; another one serves. */
+    /** This peer is shutting down. Use another peer. */
     SHUTTING_DOWN(0x325, Next.RETRY_ELSEWHERE),
-    /** This peer is not part of a quorum now. */
+    /** This peer is not currently part of a quorum. */
     NOT_SERVING(0x326, Next.RETRY_ELSEWHERE),
-    /** The read did not become fresh enough in time. */
+    /** The peer did not catch up to the state that the read requires in time. */
     READ_TIMEOUT(0x327, Next.RETRY_ELSEWHERE),
     /**
-     * The client has seen a newer state than this peer has, and must try another. Reserved: this version lets the
+     * The client has seen a newer state than this peer has, and must try another peer. Reserved: this version makes the
      * client wait until the peer has caught up.
      */
     PEER_BEHIND(0x328, Next.RETRY_ELSEWHERE),
-    /** The disk is at its floor; writes are refused until there is room. */
+    /** Free disk space is below the configured minimum. Writes are rejected until space is freed. */
     DISK_FULL(0x329, Next.RETRY_LATER),
     /** The write may or may not have been applied. */
     OUTCOME_UNKNOWN(0x330, Next.OUTCOME_UNKNOWN),
-    /** More than one subscription or request than allowed; the message names the limit. */
+    /** A limit on subscriptions or requests was reached. The message names the limit. */
     LIMIT_REACHED(0x341, Next.RETRY_LATER),
-    /** The subscriber took nothing for too long while there was something for it; {@code resume} says where to go on. */
+    /** The subscriber left items pending for too long. {@code resume} has the position to resume from. */
     SUBSCRIBER_STALLED(0x342, Next.RETRY_LATER),
-    /** The pinned listing is over; what follows behind the last name is read without a pin, or with a new one. */
+    /** The pinned listing has ended. Continue after the last name without a pin, or with a new one. */
     PIN_ENDED(0x343, Next.NOT_APPLIED),
-    /** The data were replaced since their first part was read; begin again. */
+    /** The data changed while it was being read in parts. Restart from the first part. */
     VALUE_CHANGED(0x344, Next.NOT_APPLIED),
-    /** The tree takes as much of the leader's heap as it may; what makes it larger is refused until it takes less. */
+    /** The tree has reached its share of the leader's heap. Writes that grow it are rejected until it shrinks. */
     TREE_FULL(0x345, Next.NOT_APPLIED),
     /**
-     * What the client has seen is of another history than the service's: that was set up anew, or restored from a copy. The
-     * client begins anew with the state there is.
+     * The client has seen a different history, because the ensemble was recreated or restored from a backup. The client
+     * must start again from the current state.
      */
     OTHER_HISTORY(0x346, Next.NOT_APPLIED),
-    /** A quota allows no more znodes, or bytes, at and below some path; the message says which. */
+    /** The write would exceed a quota on znodes or bytes. The message names the limited path. */
     QUOTA_EXCEEDED(0x347, Next.NOT_APPLIED),
-    /** A defect of the server met this request; nothing was applied. */
+    /** An internal server error occurred; nothing was applied. */
     SYSTEM_ERROR(0x350, Next.NOT_APPLIED);
 
-    /** What the caller may do next. */
+    /** What the caller can do next. */
     public enum Next {
-        /** Decided by the tree: not applied, and asking again gives the same until the tree changes. */
+        /** Not applied because of the tree's state. A retry fails the same way until the tree changes. */
         NOT_APPLIED,
-        /** The request itself is wrong. */
+        /** The request itself is invalid. */
         BAD_REQUEST,
-        /** The same peer may take it later. Not applied, but for a numbered write that was sent before. */
+        /** Retry later on the same peer. Not applied, unless this was a resend of a stamped write. */
         RETRY_LATER,
-        /** Not applied; another peer may take it now. */
+        /** Not applied. Retry on another peer. */
         RETRY_ELSEWHERE,
-        /** Open a new session, or attach this one again. */
+        /** Open a new session, or reattach this one. */
         SESSION_OVER,
-        /** May have been applied. */
+        /** The write may have been applied. */
         OUTCOME_UNKNOWN
     }
 
@@ -114,7 +114,7 @@ public enum ErrorCode {
         return next;
     }
 
-    /** Whether the reason goes away by itself: who waits is served. Else somebody has to do something about it first. */
+    /** Whether the error is transient, so that retrying eventually succeeds without any intervention. */
     public boolean passes() {
         return switch (next) {
             case RETRY_LATER -> this != LIMIT_REACHED && this != SUBSCRIBER_STALLED;

@@ -4,7 +4,7 @@ import io.fluxkeeper.core.binary.UnknownFormatException;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Error codes by the number that stands for them in stored bytes. */
+/** Looks up error codes by their wire number. */
 public final class ErrorCodes {
     private static final Map<Integer, ErrorCode> BY_WIRE_CODE = new HashMap<>();
 

@@ -1,6 +1,6 @@
 package io.fluxkeeper.core.protocol;
 
-/** What happened to a znode. */
+/** The kind of change that a watch reports. */
 public enum EventType {
     CREATED,
     DATA_CHANGED,

@@ -4,12 +4,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a person writes down to be done in one transaction: the fields of {@code znode.multi} or of {@code znode.when},
- * without what a program adds.
+ * A transaction as a user writes it: the fields of {@code znode.multi} or {@code znode.when}, without the stamp.
  *
- * @param operations null if there are conditions
- * @param when null if there are none
- * @param then null for nothing, as {@code otherwise}
+ * @param operations the operations of a multi; null if there are conditions
+ * @param when the conditions; null for a multi
+ * @param then may be null for no operations, and so may {@code otherwise}
  */
 public record Instructions(
         @Nullable List<Operation> operations,

@@ -3,19 +3,21 @@ package io.fluxkeeper.core.protocol;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What an unsent watch item is charged. The replica charges these amounts, and its host reports the same ones as sent. */
+/**
+ * The size charged for an unsent watch item. The replica charges it, and the server reports the same size once sent.
+ */
 public final class ItemSize {
-    /** An item without path and data: its other fields, and the objects and buffers that carry it. */
+    /** The size of an item without path and data: its other fields, and the objects and buffers that carry it. */
     public static final int BASE_BYTES = 512;
 
-    /** The unsent items that any connection may have, even when the budget is used up. */
+    /** The unsent bytes that every connection may have, even when the shared budget is used up. */
     public static final int ALLOWANCE_BYTES = 4 << 10;
 
     private static final int UTF8_BYTES_MAX = 3;
 
     private ItemSize() {}
 
-    /** JSON has data in base64. */
+    /** Adds a third to the data length, because JSON encodes data as base64. */
     public static long of(int pathLength, int dataLength) {
         return BASE_BYTES + (long) UTF8_BYTES_MAX * pathLength + dataLength + dataLength / 3;
     }

@@ -6,11 +6,11 @@ import io.fluxkeeper.core.znode.ZnodeData;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A child in a list with data.
+ * One child in the result of {@code znode.list}.
  *
- * @param data null when not asked for, when null, and when it is too long for a reply: then {@code stat} has its length all
- *     the same, and {@code znode.get} gives it in parts
- * @param stat null for a znode that whoever asks may not read
+ * @param data null if it was not requested, is null, or is too large for a reply. In the last case {@code stat} still
+ *     has its length, and {@code znode.get} can read it in parts
+ * @param stat null if the client may not read the child
  */
 public record ListedChild(
         String name, byte @Nullable [] data, @Nullable Stat stat) implements WithData {

@@ -1,14 +1,14 @@
 package io.fluxkeeper.core.protocol;
 
-/** Bytes that are not the request they should be; the message is one sentence for whoever wrote them. */
+/** A request could not be parsed or is invalid. The message is one sentence, meant for the client. */
 public final class MalformedRequestException extends Exception {
     private static final long serialVersionUID = 1L;
 
     private final ErrorCode code;
 
-    /** @param code {@code MALFORMED} for the form, {@code BAD_ARGUMENTS} for what a field says */
+    /** @param code {@code MALFORMED} for a syntax or type error, {@code BAD_ARGUMENTS} for an invalid value */
     public MalformedRequestException(ErrorCode code, String message) {
-        super(message, null, false, false); // a caller's mistake: where we noticed it helps nobody
+        super(message, null, false, false); // a client error, so a stack trace would not help
         this.code = code;
     }
 

@@ -7,38 +7,39 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 
-/** One form of the API's messages. Safe for any number of threads. */
+/** An encoding of API messages. Implementations are thread-safe. */
 public interface MessageCodec {
-    /** Whether there is a form of the requests, or replies, of that type. */
+    /** Whether this codec supports the request or reply type. */
     boolean has(Class<?> type);
 
     /**
-     * Reads a request.
+     * Decodes a request.
      *
-     * @throws MalformedRequestException with a sentence that says what is wrong
+     * @throws MalformedRequestException if the request is invalid
      */
     <Q extends ClientRequest> Q readRequest(Class<Q> type, byte[] bytes, int offset, int length)
             throws MalformedRequestException;
 
     /**
-     * Looks for the stamp of a write that cannot be read as its route wants: what is refused for good keeps its number.
+     * Extracts the stamp from a write that could not be decoded, because a permanently rejected write must still
+     * consume its cxid.
      *
-     * @return null when there is none, or no sound one
+     * @return null if there is no valid stamp
      */
     @Nullable WriteStamp findStamp(InputStream bytes);
 
     /**
-     * Reads a reply or a watch item.
+     * Decodes a reply or a watch item.
      *
      * @param type a record of {@link ServerReply}, or {@link WatchItem}
-     * @throws IllegalArgumentException when the bytes are none; the peer speaks another protocol
+     * @throws IllegalArgumentException if the bytes cannot be decoded, which means that the peer uses another protocol
      */
     <R> R readReply(Class<R> type, byte[] bytes, int offset, int length);
 
     /** Writes a {@link ClientRequest}, a {@link ServerReply} or a {@link WatchItem}. */
     void write(Object message, OutputStream out) throws IOException;
 
-    /** As {@link #write(Object, OutputStream)}, to a new array. */
+    /** Like {@link #write(Object, OutputStream)}, but returns a new array. */
     default byte[] write(Object message) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try {

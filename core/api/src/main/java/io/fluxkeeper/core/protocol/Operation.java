@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** One change of the tree, alone or inside a multi. In a multi each sees what those before it did. */
+/** One operation on the tree, alone or in a multi. In a multi, each operation sees the effects of the earlier ones. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "op")
 @JsonSubTypes({
     @JsonSubTypes.Type(value = Operation.Create.class, name = "create"),
@@ -22,39 +22,43 @@ import org.jspecify.annotations.Nullable;
 })
 public sealed interface Operation {
     /**
-     * Characters of all identities of one ACL. It goes with each change of the znode, and with each of its children's: a
-     * transaction of thousands of changes must still fit in memory.
+     * The maximum total length of the identities in one ACL. The ACL is recorded with every change to the znode and its
+     * children, and a transaction with thousands of changes must still fit in memory.
      */
     int ACL_CHARACTERS_MAX = 1_024;
 
-    /** Stands for "any version". */
+    /** An expected version that matches any version. */
     int ANY_VERSION = -1;
 
-    /** What it changes or checks; for a sequential create, the path before its number. */
+    /** The path that the operation changes or checks. For a sequential create, it excludes the sequence number. */
     String target();
 
-    /** What it needs of {@link Acl}: {@code CREATE} and {@code DELETE} on the parent, all else on the znode itself. */
+    /** The required {@link Acl} permission: {@code CREATE} and {@code DELETE} on the parent, others on the znode. */
     int permission();
 
-    /** The access control list that it gives a znode; null for none, or for open to all. */
+    /** The ACL that the operation sets; null if it sets none, or makes the znode open to all. */
     default @Nullable List<Acl> newAcl() {
         return null;
     }
 
-    /** The same with another access control list; only of one that gives any. */
+    /** Returns a copy with another ACL. Only supported by operations that set an ACL. */
     default Operation withAcl(List<Acl> other) {
         throw new IllegalStateException(this + " has no ACL");
     }
 
-    /** Whether its result has what it replaces. */
+    /** Whether the result includes the previous data and stat. */
     default boolean returnsPrevious() {
         return false;
     }
 
-    /** Tells the handler which one this is. @param on goes along, so that one handler serves all */
+    /**
+     * Calls the handler's method for this operation type.
+     *
+     * @param on a context passed to the handler, so that the handler can be stateless
+     */
     <C, R> @Nullable R handledBy(Handler<C, R> handler, C on);
 
-    /** What is done with each: a new kind does not compile until it is handled. */
+    /** A visitor for operations. A new operation type does not compile until every visitor handles it. */
     interface Handler<C, R> {
         @Nullable R onCreate(C on, Create operation);
 
@@ -72,11 +76,11 @@ public sealed interface Operation {
     /**
      * Creates a znode.
      *
-     * @param path the path; for a sequential mode it is completed by ten digits and may end with {@code /}
-     * @param data null and empty differ; the array is not changed by anyone afterwards
-     * @param acl null for open to all
-     * @param ttl milliseconds: the ensemble deletes the znode when nobody has set it for so long and it has no children;
-     *     null for never. From {@link io.fluxkeeper.core.SemanticsVersion#TTL} on
+     * @param path the path; a sequential mode appends ten digits, and the path may then end with {@code /}
+     * @param data null differs from empty; the array must not be modified afterwards
+     * @param acl null means open to all
+     * @param ttl the time in milliseconds after the last data change at which the znode is deleted if it has no
+     *     children; null for never. Requires {@link io.fluxkeeper.core.SemanticsVersion#TTL}
      * @param options null for none
      */
     record Create(
@@ -87,15 +91,15 @@ public sealed interface Operation {
             @Nullable Long ttl,
             @Nullable Set<CreateOption> options)
             implements Operation {
-        /** As many as fit 40 bits, as in ZooKeeper: 34 years. */
+        /** The maximum TTL, about 34 years. As in ZooKeeper, it must fit 40 bits. */
         public static final long TTL_MILLIS_MAX = (1L << 40) - 1;
 
-        /** Without a time to live. */
+        /** Creates an operation with no TTL and no options. */
         public Create(String path, byte @Nullable [] data, CreateMode mode, @Nullable List<Acl> acl) {
             this(path, data, mode, acl, null);
         }
 
-        /** Without options. */
+        /** Creates an operation with no options. */
         public Create(
                 String path, byte @Nullable [] data, CreateMode mode, @Nullable List<Acl> acl, @Nullable Long ttl) {
             this(path, data, mode, acl, ttl, null);
@@ -149,11 +153,11 @@ public sealed interface Operation {
     }
 
     /**
-     * Replaces the data.
+     * Replaces a znode's data.
      *
-     * @param version the expected version, null or -1 for any
-     * @param previous whether the result has what was there, as {@link Previous}; null for no. From
-     *     {@link io.fluxkeeper.core.SemanticsVersion#PREVIOUS_VALUES} on
+     * @param version the expected version; null or -1 for any
+     * @param previous whether the result includes the {@link Previous} value; null means false. Requires
+     *     {@link io.fluxkeeper.core.SemanticsVersion#PREVIOUS_VALUES}
      */
     record SetData(
             ZnodePath path,
@@ -191,7 +195,7 @@ public sealed interface Operation {
         }
     }
 
-    /** Deletes a znode without children. Fields as in {@link SetData}. */
+    /** Deletes a znode, which must have no children. Fields as in {@link SetData}. */
     record Delete(ZnodePath path, Integer version, @Nullable Boolean previous) implements Operation {
         public Delete(ZnodePath path, Integer version) {
             this(path, version, null);
@@ -225,16 +229,16 @@ public sealed interface Operation {
     }
 
     /**
-     * Deletes a znode and what is below it, from the end: as much as one transaction may. From
-     * {@link io.fluxkeeper.core.SemanticsVersion#SUBTREE_DELETION} on.
+     * Deletes a subtree bottom-up, as far as the limits of one transaction allow. Requires
+     * {@link io.fluxkeeper.core.SemanticsVersion#SUBTREE_DELETION}.
      *
-     * @param whole whether it is refused if something would remain
+     * @param whole whether to fail if the subtree cannot be deleted completely
      */
     record DeleteSubtree(ZnodePath path, boolean whole) implements Operation {
-        /** Most znodes that all of them in one transaction delete. */
+        /** The maximum number of znodes that the subtree deletions of one transaction delete in total. */
         public static final int ZNODES_MAX = 1_000;
 
-        /** Likewise, of the paths of those znodes: each change of the tree has its path. */
+        /** The maximum total length of the deleted paths, each of which is recorded in the change log. */
         public static final int CHARACTERS_MAX = 256 << 10;
 
         public DeleteSubtree {
@@ -257,7 +261,7 @@ public sealed interface Operation {
         }
     }
 
-    /** Changes nothing; refused unless the znode exists with that version. */
+    /** Fails unless the znode exists with the given version. Changes nothing. */
     record Check(ZnodePath path, Integer version) implements Operation {
         public Check {
             require(path, "path");
@@ -281,10 +285,10 @@ public sealed interface Operation {
     }
 
     /**
-     * Replaces the access control list; from {@link io.fluxkeeper.core.SemanticsVersion#ACCESS_CONTROL} on.
+     * Replaces a znode's ACL. Requires {@link io.fluxkeeper.core.SemanticsVersion#ACCESS_CONTROL}.
      *
-     * @param acl null for open to all
-     * @param version the expected {@code aversion}, null or -1 for any
+     * @param acl null means open to all
+     * @param version the expected {@code aversion}; null or -1 for any
      */
     record SetAcl(ZnodePath path, @Nullable List<Acl> acl, Integer version) implements Operation {
         public SetAcl {
@@ -333,7 +337,7 @@ public sealed interface Operation {
         }
     }
 
-    /** Absent in JSON means any. */
+    /** Validates an expected version. A missing version matches any. */
     private static Integer expected(@Nullable Integer version) {
         if (version != null && version < ANY_VERSION) {
             throw new IllegalArgumentException("an expected version is -1 (any) or more, not " + version);
@@ -341,7 +345,7 @@ public sealed interface Operation {
         return version == null ? ANY_VERSION : version;
     }
 
-    /** A field that earlier versions do not know is left out unless it says something. */
+    /** Maps false to null, so that the field is omitted and older servers, which do not know it, accept the request. */
     private static @Nullable Boolean asked(@Nullable Boolean option) {
         return Boolean.TRUE.equals(option) ? option : null;
     }
@@ -352,7 +356,7 @@ public sealed interface Operation {
         }
     }
 
-    /** A sequential path is valid if it is with its number. */
+    /** A sequential path is validated with a sequence number appended. */
     private static void requireValid(String path, CreateMode mode) {
         ZnodePath created = new ZnodePath(mode.isSequential() ? path + "1" : path);
         if (created.isRoot()) {

@@ -19,11 +19,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes of what a write asks for and of its stamp, in the log and in the compact form of the API: clients know them, and
- * they stay as they are.
+ * Encodes operations and write stamps for the log and the compact API. Clients rely on this format: it must not change.
  */
 public final class OperationCodec {
-    /** Of a stamp; that of a write outside any session is shorter. */
+    /** The size of a full stamp. A write without a session has a shorter one. */
     static final int STAMP_BYTES_MAX = 3 * Long.BYTES;
 
     private static final int CREATE = 1;
@@ -36,24 +35,24 @@ public final class OperationCodec {
     private static final int SET_RETURNING_PREVIOUS = 8;
     private static final int DELETE_RETURNING_PREVIOUS = 9;
 
-    /** The create mode that came with {@link io.fluxkeeper.core.SemanticsVersion#CONTAINERS}. */
+    /** The create mode that requires {@link io.fluxkeeper.core.SemanticsVersion#CONTAINERS}. */
     private static final int CONTAINER = 4;
 
-    /** Bytes of the shortest operation: its kind, the length of its path, the root, a boolean. */
+    /** The smallest operation: its kind, the path length, the root path and a boolean. */
     private static final int OPERATION_BYTES_MIN = 1 + 4 + 1 + 1;
 
     private OperationCodec() {}
 
-    /** @param stamp null for a write outside any session */
+    /** @param stamp null for a write without a session */
     public static void writeStamp(BinaryWriter out, @Nullable WriteStamp stamp) {
         if (stamp == null) {
-            out.writeLong(0); // no session is called 0
+            out.writeLong(0); // 0 is never a session id
             return;
         }
         out.writeLong(stamp.session().value()).writeLong(stamp.cxid()).writeLong(stamp.acked());
     }
 
-    /** @throws IllegalArgumentException for numbers that no write has */
+    /** @throws IllegalArgumentException if the stamp's values are invalid */
     public static @Nullable WriteStamp readStamp(BinaryReader in) {
         long session = in.readLong();
         return session == 0 ? null : new WriteStamp(new SessionId(session), in.readLong(), in.readLong());
@@ -66,7 +65,7 @@ public final class OperationCodec {
         }
     }
 
-    /** @throws IllegalArgumentException for a path or a version that is not allowed */
+    /** @throws IllegalArgumentException if a path or version is invalid */
     public static List<Operation> readOperations(BinaryReader in) {
         int count = in.readCount(OPERATION_BYTES_MIN);
         if (count == 0) {
@@ -82,7 +81,7 @@ public final class OperationCodec {
         return operations;
     }
 
-    /** As {@link #writeOperations}, also of none. */
+    /** Like {@link #writeOperations}, but allows an empty list. */
     public static void writePossibly(BinaryWriter out, List<Operation> operations) {
         out.writeBoolean(!operations.isEmpty());
         if (!operations.isEmpty()) {
@@ -90,7 +89,7 @@ public final class OperationCodec {
         }
     }
 
-    /** @throws IllegalArgumentException as {@link #readOperations} */
+    /** @throws IllegalArgumentException if a path or version is invalid */
     public static List<Operation> readPossibly(BinaryReader in) {
         return in.readBoolean() ? readOperations(in) : List.of();
     }

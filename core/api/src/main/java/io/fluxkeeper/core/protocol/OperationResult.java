@@ -6,7 +6,7 @@ import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
 import org.jspecify.annotations.Nullable;
 
-/** What one operation of a multi did. */
+/** The result of one operation in a multi. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "op")
 @JsonSubTypes({
     @JsonSubTypes.Type(value = OperationResult.Created.class, name = "create"),
@@ -19,21 +19,24 @@ import org.jspecify.annotations.Nullable;
 public sealed interface OperationResult {
     record Created(ZnodePath path, Stat stat) implements OperationResult {}
 
-    /** @param previous what was there, if that was asked for; else null */
+    /** @param previous the replaced data and stat, if requested; otherwise null */
     record DataSet(Stat stat, @Nullable Previous previous) implements OperationResult {
         public DataSet(Stat stat) {
             this(stat, null);
         }
     }
 
-    /** @param previous likewise */
+    /** @param previous the deleted data and stat, if requested; otherwise null */
     record Deleted(@Nullable Previous previous) implements OperationResult {
         public Deleted() {
             this(null);
         }
     }
 
-    /** @param deleted how many znodes, of those that the caller may know of @param more whether something remains */
+    /**
+     * @param deleted the number of deleted znodes, counting only those visible to the caller
+     * @param more whether part of the subtree remains
+     */
     record SubtreeDeleted(int deleted, boolean more) implements OperationResult {}
 
     record Checked() implements OperationResult {}

@@ -1,63 +1,63 @@
 package io.fluxkeeper.core.protocol;
 
 /**
- * The pipeline: a request-channel whose payloads carry many requests, and many answers. A frame of its own for each
- * costs both ends more than what is in it.
+ * The wire format of the pipeline: a request-channel whose payloads batch many requests or responses. A separate frame
+ * for each would cost both ends more than its content does.
  *
- * <p>A payload is a list of entries without anything between them; all numbers are big-endian.
+ * <p>A payload is a sequence of entries with no separators. All numbers are big-endian.
  *
  * <pre>
- * request  length (3 bytes, of what follows)  number (4)  tag (1 + n)  data
- * answer   length (3 bytes, of what follows)  number (4)  code (4)     data
+ * request   length (3 bytes, of what follows)  number (4)  tag (1 + n)  data
+ * response  length (3 bytes, of what follows)  number (4)  code (4)     data
  * </pre>
  *
- * The number is the requester's own, given back with the answer. The tag is the route, as in routing metadata: its
- * length, then its name. The code is {@link #ANSWERED}, or an error's with the data of an ERROR frame.
+ * The client chooses the number, and the response echoes it. The tag is the route, encoded as in routing metadata: its
+ * length, then its name. The code is {@link #ANSWERED}, or an error code followed by the data of an ERROR frame.
  *
- * <p>Streams share the channel. {@link #STREAM} opens one; each of its items is an answer under its number, whose data
- * have the form of the connection, also where requests are compact; an error ends it. {@link #STREAM_REQUEST} asks for
- * more, and has no answer of its own; {@link #STREAM_CANCEL} is answered by the last one under that number, without data.
+ * <p>Streams share the channel. {@link #STREAM} opens one. Each item is a response with the stream's number, in the
+ * connection's format even if requests are compact, and an error ends the stream. {@link #STREAM_REQUEST} requests more
+ * items and has no response. {@link #STREAM_CANCEL} is answered by a final, empty response with the stream's number.
  *
  * <pre>
- * stream          items wanted at first (4)  tag of the route (1 + n)  data
+ * stream          initial demand (4)  tag of the route (1 + n)  data
  * stream.request  items (4)
  * stream.cancel
  * </pre>
  *
- * <p>A payload's composite metadata may have the entry {@link #TRACES}: the number of a request (4 bytes) and its {@link
- * TraceParent}, for each that belongs to a trace, in the order of the requests. Peers of earlier versions pass it over.
+ * <p>A payload's composite metadata may have a {@link #TRACES} entry. For each traced request, in request order, it
+ * holds the request's number (4 bytes) and its {@link TraceParent}. Older peers ignore the entry.
  */
 public final class PipelineFormat {
-    /** The route of the channel itself: data have the form of the connection. */
+    /** The route of a channel whose data uses the connection's format. */
     public static final String ROUTE = "pipeline";
 
-    /** The route of a channel whose data have the form of {@link CompactCodec}. */
+    /** The route of a channel whose data uses {@link CompactCodec}. */
     public static final String COMPACT_ROUTE = "pipeline.compact";
 
-    /** Most bytes of a payload, except of one that holds a single answer. What is longer goes by its own route. */
+    /** The maximum size of a payload, unless it holds a single response. Larger requests use their own route. */
     public static final int PAYLOAD_BYTES_MAX = 64 << 10;
 
     public static final int LENGTH_BYTES = 3;
 
     public static final int NUMBER_BYTES = 4;
 
-    /** Of an answer. */
+    /** The size of a response's code. */
     public static final int CODE_BYTES = 4;
 
-    /** The code of a reply that is no error. */
+    /** The code of a successful response. */
     public static final int ANSWERED = 0;
 
-    /** The tag that opens a stream. All tags that concern streams begin with it. */
+    /** The tag that opens a stream, and the prefix of all stream-related tags. */
     public static final String STREAM = "stream";
 
     public static final String STREAM_REQUEST = "stream.request";
 
     public static final String STREAM_CANCEL = "stream.cancel";
 
-    /** The entry of the metadata that says which requests belong to traces. */
+    /** The metadata entry that maps requests to traces. */
     public static final String TRACES = "fluxkeeper/traces";
 
-    /** Most of them in a payload: the smallest frame that a peer may be told to take has room for them. */
+    /** The maximum number of traced requests per payload, chosen to fit the smallest configurable frame size. */
     public static final int TRACES_MAX = 16;
 
     private PipelineFormat() {}

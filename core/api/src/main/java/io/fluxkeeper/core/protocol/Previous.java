@@ -6,12 +6,12 @@ import io.fluxkeeper.core.znode.ZnodeData;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a write has replaced or deleted, for whoever asked for it.
+ * The data and stat that a write replaced or deleted, returned on request.
  *
- * @param data null and empty differ
+ * @param data null differs from empty
  */
 public record Previous(byte @Nullable [] data, Stat stat) implements WithData {
-    /** Longer data are not returned: every peer keeps the reply, and need not have them at hand. */
+    /** Larger data is not returned, because every peer stores the reply and may not have the data in memory. */
     public static final int BYTES_MAX = 511;
 
     @Override

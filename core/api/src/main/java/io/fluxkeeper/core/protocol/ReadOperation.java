@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.fluxkeeper.core.znode.ZnodePath;
 
-/** One of several reads of the same moment. */
+/** One read of a multi-read, all of whose reads see the same state. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "read")
 @JsonSubTypes({
     @JsonSubTypes.Type(value = ReadOperation.Get.class, name = "get"),
@@ -15,10 +15,10 @@ import io.fluxkeeper.core.znode.ZnodePath;
 public sealed interface ReadOperation {
     ZnodePath path();
 
-    /** The same alone. */
+    /** Returns the equivalent standalone request. */
     ClientRequest.ReadRequest alone();
 
-    /** Data and stat. */
+    /** Reads the data and stat. */
     record Get(ZnodePath path) implements ReadOperation {
         @Override
         public ClientRequest.ReadRequest alone() {
@@ -26,7 +26,7 @@ public sealed interface ReadOperation {
         }
     }
 
-    /** The stat, if the znode exists. */
+    /** Reads the stat, if the znode exists. */
     record Exists(ZnodePath path) implements ReadOperation {
         @Override
         public ClientRequest.ReadRequest alone() {
@@ -34,7 +34,7 @@ public sealed interface ReadOperation {
         }
     }
 
-    /** The names of all children. */
+    /** Lists the names of all children. */
     record Children(ZnodePath path) implements ReadOperation {
         @Override
         public ClientRequest.ReadRequest alone() {
@@ -42,7 +42,7 @@ public sealed interface ReadOperation {
         }
     }
 
-    /** The access control list. */
+    /** Reads the ACL. */
     record GetAcl(ZnodePath path) implements ReadOperation {
         @Override
         public ClientRequest.ReadRequest alone() {

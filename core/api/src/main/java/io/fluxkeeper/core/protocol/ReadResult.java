@@ -9,7 +9,7 @@ import io.fluxkeeper.core.znode.ZnodeData;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What one {@link ReadOperation} found. The replies to a single read, without the zxid that all have in common. */
+/** The result of one {@link ReadOperation}: the reply to the standalone read, without the shared zxid. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "read")
 @JsonSubTypes({
     @JsonSubTypes.Type(value = ReadResult.Data.class, name = "get"),
@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
     @JsonSubTypes.Type(value = ReadResult.Refused.class, name = "refused")
 })
 public sealed interface ReadResult {
-    /** Bytes of data, names or ACL entries. */
+    /** The approximate size of the data, names or ACL entries. */
     default long bytes() {
         return 0;
     }
 
-    /** @param data null and empty differ */
+    /** @param data null differs from empty */
     record Data(byte @Nullable [] data, Stat stat) implements ReadResult, WithData {
         @Override
         public long bytes() {
@@ -40,7 +40,7 @@ public sealed interface ReadResult {
     /** @param stat null when the znode does not exist */
     record Existence(@Nullable Stat stat) implements ReadResult {}
 
-    /** @param stat of the parent */
+    /** @param stat the parent's stat */
     record ChildNames(List<String> names, Stat stat) implements ReadResult {
         @Override
         public long bytes() {
@@ -50,9 +50,9 @@ public sealed interface ReadResult {
         }
     }
 
-    /** @param acl null for open to all */
+    /** @param acl null means open to all */
     record Access(@Nullable List<Acl> acl, Stat stat) implements ReadResult {
-        /** The permissions and field names of one entry. */
+        /** The size of one entry's permissions and field names. */
         private static final int ENTRY_BYTES = 48;
 
         @Override
@@ -67,10 +67,10 @@ public sealed interface ReadResult {
         }
     }
 
-    /** This read alone was refused. {@code REPLY_TOO_LARGE} also when those before it left no room for its answer. */
+    /** This read failed. The code is {@code REPLY_TOO_LARGE} also if earlier results left no room in the reply. */
     record Refused(ErrorCode code, String message) implements ReadResult {}
 
-    /** Of a reply to the same read alone. */
+    /** Converts the reply to a standalone read. */
     static ReadResult of(ServerReply reply) {
         if (reply instanceof ServerReply.Data data) {
             return new Data(data.data(), data.stat());

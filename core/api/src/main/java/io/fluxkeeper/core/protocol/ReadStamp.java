@@ -6,21 +6,20 @@ import io.fluxkeeper.core.Zxid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How fresh a read must be: never behind what its caller has written or seen, and more if the caller says so. What it
- * was read at is the zxid of its reply.
+ * The freshness requirements of a read. A read is never older than what its caller has written or seen, and can be made
+ * linearizable. The zxid of the reply identifies the state that was read.
  *
- * @param session a session attached on this connection; null for none, then {@code after} is 0
- * @param after the last write of the session sent before this read; 0 for none
- * @param atLeast the highest zxid the caller has seen in any reply, refusal or event, or one that somebody else told it;
- *     null for none
- * @param linearizable whether it must see every write that was answered, to anyone, before it was asked: then a quorum
- *     is asked first, in one round trip of the leader's
+ * @param session a session attached to this connection; if null, {@code after} must be 0
+ * @param after the cxid of the session's last write before this read; 0 for none
+ * @param atLeast the highest zxid the caller has seen in a reply, error or event, or learned elsewhere; null for none
+ * @param linearizable whether the read must see every write acknowledged to any client before the read was sent; this
+ *     costs the leader one round trip to a quorum
  */
 public record ReadStamp(
         @Nullable SessionId session,
         long after,
         @Nullable Zxid atLeast,
-        // left out by most reads, so that they do not pay for it
+        // Omitted when false, so that ordinary reads do not pay for it.
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean linearizable) {
     public static final ReadStamp NONE = new ReadStamp(null, 0, null);
 
@@ -33,7 +32,7 @@ public record ReadStamp(
         }
     }
 
-    /** Of a local read. */
+    /** Creates the stamp of a local, non-linearizable read. */
     public ReadStamp(@Nullable SessionId session, long after, @Nullable Zxid atLeast) {
         this(session, after, atLeast, false);
     }

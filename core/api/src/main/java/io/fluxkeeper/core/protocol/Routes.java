@@ -6,15 +6,15 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The routes of the API: what each takes and gives. */
+/** The routes of the API, with their request and reply types. */
 public final class Routes {
     /**
      * One operation of the API.
      *
-     * @param name as in the routing metadata
-     * @param request what it takes
-     * @param reply what it gives: once, or for a stream many times
-     * @param stream whether it is a request-stream; else a request-response
+     * @param name the name in the routing metadata
+     * @param request the request type
+     * @param reply the reply type or, for a stream, the item type
+     * @param stream true for a request-stream, false for a request-response
      */
     public record Route<Q extends ClientRequest, R>(String name, Class<Q> request, Class<R> reply, boolean stream) {
         @Override
@@ -87,7 +87,6 @@ public final class Routes {
     public static final Route<ClientRequest.HandOver, ServerReply.HandedOver> ENSEMBLE_HAND_OVER =
             response("ensemble.handover", ClientRequest.HandOver.class, ServerReply.HandedOver.class);
 
-    /** Every route. */
     public static final List<Route<?, ?>> ALL = List.of(
             SESSION_OPEN,
             SESSION_HEARTBEAT,
@@ -127,12 +126,12 @@ public final class Routes {
 
     private Routes() {}
 
-    /** Null when there is no such route. */
+    /** Returns null if there is no such route. */
     public static @Nullable Route<?, ?> named(String name) {
         return BY_NAME.get(name);
     }
 
-    /** The route that takes the request. */
+    /** Returns the route for a request. */
     public static Route<?, ?> of(ClientRequest request) {
         Route<?, ?> route = BY_REQUEST.get(request.getClass());
         if (route == null) {

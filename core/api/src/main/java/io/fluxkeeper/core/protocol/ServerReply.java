@@ -12,21 +12,24 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a client gets; the replying peer had applied everything up to {@link #zxid}. */
+/** A reply to a client. The replying peer had applied every transaction up to {@link #zxid}. */
 public sealed interface ServerReply {
-    /** Of a name in a list, beside its characters. */
+    /** The overhead of one name in a list. */
     int NAME_BYTES = 8;
 
-    /** Of one read among several, beside what was read. */
+    /** The overhead of one result in a multi-read. */
     int READ_BYTES = 100;
 
-    /** For a write, its transaction; for a read, the last one applied where it was read. */
+    /** For a write, its transaction; for a read, the last transaction that the peer had applied. */
     Zxid zxid();
 
-    /** What was read takes about so many bytes; 0 where the request bounds the answer. */
+    /** The approximate size of the data read; 0 if the request bounds the size of the reply. */
     long readBytes();
 
-    /** An answer that its request bounds. Its kinds name {@code ServerReply} too, as they always have. */
+    /**
+     * A reply whose size is bounded by its request. Its records also implement {@code ServerReply} directly, for
+     * compatibility.
+     */
     sealed interface Brief extends ServerReply {
         @Override
         default long readBytes() {
@@ -35,36 +38,36 @@ public sealed interface ServerReply {
     }
 
     /**
-     * The session is attached here.
+     * The session is attached to this connection.
      *
-     * @param zxid the transaction that attached it: its generation
-     * @param session its id
-     * @param password what attaches it again, 16 bytes; keep it secret
-     * @param timeoutMillis the session's timeout
-     * @param lastCxid the last write of the session that was executed; 0 for none
-     * @param windowMax most writes of the session that may be unacknowledged
+     * @param zxid the transaction that attached the session, which serves as its generation
+     * @param session the session id
+     * @param password the 16-byte secret needed to reattach the session
+     * @param timeoutMillis the negotiated session timeout
+     * @param lastCxid the session's last executed write; 0 for none
+     * @param windowMax the maximum number of unacknowledged writes in the session
      */
     record SessionOpened(Zxid zxid, SessionId session, byte[] password, int timeoutMillis, long lastCxid, int windowMax)
             implements ServerReply, Brief {}
 
     record HeartbeatCounted(Zxid zxid) implements ServerReply, Brief {}
 
-    /** What a write in the session's order answers; the reply table keeps it until it is acknowledged. */
+    /** The reply to a write. The reply table keeps it until the client acknowledges it. */
     sealed interface WriteReply extends ServerReply, Brief {}
 
     record SessionClosed(Zxid zxid) implements WriteReply {}
 
-    /** @param path the created path, with its number for a sequential mode */
+    /** @param path the created path, including the sequence number for a sequential mode */
     record Created(Zxid zxid, ZnodePath path, Stat stat) implements WriteReply {}
 
-    /** @param previous what was there, if that was asked for; else null */
+    /** @param previous the replaced data and stat, if requested; otherwise null */
     record DataSet(Zxid zxid, Stat stat, @Nullable Previous previous) implements WriteReply {
         public DataSet(Zxid zxid, Stat stat) {
             this(zxid, stat, null);
         }
     }
 
-    /** @param previous likewise */
+    /** @param previous the deleted data and stat, if requested; otherwise null */
     record Deleted(Zxid zxid, @Nullable Previous previous) implements WriteReply {
         public Deleted(Zxid zxid) {
             this(zxid, null);
@@ -73,19 +76,25 @@ public sealed interface ServerReply {
 
     record AclSet(Zxid zxid, Stat stat) implements WriteReply {}
 
-    /** @param deleted how many znodes, of those that the caller may know of @param more whether something remains */
+    /**
+     * @param deleted the number of deleted znodes, counting only those visible to the caller
+     * @param more whether part of the subtree remains
+     */
     record SubtreeDeleted(Zxid zxid, int deleted, boolean more) implements WriteReply {}
 
     /** @param results one for each operation, in order */
     record MultiDone(Zxid zxid, List<OperationResult> results) implements WriteReply {}
 
     /**
-     * @param held whether all conditions were true, so that {@code then} was done
-     * @param results one for each operation that was done, in order
+     * @param held whether all conditions were true, so that {@code then} was applied
+     * @param results one for each applied operation, in order
      */
     record Chosen(Zxid zxid, boolean held, List<OperationResult> results) implements WriteReply {}
 
-    /** @param data null and empty differ; a part of it where a part was asked for, and {@code stat} has its length */
+    /**
+     * @param data null differs from empty; for a partial read, only the requested part, with the full length in
+     *     {@code stat}
+     */
     record Data(Zxid zxid, byte @Nullable [] data, Stat stat) implements ServerReply, WithData {
         @Override
         public long readBytes() {
@@ -102,11 +111,11 @@ public sealed interface ServerReply {
     record Existence(Zxid zxid, @Nullable Stat stat) implements ServerReply, Brief {}
 
     /**
-     * @param names in name order
-     * @param more whether names follow behind the last one here
-     * @param stat of the parent
-     * @param pin of a pinned listing with more to come, what its next page is asked with; else null. Every page of it
-     *     has the same zxid
+     * @param names the sorted names
+     * @param more whether more names follow
+     * @param stat the parent's stat
+     * @param pin the pin for the next page if the listing is pinned and incomplete; otherwise null. All pages of a
+     *     pinned listing have the same zxid
      */
     record ChildNames(
             Zxid zxid,
@@ -124,7 +133,7 @@ public sealed interface ServerReply {
         }
     }
 
-    /** @param results one for each read, in order, all of the state at {@code zxid} */
+    /** @param results one for each read, in order, all from the state at {@code zxid} */
     record ManyRead(Zxid zxid, List<ReadResult> results) implements ServerReply {
         @Override
         public long readBytes() {
@@ -132,34 +141,40 @@ public sealed interface ServerReply {
         }
     }
 
-    /** @param more whether children follow behind the last one here @param stat of the parent */
+    /**
+     * @param more whether more children follow
+     * @param stat the parent's stat
+     */
     record Listed(Zxid zxid, List<ListedChild> children, boolean more, Stat stat) implements ServerReply {
         @Override
         public long readBytes() {
             return children.stream().mapToLong(Listed::bytesOf).sum();
         }
 
-        /** What one child takes, about. */
+        /** The approximate size of one child in a reply. */
         public static long bytesOf(ListedChild child) {
             byte[] data = child.data();
             return (long) READ_BYTES + child.name().length() + (data == null ? 0 : data.length);
         }
     }
 
-    /** @param paths of ephemeral znodes, in order @param more whether some follow behind the last one here */
+    /**
+     * @param paths the sorted paths of the ephemeral znodes
+     * @param more whether more paths follow
+     */
     record Owned(Zxid zxid, List<ZnodePath> paths, boolean more) implements ServerReply {
         @Override
         public long readBytes() {
             return paths.stream().mapToLong(Owned::bytesOf).sum();
         }
 
-        /** What one path takes, about. */
+        /** The approximate size of one path in a reply. */
         public static long bytesOf(ZnodePath path) {
             return (long) NAME_BYTES + path.value().length();
         }
     }
 
-    /** @param acl null for open to all */
+    /** @param acl null means open to all */
     record Access(Zxid zxid, @Nullable List<Acl> acl, Stat stat) implements ForZooKeeper {
         @Override
         public long readBytes() {
@@ -167,7 +182,7 @@ public sealed interface ServerReply {
         }
     }
 
-    /** @param identities who the client is, without what proves it */
+    /** @param identities the client's identities, with secrets masked */
     record WhoIs(Zxid zxid, List<Identity> identities) implements ServerReply {
         @Override
         public long readBytes() {
@@ -175,7 +190,7 @@ public sealed interface ServerReply {
         }
     }
 
-    /** What clients of ZooKeeper ask; the API has a route for {@link Access} alone. */
+    /** A reply to a ZooKeeper protocol request. Of these, only {@link Access} also has a native route. */
     sealed interface ForZooKeeper extends ServerReply {}
 
     record Counted(Zxid zxid, int count) implements ForZooKeeper {
@@ -202,7 +217,7 @@ public sealed interface ServerReply {
         }
     }
 
-    /** @param found whether there were such watches */
+    /** @param found whether any matching watch existed */
     record WatchesFound(Zxid zxid, boolean found) implements ForZooKeeper {
         @Override
         public long readBytes() {
@@ -211,14 +226,15 @@ public sealed interface ServerReply {
     }
 
     /**
-     * What monitoring asks of a peer.
+     * A peer's statistics for monitoring.
      *
-     * @param sessions of the ensemble
-     * @param ephemerals of all of them
-     * @param treeBytes what the tree takes of the heap, about
-     * @param followers that serve, of a leader
-     * @param timeoutMillisMin of sessions that clients of ZooKeeper open, and {@code timeoutMillisMax}
-     * @param mayListClients whether the client that asked may see the connections of other clients
+     * @param sessions the number of sessions in the ensemble
+     * @param ephemerals the number of ephemeral znodes across all sessions
+     * @param treeBytes the estimated heap used by the tree
+     * @param followers on a leader, the number of serving followers
+     * @param timeoutMillisMin the minimum session timeout for ZooKeeper clients
+     * @param timeoutMillisMax the maximum session timeout for ZooKeeper clients
+     * @param mayListClients whether the requesting client may see the connections of other clients
      */
     record Overview(
             Zxid zxid,
@@ -254,14 +270,14 @@ public sealed interface ServerReply {
     record Synced(Zxid zxid) implements ServerReply, Brief {}
 
     /**
-     * This peer's view of itself and of the others.
+     * This peer's view of itself and the ensemble.
      *
      * @param role {@code LOOKING}, {@code FOLLOWING}, {@code LEADING}, or {@code LEARNING} for a peer without a vote
-     * @param epoch the epoch it follows or leads
-     * @param zxid the last transaction applied
-     * @param leader null when it knows none
-     * @param serving whether it takes requests
-     * @param note what an operator should know in words; null for nothing
+     * @param epoch the epoch in which it follows or leads
+     * @param zxid the last applied transaction
+     * @param leader null if no leader is known
+     * @param serving whether it accepts requests
+     * @param note a message for the operator, or null
      */
     record Status(
             Zxid zxid,
@@ -282,58 +298,65 @@ public sealed interface ServerReply {
     /**
      * The settings of the ensemble.
      *
-     * @param settings in the order of their names
-     * @param peers the configured ones, and what holds the semantics version back
+     * @param settings the settings, sorted by name
+     * @param peers the semantics version that each configured peer supports, which limits upgrades
      */
     record Settings(Zxid zxid, List<SettingValue> settings, List<PeerVersion> peers) implements ServerReply, Brief {}
 
     /**
-     * Who belongs to the ensemble, and who should.
+     * The current and the desired members of the ensemble.
      *
-     * @param version of the znode that says who should, to be written with; null while the peers' own {@code --ensemble} does
-     * @param members in id order
+     * @param version the version of the members znode, for a conditional update; null while {@code --ensemble} defines
+     *     the members
+     * @param members the members, sorted by id
      */
     record Members(Zxid zxid, @Nullable Integer version, List<Member> members) implements ServerReply, Brief {}
 
     /**
-     * @param address as {@code HOST:PEERPORT:CLIENTPORT}; null where the peer that answers was not told
-     * @param wanted {@code voter}, {@code observer}, or {@code none} for one that is to go
-     * @param votes whether it does now
+     * @param address {@code HOST:PEERPORT:CLIENTPORT}; null if the replying peer does not know it
+     * @param wanted the desired role: {@code voter}, {@code observer}, or {@code none} for a peer being removed
+     * @param votes whether the peer currently votes
      */
     record Member(PeerId peer, @Nullable String address, String wanted, boolean votes) {}
 
-    /** @param min the least that it can be changed to now, and {@code max} the most; null for one that cannot be changed */
+    /**
+     * @param min the lowest value currently allowed; null if the setting cannot be changed
+     * @param max the highest value currently allowed; null if the setting cannot be changed
+     */
     record SettingValue(
             String name,
             long value,
             @Nullable Long min,
             @Nullable Long max) {}
 
-    /** @param knows the newest semantics version that the peer knows; null when it is not linked with the one that answers */
+    /**
+     * @param knows the newest semantics version that the peer supports; null if it is not connected to the replying
+     *     peer
+     */
     record PeerVersion(PeerId peer, @Nullable Integer knows) {}
 
-    /** They count from that transaction on. */
+    /** The new settings apply from transaction {@code zxid} on. */
     record SettingsChanged(Zxid zxid) implements ServerReply, Brief {}
 
     /**
-     * Clients of this peer.
+     * One page of this peer's client connections.
      *
-     * @param clients by the number of their connection
-     * @param more whether others follow behind the last one here
+     * @param clients the clients, sorted by connection number
+     * @param more whether more clients follow
      */
     record Clients(Zxid zxid, PeerId peer, List<ConnectedClient> clients, boolean more) implements ServerReply, Brief {}
 
     /**
-     * A client's connection.
+     * A client connection.
      *
-     * @param connection its number at this peer; never used again
+     * @param connection the connection number on this peer; never reused
      * @param protocol {@code fluxkeeper} or {@code zookeeper}
-     * @param address {@code HOST:PORT} of the client
-     * @param identities who it has proved to be, without what proves it
-     * @param since when it connected, in milliseconds since 1970
-     * @param sessions attached there
-     * @param requests that it has sent since
-     * @param watches that it has now
+     * @param address the client's {@code HOST:PORT}
+     * @param identities the authenticated identities, with secrets masked
+     * @param since the time it connected, in epoch milliseconds
+     * @param sessions the sessions attached to it
+     * @param requests the number of requests it has sent
+     * @param watches the number of watches it currently has
      */
     record ConnectedClient(
             long connection,
@@ -346,29 +369,29 @@ public sealed interface ServerReply {
             int watches) {}
 
     /**
-     * How long this peer's journal took to make writes durable, of late.
+     * The recent latency of durable appends to this peer's journal.
      *
-     * @param appends how many times are counted; 0 for a peer that has written nothing
-     * @param appendMicros half of them took at most so long
-     * @param appendMicrosMax the longest
-     * @param freeBytes on the journal's disk; -1 before the peer has looked
+     * @param appends the number of samples; 0 if the peer has written nothing
+     * @param appendMicros the median latency
+     * @param appendMicrosMax the maximum latency
+     * @param freeBytes the free space on the journal's disk; -1 if not measured yet
      */
     record Measured(Zxid zxid, PeerId peer, int appends, long appendMicros, long appendMicrosMax, long freeBytes)
             implements ServerReply, Brief {}
 
-    /** This peer leads no more. */
+    /** This peer is no longer the leader. */
     record HandedOver(Zxid zxid) implements ServerReply, Brief {}
 
     /**
-     * The request was refused.
+     * The request was rejected.
      *
-     * @param zxid for a refusal by the tree, its transaction; else the last one applied
-     * @param path the znode concerned; null for none
-     * @param message one sentence: what was wrong and what is allowed
-     * @param failedOperation the operation of a multi that was refused, from 0; null outside a multi
-     * @param expected the version or cxid that was expected; null where it does not apply
-     * @param actual the version there is; null where it does not apply
-     * @param resume where a stream that was ended goes on; null where it does not apply
+     * @param zxid the transaction, if the request was rejected during execution; otherwise the last applied transaction
+     * @param path the affected znode, or null
+     * @param message one sentence on what was wrong and what is allowed
+     * @param failedOperation the index of the failed operation in a multi, from 0; null outside a multi
+     * @param expected the expected version or cxid; null if not applicable
+     * @param actual the actual version; null if not applicable
+     * @param resume the position from which an ended stream can resume; null if not applicable
      */
     record Refused(
             Zxid zxid,

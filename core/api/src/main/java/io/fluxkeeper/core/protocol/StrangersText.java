@@ -1,10 +1,10 @@
 package io.fluxkeeper.core.protocol;
 
-/** What a client wrote, for sentences and log lines: it must neither fill one nor look like another. */
+/** Sanitizes untrusted text for messages and log lines, to prevent log flooding and log injection. */
 public final class StrangersText {
     private StrangersText() {}
 
-    /** The text with a question mark for each character that cannot be seen, and cut where it is too long. */
+    /** Replaces each non-printable character with a question mark, and truncates the text if it is too long. */
     public static String safe(String text, int charactersMax) {
         StringBuilder safe = new StringBuilder();
         text.codePoints()

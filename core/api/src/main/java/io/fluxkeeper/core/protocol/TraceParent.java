@@ -3,14 +3,14 @@ package io.fluxkeeper.core.protocol;
 import java.util.regex.Pattern;
 
 /**
- * Which trace a request belongs to, and which step of it has sent the request: W3C's {@code traceparent}, as {@code
- * 00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01}.
+ * The W3C {@code traceparent} header, which identifies a request's trace and parent span. For example:
+ * {@code 00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01}.
  */
 public final class TraceParent {
-    /** Its name in a request's composite metadata, where RSocket's own instrumentation puts it too. */
+    /** The key in a request's composite metadata, which RSocket's own instrumentation also uses. */
     public static final String NAME = "traceparent";
 
-    /** ASCII characters of one. */
+    /** The length of the header value in ASCII characters. */
     public static final int LENGTH = 55;
 
     private static final int TRACE_AT = 3;
@@ -24,7 +24,11 @@ public final class TraceParent {
         return text.length() == LENGTH && FORM.matcher(text).matches();
     }
 
-    /** The id of the trace. @param valid as above */
+    /**
+     * Returns the trace id.
+     *
+     * @param valid a value for which {@link #isValid} is true
+     */
     public static String traceOf(String valid) {
         return valid.substring(TRACE_AT, TRACE_AT + TRACE_LENGTH);
     }

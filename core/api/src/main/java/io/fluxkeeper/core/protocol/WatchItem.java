@@ -7,7 +7,7 @@ import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
 import org.jspecify.annotations.Nullable;
 
-/** What a stream yields; each item costs one of the subscriber's demand on the wire. */
+/** An item of a watch or observe stream. Each item consumes one unit of the subscriber's demand. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "item")
 @JsonSubTypes({
     @JsonSubTypes.Type(value = WatchItem.Started.class, name = "started"),
@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
 public sealed interface WatchItem {
     Zxid zxid();
 
-    /** Belongs to the position behind this item, {@link ChangePosition#history}; null when it is not known. */
+    /** The {@link ChangePosition#history} of the position after this item; null if unknown. */
     default @Nullable Integer history() {
         return null;
     }
 
-    /** The first item of a stream that begins with changes: every matching one after this transaction follows. */
+    /** The first item of a stream that starts with changes. Every matching change after this transaction follows. */
     record Started(Zxid zxid, @Nullable Integer history) implements WatchItem {
         public Started(Zxid zxid) {
             this(zxid, null);
@@ -35,12 +35,12 @@ public sealed interface WatchItem {
     /**
      * One change.
      *
-     * @param zxid its transaction
-     * @param ordinal its place among the changes of that transaction, from 0, counted over all paths
-     * @param last whether no further change of that transaction follows on this stream
-     * @param path the znode it happened to
-     * @param stat the znode after it; null when not asked for, and when it was deleted
-     * @param data the znode's data after it; null when not asked for, when deleted, and when null
+     * @param zxid the transaction that made the change
+     * @param ordinal the index among all changes of that transaction, from 0, including those not sent
+     * @param last whether this is the stream's last change from that transaction
+     * @param path the changed znode
+     * @param stat the stat after the change; null if not requested, and for a delete
+     * @param data the data after the change; null if not requested, for a delete, and if the data is null
      */
     record Changed(
             Zxid zxid,
@@ -64,7 +64,7 @@ public sealed interface WatchItem {
         }
     }
 
-    /** In quiet times: nothing matched up to this zxid, so a resume may start there. */
+    /** Sent on an idle stream: no change matched up to this zxid, so the stream can resume from there. */
     record Bookmark(Zxid zxid, @Nullable Integer history) implements WatchItem {
         public Bookmark(Zxid zxid) {
             this(zxid, null);
@@ -72,18 +72,18 @@ public sealed interface WatchItem {
     }
 
     /**
-     * What the client knew before is void: the state follows, then changes. The first item of an observation, and of
-     * any stream whose changes are not kept any more.
+     * Tells the client to discard its cached state. The current state follows, and then changes. This is the first item
+     * of an observation, and of any stream whose changes are no longer retained.
      */
     record Reset(Zxid zxid) implements WatchItem {}
 
     /**
-     * Behind {@link Reset}: a znode as it is. Znodes come in the order of their paths; changes of those shown already
-     * come in between, each before anything that was read behind it.
+     * One znode of the current state, sent after {@link Reset}. Znodes arrive in path order. Changes to znodes already
+     * sent are interleaved, and each change arrives before any znode that was read after it.
      *
-     * @param zxid the state it was read from
-     * @param stat null when not asked for
-     * @param data null when not asked for, and when null
+     * @param zxid the state that the znode was read from
+     * @param stat null if not requested
+     * @param data null if not requested, and if the data is null
      */
     record Present(
             Zxid zxid,
@@ -96,7 +96,7 @@ public sealed interface WatchItem {
         }
     }
 
-    /** The state was shown: what the client knows now is what there is at this zxid. From here on only changes come. */
+    /** The state is complete: the client's copy now matches the tree at this zxid. Only changes follow. */
     record Exact(Zxid zxid, @Nullable Integer history) implements WatchItem {
         public Exact(Zxid zxid) {
             this(zxid, null);

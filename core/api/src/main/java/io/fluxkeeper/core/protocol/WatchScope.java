@@ -1,10 +1,10 @@
 package io.fluxkeeper.core.protocol;
 
-/** How far below its path a watch looks. */
+/** The znodes that a watch covers. */
 public enum WatchScope {
     /** The znode itself. */
     ZNODE,
-    /** Its direct children. */
+    /** The direct children of the znode. */
     CHILDREN,
     /** The znode and everything below it. */
     SUBTREE

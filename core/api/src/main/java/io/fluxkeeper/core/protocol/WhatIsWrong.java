@@ -24,14 +24,14 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Turns what Jackson says into one sentence that names the field and what is allowed there. */
+/** Translates Jackson exceptions into one sentence that names the field and the allowed values. */
 final class WhatIsWrong {
-    /** Most characters of a stranger's text that a sentence repeats. */
+    /** The maximum number of characters of untrusted input to quote in a message. */
     private static final int QUOTED_LENGTH_MAX = 60;
 
     private WhatIsWrong() {}
 
-    /** Something follows where the message should end. */
+    /** The input has trailing data after the message. */
     static final class MoreFollows extends IOException {
         private static final long serialVersionUID = 1L;
     }
@@ -97,7 +97,7 @@ final class WhatIsWrong {
         return malformed(field.isEmpty() ? "the data is not " + format : field + " cannot be read");
     }
 
-    /** {@code op} for operations, {@code item} for what a watch yields; the annotations on the type say so. */
+    /** Builds the message from the type's Jackson annotations, which name the discriminator, such as {@code op}. */
     private static String unknownTypeId(String field, InvalidTypeIdException unknown) {
         Class<?> family = unknown.getBaseType().getRawClass();
         String property = family.getAnnotation(JsonTypeInfo.class).property();
@@ -109,7 +109,7 @@ final class WhatIsWrong {
         return subject + (id == null ? " is missing" : " " + quoted(id) + " is unknown") + "; allowed are " + known;
     }
 
-    /** For a value that has another form than its type wants; the sentence is made later, from the type alone. */
+    /** Throws for a value of the wrong type. The message for the client is built later, from the expected type. */
     @SuppressWarnings("TypeParameterUnusedInFormals") // never returns
     static <T> T mismatch(Class<?> type, JsonParser parser, DeserializationContext context) throws IOException {
         throw MismatchedInputException.from(parser, type, "another form");
@@ -144,7 +144,7 @@ final class WhatIsWrong {
         return Collection.class.isAssignableFrom(type) ? "a list" : "an object";
     }
 
-    /** {@code operations[2].path}. */
+    /** Formats a field path, such as {@code operations[2].path}. */
     private static String field(List<JsonMappingException.Reference> path) {
         StringBuilder field = new StringBuilder();
         for (JsonMappingException.Reference step : path) {

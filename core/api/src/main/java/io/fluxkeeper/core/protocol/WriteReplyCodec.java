@@ -21,7 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The bytes of the reply to a write, in the reply table and in the compact form of the API: they stay as they are. */
+/** Encodes write replies for the reply table and the compact API. This format must not change. */
 public final class WriteReplyCodec {
     private static final int SESSION_CLOSED = 1;
     private static final int CREATED = 2;
@@ -29,7 +29,7 @@ public final class WriteReplyCodec {
     private static final int DELETED = 4;
     private static final int MULTI_DONE = 5;
     private static final int REFUSED = 6;
-    /** Only as a result in a multi. */
+    /** Used only for results in a multi. */
     private static final int CHECKED = 7;
 
     private static final int ACL_SET = 8;
@@ -48,21 +48,21 @@ public final class WriteReplyCodec {
 
     private WriteReplyCodec() {}
 
-    /** @param scratch is cleared, and may be used again at once */
+    /** @param scratch a reusable buffer, which this method clears first; the result does not refer to it */
     public static byte[] encode(WriteReply reply, BinaryWriter scratch) {
         scratch.clear(SCRATCH_BYTES_MAX);
         write(scratch, reply);
         return scratch.toByteArray();
     }
 
-    /** @throws MalformedBytesException if these are not the bytes of one reply */
+    /** @throws MalformedBytesException if the bytes are not exactly one encoded reply */
     public static WriteReply decode(byte[] encoded) {
         BinaryReader in = new BinaryReader(encoded);
         try {
             WriteReply reply = read(in);
             in.requireEnd();
             return reply;
-        } catch (IllegalArgumentException e) { // a path or number that its record does not allow
+        } catch (IllegalArgumentException e) { // an invalid path or number
             throw new MalformedBytesException("not a reply: " + e.getMessage());
         }
     }
@@ -151,7 +151,7 @@ public final class WriteReplyCodec {
         }
     }
 
-    /** Null for nothing, and no bytes. */
+    /** Writes nothing if {@code previous} is null. */
     private static void writePrevious(BinaryWriter out, @Nullable Previous previous) {
         if (previous != null) {
             StatCodec.write(out, previous.stat());
@@ -185,7 +185,7 @@ public final class WriteReplyCodec {
         return results;
     }
 
-    /** No refusal of a write says where a stream goes on. */
+    /** Omits the {@code resume} field, which only stream errors have. */
     private static void writeRefusal(BinaryWriter out, Refused refused) {
         out.writeInt(refused.code().wireCode()).writeString(refused.path()).writeString(refused.message());
         out.writeByte((refused.failedOperation() == null ? NO_FIELDS : HAS_FAILED_OPERATION)

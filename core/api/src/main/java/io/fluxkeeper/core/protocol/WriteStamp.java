@@ -3,11 +3,11 @@ package io.fluxkeeper.core.protocol;
 import io.fluxkeeper.core.SessionId;
 
 /**
- * What makes a write exactly-once and keeps it in session order.
+ * Identifies a write, so that it is applied exactly once and in session order.
  *
- * @param session a session attached on this connection
- * @param cxid the write's number in its session: 1, 2, 3 …; the same number for ever when it is sent again
- * @param acked every reply up to this cxid has been received; 0 for none
+ * @param session a session attached to this connection
+ * @param cxid the write's sequence number in the session, from 1; a retry must use the same number
+ * @param acked the cxid up to which the client has received all replies; 0 for none
  */
 public record WriteStamp(SessionId session, long cxid, long acked) {
     public WriteStamp {

@@ -1,8 +1,8 @@
 /**
- * The client API as records: what a client asks ({@link io.fluxkeeper.core.protocol.ClientRequest}), what it gets
- * ({@link io.fluxkeeper.core.protocol.ServerReply}), what a watch yields
- * ({@link io.fluxkeeper.core.protocol.WatchItem}), and their JSON and CBOR form
- * ({@link io.fluxkeeper.core.protocol.ApiCodec}). Imports the shared words and {@code core.znode}'s values.
+ * The messages of the client API: requests ({@link io.fluxkeeper.core.protocol.ClientRequest}), replies
+ * ({@link io.fluxkeeper.core.protocol.ServerReply}), watch items ({@link io.fluxkeeper.core.protocol.WatchItem}), and
+ * their JSON and CBOR encoding ({@link io.fluxkeeper.core.protocol.ApiCodec}). Depends on the root package and the
+ * value types in {@code core.znode}.
  */
 @NullMarked
 package io.fluxkeeper.core.protocol;
