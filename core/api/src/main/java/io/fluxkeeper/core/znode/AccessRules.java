@@ -3,18 +3,18 @@ package io.fluxkeeper.core.znode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Whom an access control list allows what. All peers must come to the same, so nothing here depends on the machine. */
+/** Evaluates ACLs. All peers must reach the same result, so nothing here may depend on the local machine. */
 public final class AccessRules {
     private static final String IP = "ip";
 
     private AccessRules() {}
 
     /**
-     * Whether somebody may do that.
+     * Whether the ACL grants the permission to the client.
      *
-     * @param acl null for open to all; an empty one, which older versions took, is open too, as in ZooKeeper
-     * @param permission one of {@link Acl#READ} and the others, or a sum of those of which one is enough
-     * @param who everything that was proved of whoever asks
+     * @param acl null means open to all; so does an empty ACL from an older version, as in ZooKeeper
+     * @param permission a bit mask of {@link Acl#READ} and the other permissions; any one of them is sufficient
+     * @param who the client's authenticated identities
      */
     public static boolean allow(@Nullable List<Acl> acl, int permission, List<Identity> who) {
         if (acl == null || acl.isEmpty() || isSuper(who)) {
@@ -28,12 +28,12 @@ public final class AccessRules {
         return false;
     }
 
-    /** As the other one, also where lists are not enforced: that of {@link Users} is in any case. */
+    /** Checks the ACL only if ACLs are enforced. The ACL that protects {@link Users} is always checked. */
     public static boolean allow(@Nullable List<Acl> acl, int permission, List<Identity> who, boolean enforced) {
         return acl == null || !enforced && !Users.isClosed(acl) || allow(acl, permission, who);
     }
 
-    /** Whether no list counts for whoever asks. */
+    /** Whether the client is a superuser, to whom no ACL applies. */
     public static boolean isSuper(List<Identity> who) {
         for (Identity identity : who) {
             if (identity.equals(Identity.SUPER)) {
@@ -43,7 +43,7 @@ public final class AccessRules {
         return false;
     }
 
-    /** Whether it is an address, or a network, that a line of a list may name. */
+    /** Whether the text is a valid IP address or network for an ACL entry. */
     public static boolean isNetwork(String text) {
         return Network.parse(text) != null;
     }

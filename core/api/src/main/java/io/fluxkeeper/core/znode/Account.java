@@ -10,18 +10,18 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the ensemble knows of a user, as its znode has it: a line each for the password and for every token.
+ * A user's credentials. The user's znode stores one line for the password and one for each token.
  *
  * <pre>
  * password pbkdf2-sha256 ITERATIONS SALT HASH
  * token NAME HASH
  * </pre>
  *
- * @param password null for a user that has tokens alone
- * @param tokens SHA-256 of each in base64, by the name of whoever uses it
+ * @param password null if the user has only tokens
+ * @param tokens the base64 SHA-256 hash of each token, by token name
  */
 public record Account(@Nullable PasswordHash password, SortedMap<String, String> tokens) {
-    /** Each is looked at whenever somebody proves to be this user. */
+    /** Limited because every authentication as this user checks all of its tokens. */
     public static final int TOKENS_MAX = 100;
 
     private static final String PASSWORD = "password";
@@ -39,7 +39,7 @@ public record Account(@Nullable PasswordHash password, SortedMap<String, String>
         return new Account(other, tokens);
     }
 
-    /** @param token null to remove it */
+    /** @param token null removes the token */
     public Account withToken(String name, @Nullable String token) {
         SortedMap<String, String> changed = new TreeMap<>(tokens);
         if (token == null) {
@@ -50,7 +50,7 @@ public record Account(@Nullable PasswordHash password, SortedMap<String, String>
         return new Account(password, changed);
     }
 
-    /** What is kept of that token; null when it is none of this user. */
+    /** Returns the stored hash of the token, or null if the token does not belong to this user. */
     public @Nullable String tokenHash(String token) {
         String hash = hashOf(token);
         return tokens.containsValue(hash) ? hash : null;
@@ -73,7 +73,7 @@ public record Account(@Nullable PasswordHash password, SortedMap<String, String>
         return text.toString().getBytes(StandardCharsets.UTF_8);
     }
 
-    /** @throws IllegalArgumentException with what is wrong */
+    /** @throws IllegalArgumentException if the data is not a valid account */
     public static Account of(byte @Nullable [] data) {
         PasswordHash password = null;
         SortedMap<String, String> tokens = new TreeMap<>();
@@ -96,7 +96,7 @@ public record Account(@Nullable PasswordHash password, SortedMap<String, String>
         return Base64.getDecoder().decode(text);
     }
 
-    /** Fast, since a token is random and long: nobody finds it by trying. */
+    /** A fast hash is sufficient, because tokens are long and random and cannot be brute-forced. */
     private static String hashOf(String token) {
         try {
             byte[] hash = MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8));

@@ -1,11 +1,11 @@
 package io.fluxkeeper.core.znode;
 
 /**
- * One line of a znode's access control list; {@link AccessRules} says what it allows.
+ * One entry of a znode's access control list (ACL). {@link AccessRules} evaluates it.
  *
- * @param permissions the sum of read 1, write 2, create 4, delete 8, admin 16; 0 allows nothing, as in ZooKeeper, and is there
- *     from {@link io.fluxkeeper.core.SemanticsVersion#ACCESS_CONTROL} on
- * @param identity whom it allows
+ * @param permissions a bit mask: read 1, write 2, create 4, delete 8, admin 16. As in ZooKeeper, 0 grants nothing; that
+ *     value requires {@link io.fluxkeeper.core.SemanticsVersion#ACCESS_CONTROL}
+ * @param identity the identity that is granted the permissions
  */
 public record Acl(int permissions, Identity identity) {
     public static final int READ = 1;
@@ -15,12 +15,12 @@ public record Acl(int permissions, Identity identity) {
     public static final int ADMIN = 16;
     public static final int ALL = 31;
 
-    /** In the order in which ZooKeeper's users know them, each for the bit of the same place. */
+    /** The permission letters in ZooKeeper's order, parallel to {@link #BITS}. */
     private static final String LETTERS = "cdrwa";
 
     private static final int[] BITS = {CREATE, DELETE, READ, WRITE, ADMIN};
 
-    /** Everybody may do everything. */
+    /** Grants all permissions to everyone. */
     public static final Acl OPEN = new Acl(ALL, Identity.ANYONE);
 
     public Acl {
@@ -32,7 +32,7 @@ public record Acl(int permissions, Identity identity) {
         }
     }
 
-    /** {@code SCHEME:ID:PERMISSIONS}, as ZooKeeper's users write it. */
+    /** Formats the entry as {@code SCHEME:ID:PERMISSIONS}, as in ZooKeeper's command line. */
     public String text() {
         StringBuilder text = new StringBuilder()
                 .append(identity.scheme())
@@ -47,18 +47,18 @@ public record Acl(int permissions, Identity identity) {
         return text.toString();
     }
 
-    /** The permission with that letter; 0 if there is none. */
+    /** Returns the permission bit for a letter, or 0 if the letter is unknown. */
     public static int permissionOf(char letter) {
         int place = LETTERS.indexOf(letter);
         return place < 0 ? 0 : BITS[place];
     }
 
-    /** For those who may not change it: of a digest, the name alone. */
+    /** Returns a copy with the password digest masked, for clients that may not change the ACL. */
     public Acl withoutSecret() {
         return new Acl(permissions, identity.withoutSecret());
     }
 
-    /** Of one permission, as people write it. */
+    /** Returns the name of a single permission, such as {@code READ}. */
     public static String nameOf(int permission) {
         return switch (permission) {
             case READ -> "READ";

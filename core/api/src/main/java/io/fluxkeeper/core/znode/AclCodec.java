@@ -7,14 +7,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The bytes of identities and access control lists, in log, store and API: clients know them, and they stay as they are. */
+/** Encodes identities and ACLs for the log, the store and the API. Clients rely on this format: it must not change. */
 public final class AclCodec {
     private static final int ANYONE = 0;
     private static final int NAMED = 1;
 
     private AclCodec() {}
 
-    /** Everybody takes one byte and no object. */
+    /** {@code world:anyone} is encoded as a single byte, and decoded without allocation. */
     public static void writeIdentity(BinaryWriter out, Identity identity) {
         if (identity.equals(Identity.ANYONE)) {
             out.writeByte(ANYONE);
@@ -32,7 +32,7 @@ public final class AclCodec {
         };
     }
 
-    /** @param acl null for open to all; null and empty differ */
+    /** @param acl null means open to all, and is encoded differently from an empty list */
     public static void writeAcl(BinaryWriter out, @Nullable List<Acl> acl) {
         if (acl == null) {
             out.writeByte(0);
@@ -49,7 +49,7 @@ public final class AclCodec {
         }
     }
 
-    /** @throws IllegalArgumentException for permissions that there are not */
+    /** @throws IllegalArgumentException if the permission bits are invalid */
     public static @Nullable List<Acl> readAcl(BinaryReader in) {
         if (!in.readBoolean()) {
             return null;

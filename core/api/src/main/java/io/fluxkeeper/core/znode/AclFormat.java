@@ -16,14 +16,14 @@ public final class AclFormat {
 
     private AclFormat() {}
 
-    /** The text that {@link #parse} and {@link #parseLines} read as this ACL. */
+    /** Formats an ACL so that {@link #parse} and {@link #parseLines} can read it back. */
     public static String format(List<Acl> acl) {
         return acl.stream()
                 .map(entry -> isUnambiguous(entry) ? entry.text() : quoted(entry))
                 .collect(Collectors.joining(","));
     }
 
-    /** A line for each entry, safe to print on a terminal. {@link #parseLines} reads them. */
+    /** Formats one line per entry, safe to print on a terminal. {@link #parseLines} reads the lines back. */
     public static List<String> formatLines(List<Acl> acl) {
         return acl.stream()
                 .map(entry ->

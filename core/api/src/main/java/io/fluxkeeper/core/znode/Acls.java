@@ -6,14 +6,18 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Access control lists as clients write them: what is wrong with one, and whom it means. */
+/** Validates the ACLs that clients send, and expands the {@code auth} scheme in them. */
 public final class Acls {
-    /** Stands for everything that was proved of whoever writes the list. */
+    /** The scheme that stands for all authenticated identities of the client that sets the ACL. */
     private static final String AUTH = "auth";
 
     private Acls() {}
 
-    /** In one sentence; null for nothing. @param who everything that was proved of whoever writes it */
+    /**
+     * Returns an error message, or null if the ACL is valid.
+     *
+     * @param who the authenticated identities of the client that sets the ACL
+     */
     public static @Nullable String whatIsWrong(List<Acl> acl, List<Identity> who) {
         if (acl.isEmpty()) {
             return "an ACL has one line or more; leave it out to let everybody do everything";
@@ -48,8 +52,8 @@ public final class Acls {
     }
 
     /**
-     * Without duplicates, and with whoever writes it in the place of {@code auth}; which stays where nothing was proved of
-     * them.
+     * Replaces each {@code auth} entry with the client's identities and removes duplicates. The {@code auth} entry
+     * stays if the client has not authenticated.
      */
     public static List<Acl> resolved(List<Acl> acl, List<Identity> who) {
         Set<Acl> resolved = new LinkedHashSet<>();
@@ -63,7 +67,7 @@ public final class Acls {
         return new ArrayList<>(resolved);
     }
 
-    /** An address proves nothing about who is there. */
+    /** Returns the identities that {@code auth} expands to. An IP address is not one, since it identifies no user. */
     private static List<Identity> proved(List<Identity> who) {
         return who.stream()
                 .filter(identity -> !identity.equals(Identity.ANYONE)

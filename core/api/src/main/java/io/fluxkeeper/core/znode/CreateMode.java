@@ -1,18 +1,18 @@
 package io.fluxkeeper.core.znode;
 
-/** How long a new znode lives and who completes its name. There may be further constants. */
+/** The lifetime of a new znode, and whether its name gets a sequence number. Future versions may add constants. */
 public enum CreateMode {
-    /** Stays until it is deleted. */
+    /** Exists until it is deleted. */
     PERSISTENT(false, false),
-    /** Goes with the session that created it; has no children. */
+    /** Deleted when the session that created it ends. Cannot have children. */
     EPHEMERAL(true, false),
-    /** Stays; its name gets the parent's ten-digit number of creates. */
+    /** Persistent, with the parent's ten-digit create counter appended to the name. */
     PERSISTENT_SEQUENTIAL(false, true),
-    /** Goes with its session; its name gets the parent's ten-digit number of creates. */
+    /** Ephemeral, with the parent's ten-digit create counter appended to the name. */
     EPHEMERAL_SEQUENTIAL(true, true),
     /**
-     * Stays until some time after it has had children and has none any more, and is then deleted by the ensemble. One that
-     * never had a child stays. An ensemble whose semantics version knows none creates it as {@link #PERSISTENT}.
+     * Deleted by the ensemble some time after its last child is deleted. A container that never had a child is kept. If
+     * the ensemble's semantics version does not support containers, the znode is created as {@link #PERSISTENT}.
      */
     CONTAINER(false, false);
 

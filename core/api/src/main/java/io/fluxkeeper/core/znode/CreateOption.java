@@ -1,16 +1,16 @@
 package io.fluxkeeper.core.znode;
 
-/** What creating a znode may do beside that; from {@link io.fluxkeeper.core.SemanticsVersion#CREATE_OPTIONS} on. */
+/** Options for creating a znode. They require {@link io.fluxkeeper.core.SemanticsVersion#CREATE_OPTIONS}. */
 public enum CreateOption {
-    /** Creates the missing znodes above it too: persistent ones without data, and with the same access control list. */
+    /** Also creates missing ancestors, as persistent znodes with no data and the same ACL. */
     PARENTS,
 
-    /** A znode that is there already is the answer, and stays as it is, if whoever creates it may read it. */
+    /** If the znode already exists and the client may read it, returns it unchanged instead of failing. */
     OR_GET,
 
     /**
-     * The number of a sequential znode has 23 digits: its zxid and its place in the transaction. It is unique in the whole
-     * tree, and higher than all before, even if the parent was deleted and created again.
+     * Uses a 23-digit sequence number, made of the zxid and the operation's index in the transaction. It is unique in
+     * the whole tree and always increases, even if the parent is deleted and recreated.
      */
     LONG_SEQUENCE
 }

@@ -1,16 +1,16 @@
 package io.fluxkeeper.core.znode;
 
 /**
- * Who somebody is, by one scheme of proving it; ZooKeeper's {@code Id}.
+ * A client's identity under one authentication scheme; ZooKeeper's {@code Id}.
  *
- * @param scheme such as {@code world}, {@code digest}, {@code x509}
- * @param id what the scheme proved
+ * @param scheme such as {@code world}, {@code digest} or {@code x509}
+ * @param id the identity within that scheme
  */
 public record Identity(String scheme, String id) {
-    /** Everybody. */
+    /** Matches every client. */
     public static final Identity ANYONE = new Identity("world", "anyone");
 
-    /** Whom no access control list holds back: an operator, or the ensemble itself. */
+    /** The superuser, to whom no ACL applies: an operator or the ensemble itself. */
     public static final Identity SUPER = new Identity("super", "");
 
     public Identity {
@@ -22,13 +22,13 @@ public record Identity(String scheme, String id) {
         }
     }
 
-    /** Of a digest the name alone, since with the rest anybody could try passwords. */
+    /** Masks the hash of a {@code digest} identity, which would allow offline password guessing. */
     public Identity withoutSecret() {
         int colon = id.indexOf(':');
         return scheme.equals("digest") && colon >= 0 ? new Identity(scheme, id.substring(0, colon + 1) + "x") : this;
     }
 
-    /** What is not would be stored as another one: UTF-8 has no bytes for it. */
+    /** Rejects unpaired surrogates: UTF-8 cannot encode them, so the stored identity would differ. */
     private static boolean isText(String text) {
         return text.codePoints().noneMatch(c -> c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE);
     }

@@ -19,7 +19,7 @@ public final class IdentityFormat {
 
     private IdentityFormat() {}
 
-    /** The text that {@link #parseList} reads as this identity, alone or in a list. It is safe to print on a terminal. */
+    /** Formats an identity so that {@link #parseList} can read it back. The result is safe to print on a terminal. */
     public static String format(Identity identity) {
         String plain = plain(identity);
         boolean unambiguous = hasPlainScheme(identity)
@@ -73,7 +73,9 @@ public final class IdentityFormat {
         return at;
     }
 
-    /** The index after the JSON string that begins at {@code start}; the length of the text if it has no closing quote. */
+    /**
+     * The index after the JSON string that begins at {@code start}, or the length of the text if it is unterminated.
+     */
     static int endOfQuoted(String text, int start) {
         int at = start + 1;
         while (at < text.length() && text.charAt(at) != '"') {

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Values of one type as JSON. A field that this program does not know is taken for one of a later version, and ignored. */
+/** Converts values of one type to and from JSON. Unknown fields are ignored, as a newer version may have added them. */
 public record Json<T>(JavaType type) {
     private static final ObjectMapper MAPPER = new ObjectMapper()
             .findAndRegisterModules()
@@ -24,12 +24,12 @@ public record Json<T>(JavaType type) {
         return new Json<>(MAPPER.constructType(type));
     }
 
-    /** Of lists of such values. */
+    /** Returns a converter for lists of this type. */
     public Json<List<T>> list() {
         return new Json<>(MAPPER.getTypeFactory().constructCollectionType(List.class, type));
     }
 
-    /** @throws IllegalArgumentException that says why it cannot be written */
+    /** @throws IllegalArgumentException if the value cannot be serialized */
     public byte[] write(@Nullable T value) {
         try {
             return MAPPER.writeValueAsBytes(value);
@@ -38,7 +38,11 @@ public record Json<T>(JavaType type) {
         }
     }
 
-    /** Null for JSON's null. @throws IllegalArgumentException that says why it cannot be read */
+    /**
+     * Returns null for the JSON value {@code null}.
+     *
+     * @throws IllegalArgumentException if the data cannot be parsed as this type
+     */
     public @Nullable T read(byte @Nullable [] data) {
         try {
             return MAPPER.readValue(data == null ? new byte[0] : data, type);
@@ -47,7 +51,7 @@ public record Json<T>(JavaType type) {
         }
     }
 
-    /** As {@link #read}, of what was parsed or put together before. */
+    /** Like {@link #read}, but converts a JSON tree. */
     public @Nullable T read(JsonNode tree) {
         try {
             return MAPPER.readValue(MAPPER.treeAsTokens(tree), type);
@@ -56,7 +60,7 @@ public record Json<T>(JavaType type) {
         }
     }
 
-    /** Null if it is no JSON. */
+    /** Returns null if the data is not valid JSON. */
     public static @Nullable JsonNode parse(byte[] data) {
         try {
             JsonNode tree = MAPPER.readTree(data);
@@ -71,7 +75,7 @@ public record Json<T>(JavaType type) {
         return new IllegalArgumentException("is no " + name() + ": " + where(cannot) + why, cannot);
     }
 
-    /** The field, such as {@code limits.requests}; empty if it is the whole. */
+    /** Returns the path of the failing field, such as {@code limits.requests}; empty if the whole value failed. */
     private static String where(IOException cannot) {
         List<Reference> path = cannot instanceof JsonMappingException mapping ? mapping.getPath() : List.of();
         String field = path.stream()

@@ -13,16 +13,16 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who should belong to the ensemble, as an operator wrote it into the znode {@link #PATH}: a line for each peer.
+ * The desired members of the ensemble, which an operator writes to the znode {@link #PATH}, one line per peer.
  *
  * <pre>
  * 4=10.0.0.4:7501:7401
  * 5=10.9.0.5:7501:7401:observer
  * </pre>
  *
- * While there is no such znode, it is the peers of {@code --ensemble}.
+ * While that znode does not exist, the members are the peers in {@code --ensemble}.
  *
- * @param peers by id; one of them at least votes
+ * @param peers the members by id; at least one must be a voter
  */
 public record MemberList(SortedMap<PeerId, Member> peers) {
     public static final String PATH = "/zookeeper/members";
@@ -34,13 +34,13 @@ public record MemberList(SortedMap<PeerId, Member> peers) {
     private static final int PORT_MAX = 65_535;
 
     /**
-     * @param host name or address, an IPv6 address in brackets
-     * @param peerPort where the other peers reach it
-     * @param clientPort where clients reach it
-     * @param votes whether it does, or only follows
+     * @param host a host name or IP address; an IPv6 address is in brackets
+     * @param peerPort the port for other peers
+     * @param clientPort the port for clients
+     * @param votes true for a voter, false for an observer
      */
     public record Member(String host, int peerPort, int clientPort, boolean votes) {
-        /** As in {@code --ensemble}. */
+        /** Formats the address as in {@code --ensemble}. */
         public String address() {
             return forPeers() + ":" + clientPort;
         }
@@ -55,7 +55,7 @@ public record MemberList(SortedMap<PeerId, Member> peers) {
         }
     }
 
-    /** @throws IllegalArgumentException if no ensemble can have such members */
+    /** @throws IllegalArgumentException if there is no voter, or two peers share an address */
     public MemberList {
         peers = Collections.unmodifiableSortedMap(new TreeMap<>(peers));
         if (peers.values().stream().noneMatch(Member::votes)) {
@@ -71,7 +71,7 @@ public record MemberList(SortedMap<PeerId, Member> peers) {
         }
     }
 
-    /** Of all, as {@code HOST:PEERPORT:CLIENTPORT}. */
+    /** Returns the address of every member as {@code HOST:PEERPORT:CLIENTPORT}. */
     public SortedMap<PeerId, String> addresses() {
         SortedMap<PeerId, String> addresses = new TreeMap<>();
         peers.forEach((peer, member) -> addresses.put(peer, member.address()));
@@ -96,7 +96,7 @@ public record MemberList(SortedMap<PeerId, Member> peers) {
         return text.toString().getBytes(StandardCharsets.UTF_8);
     }
 
-    /** @throws IllegalArgumentException with what is wrong */
+    /** @throws IllegalArgumentException if the data is not a valid member list */
     public static MemberList of(byte @Nullable [] data) {
         SortedMap<PeerId, Member> peers = new TreeMap<>();
         String text = data == null ? "" : new String(data, StandardCharsets.UTF_8);
@@ -114,9 +114,9 @@ public record MemberList(SortedMap<PeerId, Member> peers) {
     }
 
     /**
-     * One member, as it stands behind {@code ID=}.
+     * Parses the part of a member's line after {@code ID=}.
      *
-     * @throws IllegalArgumentException with what is wrong
+     * @throws IllegalArgumentException if the text is not a valid member
      */
     public static Member member(PeerId peer, String text) {
         boolean observes = text.endsWith(":" + OBSERVER);
@@ -152,7 +152,7 @@ public record MemberList(SortedMap<PeerId, Member> peers) {
         return id < 1 || id > PeerId.MAX ? null : new PeerId(id);
     }
 
-    /** -1 for what is none. */
+    /** Returns -1 unless the text is a number of up to five digits. */
     private static int number(String text) {
         boolean digits = !text.isEmpty() && text.length() <= 5 && text.chars().allMatch(c -> c >= '0' && c <= '9');
         return digits ? Integer.parseInt(text) : -1;

@@ -4,13 +4,13 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An address of IPv4 or IPv6, or all that begin with the same bits, as {@code 10.0.0.0/8} and {@code 2001:db8::/32}. Reads
- * numbers only: no name is ever looked up.
+ * An IPv4 or IPv6 address or CIDR range, such as {@code 10.0.0.0/8} or {@code 2001:db8::/32}. Only numeric addresses
+ * are parsed; there is never a DNS lookup.
  */
 final class Network {
     private static final int GROUPS = 8;
 
-    /** What IPv4 addresses begin with among those of IPv6. */
+    /** The prefix of IPv4-mapped IPv6 addresses. */
     private static final byte[] MAPPED = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, (byte) 0xff, (byte) 0xff};
 
     private final byte[] address;
@@ -21,7 +21,7 @@ final class Network {
         this.bits = bits;
     }
 
-    /** Null for a text that is neither. */
+    /** Returns null if the text is neither an address nor a range. */
     static @Nullable Network parse(String text) {
         int slash = text.indexOf('/');
         byte[] address = address(slash < 0 ? text : text.substring(0, slash));
@@ -33,7 +33,7 @@ final class Network {
         return bits < 0 ? null : new Network(address, bits);
     }
 
-    /** Whether the address is one of them. An IPv4 address is the same in IPv6's form. */
+    /** Whether this range contains the other. An IPv4-mapped IPv6 address counts as its IPv4 address. */
     boolean contains(Network other) {
         byte[] theirs = other.address;
         if (theirs.length != address.length || other.bits < bits) {
@@ -49,7 +49,7 @@ final class Network {
     }
 
     private static byte @Nullable [] address(String text) {
-        int zone = text.indexOf('%'); // the interface of a link-local address
+        int zone = text.indexOf('%'); // the zone id of a link-local address
         String numbers = zone < 0 ? text : text.substring(0, zone);
         return numbers.indexOf(':') < 0 ? ofFour(numbers) : ofSix(numbers);
     }
@@ -87,7 +87,7 @@ final class Network {
         return mapped ? Arrays.copyOfRange(address, MAPPED.length, address.length) : address;
     }
 
-    /** The last group may be an IPv4 address, which takes two. */
+    /** Parses colon-separated groups. The last may be an IPv4 address, which counts as two groups. */
     private static byte @Nullable [] groups(String text) {
         if (text.isEmpty()) {
             return new byte[0];
@@ -110,7 +110,7 @@ final class Network {
         return bytes;
     }
 
-    /** -1 for what is no number from 0 to {@code max}, in plain digits. */
+    /** Returns -1 unless the text is an unsigned ASCII number from 0 to {@code max}. */
     private static int number(String text, int radix, int max) {
         if (text.isEmpty() || text.length() > 4) {
             return -1;

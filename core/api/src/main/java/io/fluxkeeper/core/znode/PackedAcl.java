@@ -22,7 +22,7 @@ public final class PackedAcl extends AbstractList<Acl> {
 
     private record Unpacked(byte[] encoded, List<Acl> acl) {}
 
-    /** One request reads an ACL several times, and neighbouring znodes mostly have equal ones. */
+    /** A one-entry cache: a request reads an ACL several times, and neighbouring znodes usually have equal ACLs. */
     private static volatile @Nullable Unpacked lastUnpacked;
 
     private final byte[] encoded;
@@ -35,7 +35,7 @@ public final class PackedAcl extends AbstractList<Acl> {
         this.size = acl.size();
     }
 
-    /** An equal list, in the form that the tree keeps. */
+    /** Returns an equal list in the form that the tree stores, which is packed if the list is long. */
     public static @Nullable List<Acl> forStorage(@Nullable List<Acl> acl) {
         return acl == null || acl.size() <= UNPACKED_ENTRIES_MAX || acl instanceof PackedAcl ? acl : new PackedAcl(acl);
     }

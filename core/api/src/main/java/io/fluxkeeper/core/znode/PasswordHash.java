@@ -5,15 +5,12 @@ import java.security.MessageDigest;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 
-/**
- * What is kept of a password, so that whoever reads it has to try passwords one by one, at the price of so many iterations
- * each. PBKDF2 with HMAC-SHA-256.
- */
+/** A salted password hash (PBKDF2 with HMAC-SHA-256). The iteration count makes each offline guess expensive. */
 public record PasswordHash(int iterations, byte[] salt, byte[] hash) {
-    /** As OWASP recommends; about a quarter of a second. */
+    /** The count that OWASP recommends; takes about a quarter of a second. */
     public static final int ITERATIONS = 600_000;
 
-    /** Whoever checks a password must not be kept for minutes. */
+    /** Keeps a password check from taking minutes. */
     static final int ITERATIONS_MAX = 10_000_000;
 
     public static final int SALT_BYTES = 16;
@@ -28,12 +25,16 @@ public record PasswordHash(int iterations, byte[] salt, byte[] hash) {
         }
     }
 
-    /** Takes a while. @param salt random bytes, for this password alone */
+    /**
+     * Hashes a password. This is deliberately slow.
+     *
+     * @param salt random bytes, unique to this password
+     */
     public static PasswordHash of(String password, int iterations, byte[] salt) {
         return new PasswordHash(iterations, salt, derive(password, iterations, salt));
     }
 
-    /** Takes a while. */
+    /** Verifies a password. This is deliberately slow. */
     public boolean matches(String password) {
         return MessageDigest.isEqual(hash, derive(password, iterations, salt));
     }

@@ -5,20 +5,20 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many znodes there may be at and below a path, and how many bytes of data they may have. They are the data of a znode
- * that {@link QuotaPaths} names, in ZooKeeper's format: {@code count=80,bytes=-1=;byteHardLimit=-1;countHardLimit=100}.
+ * The limits on the number of znodes and the data size of a subtree. They are stored in the znode that
+ * {@link QuotaPaths} defines, in ZooKeeper's format: {@code count=80,bytes=-1=;byteHardLimit=-1;countHardLimit=100}.
  *
- * @param softCount znodes beyond which a line is logged; null for no such limit
- * @param softBytes bytes beyond which a line is logged, likewise
- * @param hardCount no write makes it more znodes; null for as many as there is room for
- * @param hardBytes no write makes it more bytes, likewise
+ * @param softCount the number of znodes above which a warning is logged; null for no limit
+ * @param softBytes the data size above which a warning is logged; null for no limit
+ * @param hardCount the number of znodes above which writes are rejected; null for no limit
+ * @param hardBytes the data size above which writes are rejected; null for no limit
  */
 public record QuotaLimits(
         @Nullable Long softCount,
         @Nullable Long softBytes,
         @Nullable Long hardCount,
         @Nullable Long hardBytes) {
-    /** Limits nothing. */
+    /** No limits. */
     public static final QuotaLimits NONE = new QuotaLimits(null, null, null, null);
 
     private static final String SOFT_COUNT = "count";
@@ -41,16 +41,20 @@ public record QuotaLimits(
         }
     }
 
-    /** Whether there is more than a limit allows. @param limit null for none */
+    /**
+     * Whether the usage exceeds the limit.
+     *
+     * @param limit null for no limit
+     */
     public static boolean isAbove(long there, @Nullable Long limit) {
         return limit != null && there > limit;
     }
 
     /**
-     * Reads what {@link #toBytes}, or a client of ZooKeeper, wrote. As there, a negative number is no limit, and names that
-     * are not known mean nothing.
+     * Parses limits written by {@link #toBytes} or by a ZooKeeper client. As in ZooKeeper, a negative number means no
+     * limit, and unknown keys are ignored.
      *
-     * @return null if these are no limits
+     * @return null if the data is malformed
      */
     public static @Nullable QuotaLimits parse(byte @Nullable [] data) {
         @Nullable Long[] limits = new Long[4];
@@ -87,7 +91,9 @@ public record QuotaLimits(
         }
     }
 
-    /** As ZooKeeper writes them; the {@code =} behind the bytes hides the rest from its clients before 3.5. */
+    /**
+     * Uses ZooKeeper's format. The {@code =} after the bytes hides the hard limits from ZooKeeper clients before 3.5.
+     */
     public byte[] toBytes() {
         String text = SOFT_COUNT + "=" + orNone(softCount) + "," + SOFT_BYTES + "=" + orNone(softBytes) + "=;"
                 + HARD_BYTES + "=" + orNone(hardBytes) + ";" + HARD_COUNT + "=" + orNone(hardCount);

@@ -3,14 +3,14 @@ package io.fluxkeeper.core.znode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the quota of a path is: its limits at {@code /zookeeper/quota/PATH/zookeeper_limits}, and what counts for them at
- * {@code /zookeeper/quota/PATH/zookeeper_stats}, as in ZooKeeper. The root has none, and what the service keeps for itself
- * in {@code /zookeeper} has none either: else one could keep it from working.
+ * The paths of quota znodes. As in ZooKeeper, the limits of a path are in
+ * {@code /zookeeper/quota/PATH/zookeeper_limits} and its usage is in {@code /zookeeper/quota/PATH/zookeeper_stats}. The
+ * root and {@code /zookeeper} cannot have a quota, which could block the service's own writes.
  */
 public final class QuotaPaths {
     private static final String SYSTEM = "/zookeeper";
 
-    /** The znode that all quotas are below. */
+    /** The root of all quota znodes. */
     public static final String TOP = SYSTEM + "/quota";
 
     private static final String BELOW_TOP = TOP + "/";
@@ -19,17 +19,17 @@ public final class QuotaPaths {
 
     private QuotaPaths() {}
 
-    /** Whether the znode is there for a quota, or above one that is. */
+    /** Whether the path is strictly below {@link #TOP}. */
     public static boolean isBelowTop(String path) {
         return path.startsWith(BELOW_TOP);
     }
 
-    /** Where the limits of a path are. */
+    /** Returns the znode that holds the limits of a path. */
     public static String limits(String limited) {
         return TOP + limited + LIMITS;
     }
 
-    /** Where to read what there is at and below a path with limits. */
+    /** Returns the znode that reports the usage of a limited path. */
     public static String use(String limited) {
         return TOP + limited + USE;
     }
@@ -39,17 +39,17 @@ public final class QuotaPaths {
         return path.length() > 1 && !path.equals(SYSTEM) && !path.startsWith(SYSTEM + "/");
     }
 
-    /** Whether the znode is called as one with limits is, of whatever path. */
+    /** Whether the path has the form of a limits znode, even if the path it refers to cannot have a quota. */
     public static boolean isLimits(String path) {
         return isBelowTop(path) && path.endsWith(LIMITS);
     }
 
-    /** The path that the limits in this znode are for; null if it is for none. */
+    /** Returns the path that this limits znode applies to, or null if it is not a valid limits znode. */
     public static @Nullable String limitedBy(String path) {
         return isBelowTop(path) ? subject(path, LIMITS) : null;
     }
 
-    /** The path that this znode shows the use of; null if it shows none. */
+    /** Returns the path that this usage znode reports on, or null if it is not a valid usage znode. */
     public static @Nullable String usedIn(String path) {
         return isBelowTop(path) ? subject(path, USE) : null;
     }

@@ -6,24 +6,24 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What there is at and below a path that has a quota.
+ * The usage of a subtree that has a quota.
  *
- * @param count znodes, with the one at the path itself
- * @param bytes of their data
+ * @param count the number of znodes, including the subtree's root
+ * @param bytes the total size of their data
  */
 public record QuotaUse(long count, long bytes) {
-    /** What clients write where {@link QuotaPaths#use} is; those who read get what it is then. */
+    /** The placeholder that clients write to the {@link QuotaPaths#use} znode. Reads return the actual usage. */
     public static final QuotaUse NOTHING = new QuotaUse(0, 0);
 
     private static final Pattern FORMAT = Pattern.compile("count=(\\d{1,18}),bytes=(\\d{1,18})");
 
-    /** Null if that is no use of a quota. */
+    /** Returns null if the data is malformed. */
     public static @Nullable QuotaUse parse(byte @Nullable [] data) {
         Matcher found = FORMAT.matcher(data == null ? "" : new String(data, StandardCharsets.UTF_8));
         return found.matches() ? new QuotaUse(Long.parseLong(found.group(1)), Long.parseLong(found.group(2))) : null;
     }
 
-    /** As ZooKeeper writes it. */
+    /** Uses ZooKeeper's format. */
     public byte[] toBytes() {
         return ("count=" + count + ",bytes=" + bytes).getBytes(StandardCharsets.UTF_8);
     }

@@ -4,19 +4,19 @@ import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 
 /**
- * What a client sees of a znode beside its data; field by field ZooKeeper's {@code Stat}.
+ * The metadata of a znode, with the same fields as ZooKeeper's {@code Stat}.
  *
- * @param czxid the transaction that created it
+ * @param czxid the transaction that created the znode
  * @param mzxid the transaction that last changed its data
- * @param ctime when it was created, milliseconds since 1970 by the leader's clock
- * @param mtime when its data last changed, likewise
- * @param version how often its data was set since it was created
- * @param cversion changes of its children, as ZooKeeper shows it: {@code 2 * creates - numChildren}
- * @param aversion changes of its ACL
- * @param ephemeralOwner the session it goes with; {@link SessionId#NONE} for a znode that stays
- * @param dataLength bytes of data; 0 for empty and for null
- * @param numChildren children now
- * @param pzxid the transaction that last created or deleted a child; {@code czxid} at first
+ * @param ctime the creation time in epoch milliseconds, by the leader's clock
+ * @param mtime the time of the last data change, by the same clock
+ * @param version the number of data changes
+ * @param cversion the number of child changes, computed as in ZooKeeper: {@code 2 * creates - numChildren}
+ * @param aversion the number of ACL changes
+ * @param ephemeralOwner the owning session; {@link SessionId#NONE} unless the znode is ephemeral
+ * @param dataLength the data size in bytes; 0 for empty or null data
+ * @param numChildren the current number of children
+ * @param pzxid the transaction that last created or deleted a child; initially {@code czxid}
  */
 public record Stat(
         Zxid czxid,

@@ -5,9 +5,9 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.BinaryWriter;
 
-/** The bytes of a stat, in replies and in the change log: clients know them, and they stay as they are. */
+/** Encodes a stat for replies and the change log. Clients rely on this format: it must not change. */
 public final class StatCodec {
-    /** Every stat has this length. */
+    /** The fixed size of an encoded stat. */
     public static final int BYTES = 8 * 6 + 4 * 5;
 
     private StatCodec() {}
@@ -21,7 +21,7 @@ public final class StatCodec {
         out.writeLong(stat.pzxid().value());
     }
 
-    /** @throws IllegalArgumentException for a number that no zxid or session has */
+    /** @throws IllegalArgumentException if a zxid or session id is invalid */
     public static Stat read(BinaryReader in) {
         return new Stat(
                 new Zxid(in.readLong()),

@@ -5,42 +5,42 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the ensemble keeps its users: a znode each, with an {@link Account}, which operators alone read and write. Access
- * control lists may name a user, and do so for as long as it exists.
+ * The location of user accounts: one znode per user, holding an {@link Account} that only operators can read and write.
+ * An ACL entry that names a user applies for as long as that user exists.
  */
 public final class Users {
     public static final String PATH = "/zookeeper/users";
 
-    /** Of their identities. */
+    /** The scheme of user identities. */
     public static final String SCHEME = "user";
 
-    /** Nobody has it, since it stands for no proof. */
+    /** An identity that no client can authenticate as. */
     private static final Identity NOBODY = new Identity("super", "users");
 
-    /** Of all znodes there. It counts even where lists are not enforced. */
+    /** The ACL of all account znodes. It applies even if ACLs are not enforced. */
     public static final List<Acl> ACL = List.of(new Acl(Acl.ALL, NOBODY));
 
-    /** What can stand in a path, before a colon, in a configuration and in a log, and looks the same in all of them. */
+    /** User names must need no escaping in a path, before a colon, in a configuration file or in a log. */
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9_.@-]{0,63}");
 
     private Users() {}
 
-    /** Whether the znode holds users, or is one of them. */
+    /** Whether the path is {@link #PATH} or below it. */
     public static boolean isWithin(String path) {
         return path.startsWith(PATH) && (path.length() == PATH.length() || path.charAt(PATH.length()) == '/');
     }
 
-    /** Where the account of that name is, if there is one. */
+    /** Returns the path of the user's account, which need not exist. */
     public static String pathOf(String name) {
         return PATH + "/" + name;
     }
 
-    /** Of the account at that path; null when none can be there. */
+    /** Returns the user name for an account path, or null if the path is not below {@link #PATH}. */
     public static @Nullable String nameAt(String path) {
         return isWithin(path) && path.length() > PATH.length() ? path.substring(PATH.length() + 1) : null;
     }
 
-    /** In one sentence; null for nothing. */
+    /** Returns an error message, or null if the name is valid. */
     public static @Nullable String whatIsWrongWithName(String name) {
         return NAME.matcher(name).matches()
                 ? null
@@ -48,7 +48,7 @@ public final class Users {
                         + " last three";
     }
 
-    /** Whether a list counts even where lists are not enforced. */
+    /** Whether this is the ACL of account znodes, which applies even if ACLs are not enforced. */
     static boolean isClosed(List<Acl> acl) {
         return acl.size() == 1 && acl.get(0).identity().equals(NOBODY);
     }

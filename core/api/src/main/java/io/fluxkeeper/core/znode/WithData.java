@@ -4,21 +4,21 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Something that may have the data of a znode. */
+/** A result that may carry znode data, with helpers to decode it. */
 public interface WithData {
-    /** Null and empty differ. */
+    /** Returns the raw data. Null and an empty array are distinct values. */
     byte @Nullable [] data();
 
-    /** The data as UTF-8; empty if there are none. */
+    /** Decodes the data as UTF-8. Returns an empty string if the data is null. */
     default String text() {
         byte[] data = data();
         return data == null ? "" : new String(data, StandardCharsets.UTF_8);
     }
 
     /**
-     * The data as JSON of that type; unknown fields are ignored.
+     * Parses the data as JSON of the given type. Unknown fields are ignored.
      *
-     * @throws IllegalArgumentException that says why it is not, also for missing data and JSON's {@code null}
+     * @throws IllegalArgumentException if the data is missing, is JSON's {@code null}, or does not match the type
      */
     default <T> T json(Class<T> type) {
         return read(type.getTypeName(), Json.<T>of(type));

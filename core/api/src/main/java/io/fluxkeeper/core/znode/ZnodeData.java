@@ -7,19 +7,23 @@ import java.nio.CharBuffer;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the data of a znode from text or an object, for any call that takes bytes. {@link WithData} reads it again. */
+/** Encodes text or objects as znode data, for any call that takes bytes. {@link WithData} decodes it again. */
 public final class ZnodeData {
     private static final int SHOWN_BYTES_MAX = 200;
     private static final int HEX_BYTES_MAX = 16;
 
     private ZnodeData() {}
 
-    /** As UTF-8. */
+    /** Encodes text as UTF-8. */
     public static byte[] text(String text) {
         return text.getBytes(UTF_8);
     }
 
-    /** As JSON. @throws IllegalArgumentException that says why Jackson cannot write it */
+    /**
+     * Encodes an object as JSON.
+     *
+     * @throws IllegalArgumentException if Jackson cannot serialize it
+     */
     public static byte[] json(Object value) {
         return Json.of(value.getClass()).write(value);
     }
@@ -37,7 +41,7 @@ public final class ZnodeData {
         return data.length > shownMax ? shown + "... (" + data.length + " bytes)" : shown;
     }
 
-    /** Null if it is not UTF-8, or would control a terminal. */
+    /** Decodes the start of the data; returns null if it is not UTF-8 or has terminal control characters. */
     private static @Nullable String beginningOf(byte[] data) {
         int length = Math.min(data.length, SHOWN_BYTES_MAX);
         CharBuffer decoded = CharBuffer.allocate(length);

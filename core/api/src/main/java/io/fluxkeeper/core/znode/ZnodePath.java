@@ -5,16 +5,16 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An absolute, canonical path. Valid as in ZooKeeper's {@code PathUtils}: starts with {@code /}, does not end with it
- * unless it is the root, no empty segment, no {@code .} or {@code ..} segment, none of U+0000-001F, U+007F-009F,
- * U+D800-F8FF, U+FFF0-FFFF.
+ * An absolute, canonical znode path. The rules are those of ZooKeeper's {@code PathUtils}: a path starts with
+ * {@code /}, does not end with one unless it is the root, has no empty, {@code .} or {@code ..} segment, and has none
+ * of U+0000-001F, U+007F-009F, U+D800-F8FF and U+FFF0-FFFF.
  *
- * <p>Ordered with {@code /} as the lowest character: a subtree is contiguous and children come in name order.
+ * <p>Paths sort with {@code /} as the lowest character, so a subtree is contiguous and children are in name order.
  */
 public record ZnodePath(@JsonValue String value) implements Comparable<ZnodePath> {
     public static final ZnodePath ROOT = new ZnodePath("/");
 
-    /** @throws IllegalArgumentException that says what is wrong and where */
+    /** @throws IllegalArgumentException if the path is invalid */
     @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
     public ZnodePath {
         String wrong = whatIsWrongWith(value);
@@ -31,7 +31,7 @@ public record ZnodePath(@JsonValue String value) implements Comparable<ZnodePath
         return value.length() == 1;
     }
 
-    /** The path above; the root has none. */
+    /** Returns the parent path, or null for the root. */
     public @Nullable ZnodePath parent() {
         if (isRoot()) {
             return null;
@@ -49,12 +49,15 @@ public record ZnodePath(@JsonValue String value) implements Comparable<ZnodePath
         return new ZnodePath(isRoot() ? "/" + name : value + "/" + name);
     }
 
-    /** That path with this one as its root: {@code /app} resolves {@code /a} to {@code /app/a}, and {@code /} to itself. */
+    /**
+     * Resolves a path against this one, like a chroot: {@code /app} resolves {@code /a} to {@code /app/a}, and
+     * {@code /} to {@code /app}.
+     */
     public ZnodePath resolve(ZnodePath below) {
         return isRoot() ? below : below.isRoot() ? this : new ZnodePath(value + below.value);
     }
 
-    /** Whether this is {@code other} or lies above it. */
+    /** Whether this path equals {@code other} or is an ancestor of it. */
     public boolean contains(ZnodePath other) {
         return isRoot()
                 || other.value.startsWith(value)
@@ -118,7 +121,7 @@ public record ZnodePath(@JsonValue String value) implements Comparable<ZnodePath
         return c <= '\u001f' || c >= '\u007f' && c <= '\u009f' || c >= '\ud800' && c <= '\uf8ff' || c >= '\ufff0';
     }
 
-    /** A hostile path must not fill a log line or smuggle control characters into it. */
+    /** Truncates and sanitizes a path, so that a malicious one cannot flood a log line or inject control characters. */
     private static String quoted(String path) {
         String head = path.length() <= 200 ? path : path.substring(0, 200) + "...";
         StringBuilder safe = new StringBuilder("\"");

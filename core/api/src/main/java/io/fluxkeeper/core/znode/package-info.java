@@ -1,6 +1,6 @@
 /**
- * The words for a znode that clients, tree and disk share: its path, its {@link io.fluxkeeper.core.znode.Stat}, who may
- * do what with it. Imports only the root package and {@code core.binary}; the tree itself is {@code core.tree}.
+ * The znode value types shared by clients, the tree and storage: paths, {@link io.fluxkeeper.core.znode.Stat}, ACLs and
+ * quotas. Depends only on the root package and {@code core.binary}. The tree itself is in {@code core.tree}.
  */
 @NullMarked
 package io.fluxkeeper.core.znode;
