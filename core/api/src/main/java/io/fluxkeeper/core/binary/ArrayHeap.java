@@ -1,8 +1,8 @@
 package io.fluxkeeper.core.binary;
 
-/** What a byte array takes of the heap, about: counted and not measured, so that it is the same at every peer. */
+/** Estimates the heap used by a byte array. The estimate is computed, not measured, so all peers agree on it. */
 public final class ArrayHeap {
-    /** G1 gives arrays of half a region regions of their own; the smallest regions are of 1 MiB. */
+    /** G1's minimum region size. An array of at least half a region is humongous and occupies whole regions. */
     private static final int REGION_BYTES = 1 << 20;
 
     private ArrayHeap() {}
@@ -11,7 +11,7 @@ public final class ArrayHeap {
         return hasRegions(length) ? (length / REGION_BYTES + 1) * REGION_BYTES : length;
     }
 
-    /** Whether it has regions of its own: then one byte too many can cost another one. */
+    /** Whether an array of this length is humongous, so that one extra byte can cost a whole region. */
     static boolean hasRegions(long length) {
         return length >= REGION_BYTES / 2;
     }

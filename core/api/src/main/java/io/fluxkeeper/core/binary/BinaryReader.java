@@ -6,8 +6,8 @@ import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads what {@link BinaryWriter} wrote. Every read checks the room that is left before it takes or allocates
- * anything, so hostile or damaged bytes cost at most their own length.
+ * Reads what {@link BinaryWriter} wrote. Every read checks the remaining length before it allocates, so malicious or
+ * corrupt input cannot cause an allocation larger than the input itself.
  */
 public final class BinaryReader {
     private static final char REPLACEMENT = '\ufffd';
@@ -22,7 +22,7 @@ public final class BinaryReader {
         this(bytes, 0, bytes.length);
     }
 
-    /** Reads {@code length} bytes from {@code offset}; the array stays the caller's and must not change meanwhile. */
+    /** Reads {@code length} bytes from {@code offset}. The array is not copied and must not change while it is read. */
     public BinaryReader(byte[] bytes, int offset, int length) {
         if (offset < 0 || length < 0 || offset > bytes.length - length) {
             throw new IndexOutOfBoundsException(offset + "+" + length + " of " + bytes.length);
@@ -32,13 +32,17 @@ public final class BinaryReader {
         this.end = offset + length;
     }
 
-    /** From now on tells each array that it gives, and where its bytes began. */
+    /** Registers a listener that receives each byte array read from now on, with its offset in the input. */
     public BinaryReader telling(ObjIntConsumer<byte[]> listener) {
         arrays = listener;
         return this;
     }
 
-    /** Passes over the next number if it is that one. @return whether it was */
+    /**
+     * Consumes the next int only if it equals {@code expected}.
+     *
+     * @return whether it was consumed
+     */
     public boolean skipInt(int expected) {
         boolean found = readInt() == expected;
         position -= found ? 0 : Integer.BYTES;
@@ -72,7 +76,7 @@ public final class BinaryReader {
         return value;
     }
 
-    /** @param what it is, for the refusal: "a zxid" */
+    /** @param what the name of the value in the error message, such as "a zxid" */
     public long readNotNegative(String what) {
         long value = readLong();
         if (value < 0) {
@@ -81,7 +85,7 @@ public final class BinaryReader {
         return value;
     }
 
-    /** Bytes with their length, or null where null was written. */
+    /** Reads a length-prefixed byte array, which may be null. */
     public byte @Nullable [] readNullableBytes() {
         int length = readInt();
         if (length == -1) {
@@ -90,12 +94,12 @@ public final class BinaryReader {
         return readRaw(length);
     }
 
-    /** Bytes with their length; null is refused. */
+    /** Reads a length-prefixed byte array, which must not be null. */
     public byte[] readBytes() {
         return readRaw(readInt());
     }
 
-    /** As many bytes as said. */
+    /** Reads exactly {@code length} bytes, without a length prefix. */
     public byte[] readRaw(int length) {
         require(length);
         byte[] value = Arrays.copyOfRange(bytes, position, position + length);
@@ -106,7 +110,6 @@ public final class BinaryReader {
         return value;
     }
 
-    /** Passes over as many bytes as said. */
     public void skip(int length) {
         require(length);
         position += length;
@@ -121,7 +124,7 @@ public final class BinaryReader {
         return utf8(readInt());
     }
 
-    /** A number of things that take at least {@code bytesEach}: refused if they cannot fit into what is left. */
+    /** Reads an element count, and checks that so many elements of at least {@code bytesEach} bytes fit the input. */
     public int readCount(int bytesEach) {
         int count = readInt();
         if (count < 0 || (long) count * bytesEach > remaining()) {
@@ -138,7 +141,7 @@ public final class BinaryReader {
         return end - position;
     }
 
-    /** A hash of all bytes that are left, which stay there. */
+    /** Hashes the remaining bytes without consuming them. */
     public int hashOfRest() {
         int hash = 1;
         for (int i = position; i < end; i++) {
@@ -147,12 +150,12 @@ public final class BinaryReader {
         return hash;
     }
 
-    /** Whether these are all bytes that are left; they stay there. */
+    /** Whether the remaining bytes equal {@code expected}. Does not consume them. */
     public boolean restIs(byte[] expected) {
         return Arrays.equals(bytes, position, end, expected, 0, expected.length);
     }
 
-    /** Refuses bytes that are left over. */
+    /** Throws if any bytes remain. */
     public void requireEnd() {
         if (remaining() != 0) {
             throw new MalformedBytesException(remaining() + " bytes too many");
@@ -169,7 +172,7 @@ public final class BinaryReader {
         return value;
     }
 
-    /** Java puts a replacement where bytes are no text; then two different texts would be the same. */
+    /** Rejects invalid UTF-8. Java would decode it to U+FFFD, so different inputs would yield the same string. */
     private void requireUtf8(String value, int length) {
         byte[] again = value.getBytes(StandardCharsets.UTF_8);
         if (!Arrays.equals(again, 0, again.length, bytes, position, position + length)) {

@@ -4,12 +4,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Appends values to a growing array. Not for several threads. Its reader is {@link BinaryReader}. */
+/** Appends values to a growing byte array, for {@link BinaryReader} to read. Not thread-safe. */
 public final class BinaryWriter {
-    /** Room at most for the few fields that follow a large value: without it they would double the array. */
+    /** The maximum headroom after a large value, so that the few fields that follow it do not double the array. */
     private static final int ROOM_BYTES_MAX = 4 << 10;
 
-    /** A large value of that part of the array, or more, gets the room it needs: twice the array would be mostly empty. */
+    /** A value of at least a quarter of the array grows it only as much as needed, since doubling would waste space. */
     private static final int LARGE_SHARE = 4;
 
     private static final int LARGE_BYTES_MIN = 4 << 10;
@@ -21,12 +21,12 @@ public final class BinaryWriter {
         this(256);
     }
 
-    /** @param capacity bytes to reserve; it grows beyond */
+    /** @param capacity the initial capacity in bytes */
     public BinaryWriter(int capacity) {
         this(new byte[Math.max(16, capacity)]);
     }
 
-    /** @param room belongs to the writer from now on; it grows beyond, into another one */
+    /** @param room the initial buffer, which the writer takes over and replaces when it is full */
     public BinaryWriter(byte[] room) {
         bytes = room;
     }
@@ -55,7 +55,7 @@ public final class BinaryWriter {
         return this;
     }
 
-    /** Length and bytes; null (length -1) and empty differ. */
+    /** Writes a length-prefixed byte array. Null is written as length -1. */
     public BinaryWriter writeBytes(byte @Nullable [] value) {
         if (value == null) {
             return writeInt(-1);
@@ -64,7 +64,7 @@ public final class BinaryWriter {
         return writeRaw(value, 0, value.length);
     }
 
-    /** The bytes alone, without a length. */
+    /** Writes bytes without a length prefix. */
     public BinaryWriter writeRaw(byte[] value, int offset, int length) {
         reserve(length);
         System.arraycopy(value, offset, bytes, size, length);
@@ -72,12 +72,12 @@ public final class BinaryWriter {
         return this;
     }
 
-    /** Length and UTF-8; null and empty differ. */
+    /** Writes a length-prefixed UTF-8 string. Null is written as length -1. */
     public BinaryWriter writeString(@Nullable String value) {
         return writeBytes(value == null ? null : value.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The length of a text in UTF-8. */
+    /** Returns the length of the text in UTF-8 bytes. */
     public static int utf8Length(String text) {
         int bytes = text.length();
         for (int i = 0; i < text.length(); i++) {
@@ -97,23 +97,23 @@ public final class BinaryWriter {
         BigEndian.INT.set(bytes, position, value);
     }
 
-    /** Bytes written so far. */
+    /** The number of bytes written so far. */
     public int size() {
         return size;
     }
 
-    /** Forgets the first bytes; the others move to the front. */
+    /** Discards the first {@code count} bytes and moves the rest to the front. */
     public void removeFirst(int count) {
         System.arraycopy(bytes, count, bytes, 0, size - count);
         size -= count;
     }
 
-    /** Forgets what was written and keeps the room. */
+    /** Discards the content and keeps the buffer. */
     public void clear() {
         size = 0;
     }
 
-    /** As {@link #clear}, but keeps no more room than that: one great value must not hold its size for ever. */
+    /** Like {@link #clear}, but also shrinks the buffer, so that one large value does not pin its memory forever. */
     public void clear(int capacityMax) {
         size = 0;
         if (bytes.length > capacityMax) {
@@ -121,12 +121,12 @@ public final class BinaryWriter {
         }
     }
 
-    /** The array behind it, valid up to {@link #size()} until the next write; for writing it out without a copy. */
+    /** Returns the backing array without copying. Its first {@link #size()} bytes are valid until the next write. */
     public byte[] array() {
         return bytes;
     }
 
-    /** A copy of what was written. */
+    /** Returns a copy of the written bytes. */
     public byte[] toByteArray() {
         return Arrays.copyOf(bytes, size);
     }

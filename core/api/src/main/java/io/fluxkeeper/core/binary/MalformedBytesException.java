@@ -1,6 +1,6 @@
 package io.fluxkeeper.core.binary;
 
-/** Bytes that are not what their reader expected: cut short, a length beyond the end, an unknown tag. */
+/** The input cannot be decoded: for example, it is truncated or has an invalid length or an unknown tag. */
 public class MalformedBytesException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

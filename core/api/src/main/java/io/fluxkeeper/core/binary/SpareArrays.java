@@ -4,25 +4,25 @@ import java.lang.ref.SoftReference;
 import java.util.ArrayDeque;
 
 /**
- * Large arrays that are used again. What lives for some seconds and is garbage then costs a generational collector the
- * most: it is copied, more than once, and the old generation fills with it. There are never more than were in use at
- * once, and they are held softly: a heap that gets tight has them back. Not for several threads.
+ * A pool of large byte arrays. Objects that live for a few seconds are the most expensive for a generational collector:
+ * they are copied repeatedly and fill the old generation. The pool never holds more arrays than were in use at once,
+ * and holds them softly, so they are freed under memory pressure. Not thread-safe.
  */
 public final class SpareArrays {
     private SoftReference<ArrayDeque<byte[]>> spare = new SoftReference<>(new ArrayDeque<>());
 
-    /** One of that length, or up to half as much longer; what is in it is void. */
+    /** Returns an array of at least {@code length} bytes and at most 50% more. Its content is undefined. */
     public byte[] take(int length) {
         ArrayDeque<byte[]> arrays = spare.get();
         byte[] last = arrays == null ? null : arrays.pollLast();
         if (last != null && last.length >= length && last.length - length <= length / 2) {
             return last;
         }
-        int room = ArrayHeap.hasRegions(length) ? 0 : length / 8; // the next one may be a little longer
+        int room = ArrayHeap.hasRegions(length) ? 0 : length / 8; // headroom makes reuse more likely
         return new byte[length + room];
     }
 
-    /** Nobody reads the array any more. */
+    /** Returns an array to the pool. It must no longer be in use. */
     public void giveBack(byte[] array) {
         ArrayDeque<byte[]> arrays = spare.get();
         if (arrays == null) {

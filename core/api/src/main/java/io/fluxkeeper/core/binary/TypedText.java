@@ -5,13 +5,13 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 
-/** Text in files that people write with any editor. */
+/** Decodes text files that users write in an editor. */
 public final class TypedText {
     private static final char BYTE_ORDER_MARK = '\uFEFF';
 
     private TypedText() {}
 
-    /** UTF-8, or UTF-16 where a byte-order mark says so: some editors of Windows write that. */
+    /** Decodes UTF-8, or UTF-16 if there is a byte order mark for it, as some Windows editors write. */
     public static String decode(byte[] bytes) throws CharacterCodingException {
         boolean isWide = bytes.length >= 2 && (bytes[0] & 0xff ^ bytes[1] & 0xff) == 1 && (bytes[0] & 0xfe) == 0xfe;
         Charset charset = isWide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;

@@ -1,8 +1,8 @@
 package io.fluxkeeper.core.binary;
 
 /**
- * Bytes that may be sound and have a format, or name a kind of thing, that this program does not know: another version
- * wrote them. Whoever is sure that they are what was written must not take them for damaged.
+ * The input has an unknown format or type tag, so another version may have written it. A caller that has verified the
+ * checksum must not treat this as corruption.
  */
 public final class UnknownFormatException extends MalformedBytesException {
     private static final long serialVersionUID = 1L;

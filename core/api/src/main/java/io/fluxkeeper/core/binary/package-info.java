@@ -1,6 +1,6 @@
 /**
- * The byte form of what peers exchange and what the journal and the store keep: big-endian numbers, length-prefixed
- * bytes. Imports nothing of Fluxkeeper; begin at {@link io.fluxkeeper.core.binary.BinaryWriter}.
+ * The binary encoding of peer messages, the journal and the store: big-endian numbers and length-prefixed bytes. Start
+ * with {@link io.fluxkeeper.core.binary.BinaryWriter}. Has no dependencies on other Fluxkeeper packages.
  */
 @NullMarked
 package io.fluxkeeper.core.binary;
