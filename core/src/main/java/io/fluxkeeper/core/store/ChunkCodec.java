@@ -39,7 +39,7 @@ public final class ChunkCodec {
     public static StateChunk read(BinaryReader in) {
         int table = in.readByte();
         if (table >= StateTable.values().length) {
-            throw new MalformedBytesException("no table has the number " + table);
+            throw new MalformedBytesException("unknown table number " + table);
         }
         int crc = in.readInt();
         int rows = in.readCount(ROW_BYTES_MIN);

@@ -105,7 +105,7 @@ final class MvStateStore implements StateStore {
     private static MvStateStore start(FileSystemPort files, String name, PeerId peer) throws IOException {
         Closeable lock = files.tryLock(name);
         if (lock == null) {
-            throw new DataDirectoryException(path(files, name) + " is in use by another process: stop that one first.");
+            throw new DataDirectoryException(path(files, name) + " is in use by another process: stop that process first.");
         }
         return start(files, name, peer, lock, null);
     }
@@ -262,7 +262,7 @@ final class MvStateStore implements StateStore {
 
     private void writeMeta(StateMeta next) throws IOException {
         Invariant.check(
-                !meta.applied().isAfter(next.applied()), "%s would go back from %s to %s", fileName, meta, next);
+                !meta.applied().isAfter(next.applied()), "%s must not move backwards from %s to %s", fileName, meta, next);
         metaMap.put(META_KEY, encode(next));
         file.nameNextChunk();
         store.commit();
@@ -280,7 +280,7 @@ final class MvStateStore implements StateStore {
     @Override
     public Pin pinOnDisk() throws IOException {
         if (!files.list().contains(fileName)) {
-            throw new DamagedStateException(fileName + " has been deleted; an orderly stop writes it again");
+            throw new DamagedStateException(fileName + " has been deleted; a clean shutdown recreates it");
         }
         Pin held = pin();
         MvStateStore second = start(files, fileName, peer, held::close, file.readOnly());
@@ -288,7 +288,7 @@ final class MvStateStore implements StateStore {
             second.meta = second.readMeta(Integer.MAX_VALUE);
             if (!second.meta.equals(meta)) {
                 throw new DamagedStateException(
-                        fileName + " opens at " + second.meta.applied() + ", not at " + meta.applied());
+                        fileName + " on disk is at zxid " + second.meta.applied() + ", expected " + meta.applied());
             }
             return second.new VersionPin(() -> {
                 second.store.closeImmediately();
@@ -350,7 +350,7 @@ final class MvStateStore implements StateStore {
         try {
             store.getFileStore().readFully(null, 0, 16);
         } catch (MVStoreException closed) {
-            throw new IOException(fileName + " was closed while it was written", closed);
+            throw new IOException(fileName + " was closed during a write", closed);
         }
     }
 
@@ -386,7 +386,7 @@ final class MvStateStore implements StateStore {
             throws IOException {
         byte[] stored = metaMap.get(META_KEY);
         if (stored == null) {
-            throw new DamagedStateException(fileName + " holds no finished state");
+            throw new DamagedStateException(fileName + " has no complete checkpoint");
         }
         BinaryReader in = new BinaryReader(StoredRow.decode(StateTable.SETTINGS, META_KEY, stored));
         try {
@@ -403,7 +403,7 @@ final class MvStateStore implements StateStore {
             }
             return new StateMeta(new Zxid(in.readLong()), in.readLong(), in.readLong());
         } catch (MalformedBytesException | IllegalArgumentException senseless) {
-            throw new DamagedStateException(fileName + " says nothing sensible about itself");
+            throw new DamagedStateException(fileName + " has an invalid meta record");
         }
     }
 

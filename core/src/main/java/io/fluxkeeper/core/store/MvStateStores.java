@@ -38,7 +38,7 @@ public final class MvStateStores implements StateDirectory {
     @Override
     public StateStore open(String fileName) throws IOException {
         if (!exists(fileName)) {
-            throw new DamagedStateException("there is no state file " + fileName);
+            throw new DamagedStateException("state file " + fileName + " does not exist");
         }
         return MvStateStore.open(files, fileName, peer, knows);
     }
@@ -156,7 +156,7 @@ public final class MvStateStores implements StateDirectory {
         @Override
         public void accept(StateChunk chunk) throws IOException {
             if (!chunk.isIntact()) {
-                throw new DamagedStateException("a chunk of the state came in damaged");
+                throw new DamagedStateException("a received snapshot chunk failed its checksum");
             }
             for (int i = 0; i < chunk.keys().size(); i++) {
                 String key = chunk.keys().get(i);

@@ -38,7 +38,7 @@ final class PendingChanges {
     void add(StateDelta delta) {
         Invariant.check(
                 meta == null || !meta.applied().isAfter(delta.applied()),
-                "the store is told of %s after a later state",
+                "the store received the delta for %s after a newer one",
                 delta.applied());
         for (StateChange change : delta.changes()) {
             fold(Objects.requireNonNull(changes.get(change.table())), change);

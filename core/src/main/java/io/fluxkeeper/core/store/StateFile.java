@@ -77,7 +77,7 @@ final class StateFile extends RandomAccessStore {
         try {
             byte[] bytes = file.read(position, length);
             if (bytes.length < length) {
-                throw new EOFException("it ends at " + (position + bytes.length));
+                throw new EOFException("the file ends at byte " + (position + bytes.length));
             }
             return ByteBuffer.wrap(bytes);
         } catch (IOException failure) {
@@ -198,17 +198,17 @@ final class StateFile extends RandomAccessStore {
 
     @Override
     public void open(String fileName, boolean readOnly, char @Nullable [] encryptionKey) {
-        throw new UnsupportedOperationException("it is open");
+        throw new UnsupportedOperationException("the file is already open");
     }
 
     @Override
     public FileStore<SFChunk> open(String fileName, boolean readOnly) {
-        throw new UnsupportedOperationException("only MVStore's tools open a second one");
+        throw new UnsupportedOperationException("opening a second file store is not supported");
     }
 
     @Override
     public void backup(ZipOutputStream out) {
-        throw new UnsupportedOperationException("a state is pinned to be copied");
+        throw new UnsupportedOperationException("not supported; pin a checkpoint to copy it");
     }
 
     private WriteBuffer largestBuffer() {

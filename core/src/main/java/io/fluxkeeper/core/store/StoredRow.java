@@ -30,7 +30,7 @@ final class StoredRow {
     static byte[] decode(StateTable table, String key, byte[] stored) throws DamagedStateException {
         if (!isIntact(table, key, stored)) {
             throw new DamagedStateException(
-                    "the value of " + table + " '" + table.keyOf(key) + "' is not what was written");
+                    "the value of " + table + " '" + table.keyOf(key) + "' failed its checksum");
         }
         return valueOf(stored);
     }

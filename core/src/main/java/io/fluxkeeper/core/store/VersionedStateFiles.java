@@ -149,7 +149,7 @@ public final class VersionedStateFiles implements StateDirectory {
     public StateStore open(String fileName) throws IOException {
         StateFile file = files.get(fileName);
         if (file == null) {
-            throw new DamagedStateException("there is no state file " + fileName);
+            throw new DamagedStateException("state file " + fileName + " does not exist");
         }
         if (file.unreadable) {
             throw new DamagedStateException(fileName + " cannot be read");
@@ -230,7 +230,7 @@ public final class VersionedStateFiles implements StateDirectory {
     public StateSalvage salvage(String fileName) throws IOException {
         StateFile file = files.get(fileName);
         if (file == null) {
-            throw new DamagedStateException("there is no state file " + fileName);
+            throw new DamagedStateException("state file " + fileName + " does not exist");
         }
         return new Salvage(file);
     }
@@ -397,7 +397,7 @@ public final class VersionedStateFiles implements StateDirectory {
         @Override
         public void accept(StateChunk chunk) throws IOException {
             if (!chunk.isIntact()) {
-                throw new DamagedStateException("a chunk of the state came in damaged");
+                throw new DamagedStateException("a received snapshot chunk failed its checksum");
             }
             TreeMap<String, byte[]> table = rows.computeIfAbsent(chunk.table(), absent -> new TreeMap<>());
             for (int i = 0; i < chunk.keys().size(); i++) {

@@ -31,7 +31,7 @@ public final class EntryValues implements ObjIntConsumer<byte[]> {
         if (data == null || data.length < ValueName.LENGTH_MIN || path.startsWith(OF_THE_SERVICE)) {
             return znode;
         }
-        int at = Invariant.present(beginnings.get(data), "the data of %s are not from the entry", path);
+        int at = Invariant.present(beginnings.get(data), "the data of %s was not decoded from this log entry", path);
         return znode.naming(ValueName.of(zxid, at, data));
     }
 }

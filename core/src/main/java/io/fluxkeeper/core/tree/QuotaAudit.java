@@ -26,21 +26,21 @@ final class QuotaAudit {
                 continue;
             }
             found++;
-            Quotas.Quota quota = Invariant.present(kept.get(limited), "the limits of %s are not known", limited);
-            Invariant.check(quota.limits().equals(limits), "%s has other limits", limited);
+            Quotas.Quota quota = Invariant.present(kept.get(limited), "the quota of %s is missing from the index", limited);
+            Invariant.check(quota.limits().equals(limits), "the indexed limits of %s differ from the stored ones", limited);
             QuotaUse use = used(limited);
-            Invariant.check(quota.use().equals(use), "%s has %s, not %s", limited, use, quota.use());
+            Invariant.check(quota.use().equals(use), "%s uses %s, but the index has %s", limited, use, quota.use());
             long excess = entries.values().stream()
                     .filter(entry -> (entry.path() + "/").startsWith(limited + "/"))
                     .mapToLong(ZnodeTree.Entry::excess)
                     .sum();
             Invariant.check(
-                    quota.excess() == excess, "%s has an excess of %s, not %s", limited, excess, quota.excess());
+                    quota.excess() == excess, "%s has %s excess bytes, but the index has %s", limited, excess, quota.excess());
             boolean above = QuotaLimits.isAbove(use.count(), limits.softCount())
                     || QuotaLimits.isAbove(use.bytes(), limits.softBytes());
-            Invariant.check(above == exceeded.contains(limited), "%s exceeds a soft limit: %s", limited, above);
+            Invariant.check(above == exceeded.contains(limited), "the index is wrong about the soft limit of %s (exceeded: %s)", limited, above);
         }
-        Invariant.check(found == kept.size(), "%s paths have limits, not %s", found, kept.size());
+        Invariant.check(found == kept.size(), "%s paths have quotas, but the index has %s", found, kept.size());
     }
 
     private QuotaUse used(String limited) {

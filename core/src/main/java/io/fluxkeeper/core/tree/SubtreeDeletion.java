@@ -45,7 +45,7 @@ final class SubtreeDeletion {
             String parentPath = ZnodeTree.parentOf(path);
             Znode parent = plan.get(parentPath);
             if (znode == null || parent == null) {
-                throw new IllegalStateException(path + " or its parent is gone");
+                throw new IllegalStateException(path + " or its parent is missing during a subtree deletion");
             }
             boolean sameParent = parentPath.equals(allowed);
             boolean checked = sameParent && !QuotaPaths.isLimits(path);

@@ -33,38 +33,38 @@ final class TreeAudit {
     void run(long heapBytesKept) {
         entries.forEach(this::look);
         int indexed = ephemerals.values().stream().mapToInt(TreeSet::size).sum();
-        Invariant.check(children == entries.size() - 1, "%s znodes have %s parents", entries.size(), children);
-        Invariant.check(owned == indexed, "%s znodes are ephemeral, and sessions own %s", owned, indexed);
-        Invariant.check(left == leftContainers.size(), "%s containers are left, not %s", left, leftContainers.size());
-        Invariant.check(expiring == expiries.size(), "%s znodes expire, not %s", expiring, expiries.size());
-        Invariant.check(heapBytes == heapBytesKept, "the tree takes %s bytes, not %s", heapBytes, heapBytesKept);
+        Invariant.check(children == entries.size() - 1, "the tree has %s znodes but %s child links", entries.size(), children);
+        Invariant.check(owned == indexed, "%s znodes are ephemeral, but the index has %s", owned, indexed);
+        Invariant.check(left == leftContainers.size(), "%s containers are empty, but the index has %s", left, leftContainers.size());
+        Invariant.check(expiring == expiries.size(), "%s znodes can expire, but the index has %s", expiring, expiries.size());
+        Invariant.check(heapBytes == heapBytesKept, "the tree uses %s bytes, but the counter has %s", heapBytes, heapBytesKept);
     }
 
     private void look(String path, ZnodeTree.Entry entry) {
         Znode znode = entry.znode();
         Set<String> names = entry.children();
-        Invariant.check(entry.path().equals(path), "%s is in the place of %s", entry.path(), path);
-        Invariant.check(names.size() == znode.numChildren(), "%s has not as many children as it says", path);
+        Invariant.check(entry.path().equals(path), "%s is stored under the key %s", entry.path(), path);
+        Invariant.check(names.size() == znode.numChildren(), "the child count of %s does not match its children", path);
         int ephemeralChildren = 0;
         for (String name : names) {
             ZnodeTree.Entry child = entries.get(ZnodeTree.childOf(path, name));
-            Invariant.check(child != null && child.parent() == entry, "%s is no child of %s", name, path);
+            Invariant.check(child != null && child.parent() == entry, "child %s of %s is missing or has another parent", name, path);
             ephemeralChildren += child != null && child.znode().isEphemeral() ? 1 : 0;
         }
-        Invariant.check(ephemeralChildren == entry.ephemeralChildren(), "%s miscounts its ephemeral children", path);
+        Invariant.check(ephemeralChildren == entry.ephemeralChildren(), "the ephemeral child count of %s is wrong", path);
         if (znode.isEphemeral()) {
             Set<ZnodePath> ofOwner = ephemerals.getOrDefault(znode.ephemeralOwner(), new TreeSet<>());
-            Invariant.check(ofOwner.contains(new ZnodePath(path)), "%s is not known to its session", path);
+            Invariant.check(ofOwner.contains(new ZnodePath(path)), "%s is missing from the ephemeral index", path);
             owned++;
         }
         if (znode.isLeftContainer()) {
-            Invariant.check(leftContainers.contains(path), "%s is an empty container that is not known", path);
+            Invariant.check(leftContainers.contains(path), "%s is missing from the empty container index", path);
             left++;
         }
         Long expiresAt = znode.expiresAt();
         if (expiresAt != null) {
             Invariant.check(
-                    expiries.contains(new ZnodeTree.Expiry(expiresAt, path)), "it is not known when %s expires", path);
+                    expiries.contains(new ZnodeTree.Expiry(expiresAt, path)), "%s is missing from the TTL index", path);
             expiring++;
         }
         children += names.size();

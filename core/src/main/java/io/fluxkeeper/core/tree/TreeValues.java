@@ -56,7 +56,7 @@ public final class TreeValues {
             }
         }
         return paths.isEmpty()
-                ? "earlier data, which only watches and lagging peers ask for"
+                ? "old versions of data, which only watches and lagging peers need"
                 : "the data of " + String.join(", ", paths)
                         + (count > paths.size() ? " and " + (count - paths.size()) + " more znodes" : "");
     }

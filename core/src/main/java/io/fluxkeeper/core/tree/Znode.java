@@ -222,7 +222,7 @@ public final class Znode {
     /** Returns the data, which must not be a blob (see {@link #valueName}). {@link TreeValues} can also read blobs. */
     public byte @Nullable [] data() {
         if (data instanceof ValueName name) {
-            throw new Invariant.Broken(name + " are not at hand");
+            throw new Invariant.Broken(name + " must be read from the journal, not from the heap");
         }
         return (byte[]) data;
     }
@@ -357,7 +357,7 @@ public final class Znode {
             return new Znode(
                     data, acl, czxid, mzxid, pzxid, ctime, mtime, version, creates, aversion, numChildren, owner);
         } catch (IllegalArgumentException e) { // invalid permission bits
-            throw new MalformedBytesException("not a znode: " + e.getMessage());
+            throw new MalformedBytesException("invalid znode: " + e.getMessage());
         }
     }
 }

@@ -348,7 +348,7 @@ public final class ZnodeTree {
     /** Reports the built-in znodes to the sink. They do not go through {@link #install}. */
     public void tellOfBuiltIns(Sink sink) {
         for (String path : BUILT_IN) {
-            Entry entry = Invariant.present(entries.get(path), "%s is not there", path);
+            Entry entry = Invariant.present(entries.get(path), "built-in znode %s is missing", path);
             entry.hash = sink.znodePut(entry.path, 0, entry.znode);
             untold.put(entry, true, entry.znode);
         }
@@ -371,7 +371,7 @@ public final class ZnodeTree {
      *     progresses
      */
     public Listing children(String path, @Nullable String after, int limit, int bytesMax) {
-        Invariant.check(entries.containsKey(path), "children were asked of %s, which is not there", path);
+        Invariant.check(entries.containsKey(path), "cannot list the children of %s: it does not exist", path);
         return page(behind(namesBelow(path), after).iterator(), limit, bytesMax);
     }
 
@@ -506,7 +506,7 @@ public final class ZnodeTree {
                 wrong = each.getKey();
             }
         }
-        return wrong == null ? null : wrong + " has not as many children as it says";
+        return wrong == null ? null : wrong + " has a child count that does not match its children";
     }
 
     /** Throws if an index or counter does not match the znodes. For tests only: it visits every znode. */
@@ -532,10 +532,10 @@ public final class ZnodeTree {
             count(root, 1);
             return root;
         }
-        Entry parent = Invariant.present(entries.get(parentOf(path)), "%s was put below nothing", path);
+        Entry parent = Invariant.present(entries.get(parentOf(path)), "cannot add %s: its parent does not exist", path);
         Entry entry = new Entry(path, parent, znode);
         Entry before = entries.put(path, entry);
-        Invariant.check(before == null, "%s was added where there is one", path);
+        Invariant.check(before == null, "cannot add %s: it already exists", path);
         if (parent.children == null) {
             parent.children = new TreeSet<>();
         }
@@ -545,11 +545,11 @@ public final class ZnodeTree {
     }
 
     private void remove(String path, Entry entry) {
-        Invariant.check(entries.remove(path) == entry, "%s was removed from a place that it has not", path);
+        Invariant.check(entries.remove(path) == entry, "cannot remove %s: its entry is not in the tree", path);
         count(entry, -1);
         Entry parent = entry.parent;
         if (parent == null || parent.children == null) {
-            throw new Invariant.Broken(path + " was no child of its parent");
+            throw new Invariant.Broken(path + " is missing from its parent's children");
         }
         parent.children.remove(nameOf(path));
         if (parent.children.isEmpty()) {
@@ -566,8 +566,8 @@ public final class ZnodeTree {
         ZnodePath znode = new ZnodePath(path);
         if (old.value() != 0) {
             TreeSet<ZnodePath> owned =
-                    Invariant.present(ephemerals.get(old), "session %s owns %s, but it owns nothing", old, path);
-            Invariant.check(owned.remove(znode), "%s was not known to its session %s", path, old);
+                    Invariant.present(ephemerals.get(old), "session %s owns %s but is missing from the ephemeral index", old, path);
+            Invariant.check(owned.remove(znode), "%s is missing from the ephemeral index of session %s", path, old);
             if (owned.isEmpty()) {
                 ephemerals.remove(old);
             }
@@ -575,7 +575,7 @@ public final class ZnodeTree {
         if (now.value() != 0) {
             boolean added =
                     ephemerals.computeIfAbsent(now, session -> new TreeSet<>()).add(znode);
-            Invariant.check(added, "%s was known to session %s before it was created", path, now);
+            Invariant.check(added, "%s is already in the ephemeral index of session %s", path, now);
         }
     }
 
@@ -584,7 +584,7 @@ public final class ZnodeTree {
         boolean isLeft = after != null && after.isLeftContainer();
         if (isLeft != wasLeft) {
             boolean changed = isLeft ? leftContainers.add(path) : leftContainers.remove(path);
-            Invariant.check(changed, "it was not known whether the container %s is left", path);
+            Invariant.check(changed, "the empty container index is inconsistent for %s", path);
         }
     }
 
@@ -593,7 +593,7 @@ public final class ZnodeTree {
         Long is = after == null ? null : after.expiresAt();
         if (!Objects.equals(was, is)) {
             boolean known = was == null || expiries.remove(new Expiry(was, path));
-            Invariant.check(known, "it was not known when %s expires", path);
+            Invariant.check(known, "%s is missing from the TTL index", path);
             if (is != null) {
                 expiries.add(new Expiry(is, path));
             }

@@ -139,14 +139,14 @@ final class BlockReader {
         int end = in.position() + length;
         int type = in.readByte();
         if (type >= TYPES.length) {
-            throw new MalformedBytesException("there is no change of type " + type);
+            throw new MalformedBytesException("unknown change type " + type);
         }
         in.skip(in.readInt());
         if (TYPES[type] != ChangeType.DELETED) {
             in.skip(StatCodec.BYTES);
         }
         if (in.position() > end) {
-            throw new MalformedBytesException("a change is longer than it says");
+            throw new MalformedBytesException("a change exceeds its declared length");
         }
         in.skip(end - in.position());
     }

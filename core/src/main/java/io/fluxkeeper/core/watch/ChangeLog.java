@@ -142,7 +142,7 @@ public final class ChangeLog {
      *     {@link io.fluxkeeper.core.SemanticsVersion#HISTORY_IN_CHANGES}
      */
     public void append(Zxid zxid, byte @Nullable [] entry, List<Change> changes, Hash hash, Sink sink) {
-        Invariant.check(zxid.isAfter(last), "changes of %s come behind those of %s", zxid, last);
+        Invariant.check(zxid.isAfter(last), "cannot append %s: the change log is already at %s", zxid, last);
         // Hash from the newest block alone: every peer has that block, but not necessarily the older ones.
         int said = entry == null ? History.UNKNOWN : History.after(historyOfBlock, zxid, entry);
         ChangeBlock block = newest;
@@ -158,7 +158,7 @@ public final class ChangeLog {
         }
         byte[] written = block.bytes();
         if (written == null) {
-            throw new IllegalStateException("a block that grows has its bytes");
+            throw new IllegalStateException("an open block must have its bytes in memory");
         }
         long ofTransaction = hash.of(block.key(), written, from, block.length() - from);
         block.addHash(ofTransaction);
@@ -225,7 +225,7 @@ public final class ChangeLog {
         BinaryReader in = new BinaryReader(value);
         Zxid previous = new Zxid(in.readLong());
         if (!blocks.isEmpty() && !previous.equals(last)) {
-            throw new MalformedBytesException("it follows " + previous + ", and the block before ends at " + last);
+            throw new MalformedBytesException("the block follows " + previous + ", but the previous block ends at " + last);
         }
         ChangeBlock block = null;
         while (in.remaining() > 0) {
@@ -234,7 +234,7 @@ public final class ChangeLog {
             Zxid zxid = new Zxid(in.readLong());
             int changes = checkedChanges(in, end);
             if (block != null && block.isSealed()) {
-                throw new MalformedBytesException("it goes on behind its end");
+                throw new MalformedBytesException("the block continues after it is full");
             }
             if (!zxid.isAfter(block == null ? previous : block.last())) {
                 throw new MalformedBytesException("transaction " + zxid + " is out of order");
@@ -247,7 +247,7 @@ public final class ChangeLog {
             restored(block, value, zxid, changes, end);
         }
         if (block == null) {
-            throw new MalformedBytesException("it is empty");
+            throw new MalformedBytesException("the block is empty");
         }
         BlockReader reader = new BlockReader(value, value.length);
         while (reader.nextTransaction()) {
@@ -288,10 +288,10 @@ public final class ChangeLog {
 
     private ChangeBlock begin(String key, Zxid first, Zxid previous, byte[] value) {
         if (!key.equals(ChangeBlock.keyOf(first))) {
-            throw new MalformedBytesException("it begins with " + first);
+            throw new MalformedBytesException("the block key does not match its first zxid " + first);
         }
         if (newest != null && !newest.isSealed()) {
-            throw new MalformedBytesException("the block before it is not full");
+            throw new MalformedBytesException("the previous block is not full");
         }
         ChangeBlock block =
                 new ChangeBlock(first, previous, historyBeforeNext(previous), new byte[ChangeBlock.HEAD_BYTES]);
@@ -322,7 +322,7 @@ public final class ChangeLog {
             BlockReader.check(in, length);
         }
         if (in.position() != end) {
-            throw new MalformedBytesException("a transaction has not the length it says");
+            throw new MalformedBytesException("a transaction does not match its declared length");
         }
         return changes;
     }

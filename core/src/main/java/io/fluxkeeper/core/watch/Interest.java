@@ -33,7 +33,7 @@ record Interest(
         } else if (request instanceof ClientRequest.Observe observe) {
             return of(observe.path(), WatchScope.SUBTREE, observe.depth(), null);
         }
-        throw new IllegalArgumentException("no watch: " + request);
+        throw new IllegalArgumentException("unsupported stream request: " + request);
     }
 
     private static Interest of(

@@ -402,9 +402,9 @@ public final class Watches {
                             applied,
                             ErrorCode.OTHER_HISTORY,
                             subscription.interest.path().value(),
-                            "what was seen up to " + subscription.position.zxid()
-                                    + " did not happen here: this service was set up anew, restored from a copy or continued after a loss, and is at "
-                                    + applied + "; read what there is, and watch from there"));
+                            "The client has seen a different history up to " + subscription.position.zxid()
+                                    + ": this ensemble was recreated, restored from a backup or recovered with data loss, and is at "
+                                    + applied + ". Read the current state and watch from there"));
             return;
         }
         wake(subscription);
@@ -446,8 +446,8 @@ public final class Watches {
                         applied,
                         ErrorCode.SUBSCRIBER_STALLED,
                         last,
-                        "the subscriber of " + subscription.interest.path() + " took nothing for " + bounds.stallTicks()
-                                + " ticks while there was something for it",
+                        "The subscriber of " + subscription.interest.path() + " left events pending for " + bounds.stallTicks()
+                                + " ticks without requesting or reading any",
                         null,
                         null,
                         null,
@@ -590,7 +590,7 @@ public final class Watches {
             // A subscription that became a cursor mid-transaction still has changes of this transaction to come.
             boolean last = i == wanted.size() - 1 && subscription.live;
             Change change = wanted.get(i);
-            EventType seenAs = Objects.requireNonNull(subscription.sight.of(change), "it was wanted");
+            EventType seenAs = Objects.requireNonNull(subscription.sight.of(change), "a change selected for sending must be visible");
             items.add(shared.of(change, seenAs, last, subscription.withStat, subscription.withData));
         }
         send(subscription, items);
@@ -648,8 +648,8 @@ public final class Watches {
                         applied,
                         ErrorCode.REPLY_TOO_LARGE,
                         tooLong.value(),
-                        tooLong + " has more data than a stream carries, " + ApiCodec.DATA_BYTES_MAX
-                                + " bytes: watch without data, and get them"));
+                        tooLong + " exceeds the data limit for streams of " + ApiCodec.DATA_BYTES_MAX
+                                + " bytes: watch without data, and read the data separately"));
     }
 
     private void goOn(Subscription subscription, CatchUp.End end) {
@@ -702,7 +702,7 @@ public final class Watches {
     private void send(Subscription subscription, List<WatchItem> items) {
         Invariant.check(
                 items.size() <= subscription.demand,
-                "%s items for a subscriber who takes %s",
+                "%s items exceed the subscriber's demand of %s",
                 items.size(),
                 subscription.demand);
         subscription.demand -= items.size();

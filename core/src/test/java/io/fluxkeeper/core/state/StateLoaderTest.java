@@ -164,7 +164,7 @@ class StateLoaderTest {
         String id = StateRows.hex(session.value());
 
         assertDamaged(StateTable.ZNODES, "\u0001p", "row /p/e of ZNODES: /p/e has no parent");
-        assertDamaged(StateTable.ZNODES, "\u0001p\u0001e", "/p has not as many children as it says");
+        assertDamaged(StateTable.ZNODES, "\u0001p\u0001e", "/p has a child count that does not match its children");
         assertDamaged(StateTable.ZNODES, "\u0001zookeeper\u0001quota", "/zookeeper/quota is missing");
         assertDamaged(StateTable.REPLIES, id + StateRows.hex(2), "reply 3 of session " + session + " is out of order: the previous one was 1");
         assertDamaged(StateTable.SESSIONS, id, "a reply belongs to session " + session + ", which does not exist");

@@ -53,7 +53,7 @@ class MvStateStoresTest implements StateStoreContract {
         try (StateStore store = stores().open(file)) {
             assertThatThrownBy(() -> rows(store))
                     .isInstanceOf(DamagedStateException.class)
-                    .hasMessage("the value of ZNODES '/a' is not what was written");
+                    .hasMessage("the value of ZNODES '/a' failed its checksum");
         }
     }
 
@@ -105,7 +105,7 @@ class MvStateStoresTest implements StateStoreContract {
         Files.write(directory.resolve("state-2.mv"), new byte[0]);
         assertThatThrownBy(() -> stores().open("state-2.mv"))
                 .isInstanceOf(DamagedStateException.class)
-                .hasMessage("state-2.mv holds no finished state");
+                .hasMessage("state-2.mv has no complete checkpoint");
     }
 
     @Test
@@ -162,7 +162,7 @@ class MvStateStoresTest implements StateStoreContract {
         try (StateStore store = newStore()) {
             assertThatThrownBy(() -> stores().open(store.fileName()))
                     .isInstanceOf(DataDirectoryException.class)
-                    .hasMessageEndingWith(" is in use by another process: stop that one first.");
+                    .hasMessageEndingWith(" is in use by another process: stop that process first.");
         }
     }
 

@@ -244,7 +244,7 @@ interface StateStoreContract {
     default void aFileThatIsNotThereIsDamage() {
         assertThatThrownBy(() -> stores().open("state-0000000000000009.mv"))
                 .isInstanceOf(DamagedStateException.class)
-                .hasMessage("there is no state file state-0000000000000009.mv");
+                .hasMessage("state file state-0000000000000009.mv does not exist");
     }
 
     default StateStore newStore() throws IOException {

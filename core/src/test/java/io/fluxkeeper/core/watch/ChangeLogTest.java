@@ -124,20 +124,20 @@ class ChangeLogTest {
         String first = rows.firstKey();
         String second = rows.higherKey(first);
         byte[] value = rows.get(first);
-        assertRefused("it begins with 1:1", second, value);
+        assertRefused("the block key does not match its first zxid 1:1", second, value);
         assertRefused("wanted 8 bytes, 7 are left", first, Arrays.copyOf(value, 7));
-        assertRefused("it is empty", first, Arrays.copyOf(value, 8));
+        assertRefused("the block is empty", first, Arrays.copyOf(value, 8));
         assertRefused("a count of 101 does not fit 100 bytes", first, Arrays.copyOf(value, value.length - 1));
         byte[] tooMany = Arrays.copyOf(value, value.length + rows.get(second).length);
         System.arraycopy(rows.get(second), 8, tooMany, value.length, rows.get(second).length - 8);
-        assertRefused("it goes on behind its end", first, tooMany);
+        assertRefused("the block continues after it is full", first, tooMany);
 
         ChangeLog log = new ChangeLog(32, 1 << 24);
         log.restore(first, value, WatchScene.NO_HASH);
         String third = rows.higherKey(second);
         assertThatThrownBy(() -> log.restore(third, rows.get(third), WatchScene.NO_HASH))
                 .isInstanceOf(MalformedBytesException.class)
-                .hasMessage("it follows 1:4, and the block before ends at 1:2");
+                .hasMessage("the block follows 1:4, but the previous block ends at 1:2");
     }
 
     private static void assertRefused(String message, String key, byte[] value) {

@@ -81,8 +81,8 @@ class HistoryTest {
         assertThat(after.ended.get(1L).code()).isEqualTo(ErrorCode.OTHER_HISTORY);
         assertThat(after.ended.get(1L).message())
                 .isEqualTo(
-                        "what was seen up to 1:3 did not happen here: this service was set up anew, restored from a copy"
-                                + " or continued after a loss, and is at 1:2; read what there is, and watch from there");
+                        "The client has seen a different history up to 1:3: this ensemble was recreated, restored from a backup"
+                                + " or recovered with data loss, and is at 1:2. Read the current state and watch from there");
         assertThat(after.items(1)).isEmpty();
     }
 

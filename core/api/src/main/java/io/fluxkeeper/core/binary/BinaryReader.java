@@ -80,7 +80,7 @@ public final class BinaryReader {
     public long readNotNegative(String what) {
         long value = readLong();
         if (value < 0) {
-            throw new MalformedBytesException(what + " is not negative: " + value);
+            throw new MalformedBytesException(what + " must not be negative: " + value);
         }
         return value;
     }

@@ -26,7 +26,7 @@ public record ChangePosition(
         }
         ordinal = ordinal == null ? ALL : ordinal; // absent in JSON
         if (ordinal < 0) {
-            throw new IllegalArgumentException("ordinal is 0 or more: " + ordinal);
+            throw new IllegalArgumentException("ordinal must not be negative: " + ordinal);
         }
     }
 

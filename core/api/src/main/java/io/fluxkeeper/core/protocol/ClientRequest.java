@@ -85,10 +85,10 @@ public sealed interface ClientRequest {
 
         public OpenSession {
             if (timeoutMillis < 1) {
-                throw new IllegalArgumentException("timeoutMillis is 1 or more: " + timeoutMillis);
+                throw new IllegalArgumentException("timeoutMillis must be at least 1, not " + timeoutMillis);
             }
             if ((session == null) != (password == null)) {
-                throw new IllegalArgumentException("session and password come together or not at all");
+                throw new IllegalArgumentException("session and password must be given together");
             }
         }
 
@@ -397,10 +397,10 @@ public sealed interface ClientRequest {
             require(path, "path");
             stamp = stamp == null ? ReadStamp.NONE : stamp; // absent in JSON
             if (offset == null ? length != null || mzxid != null : offset < 0) {
-                throw new IllegalArgumentException("offset is 0 or more, and length and mzxid are said with it");
+                throw new IllegalArgumentException("offset must not be negative, and is required with length or mzxid");
             }
             if (length != null && length < 1) {
-                throw new IllegalArgumentException("length is 1 or more: " + length);
+                throw new IllegalArgumentException("length must be at least 1, not " + length);
             }
         }
 
@@ -458,7 +458,7 @@ public sealed interface ClientRequest {
             require(path, "path");
             stamp = stamp == null ? ReadStamp.NONE : stamp; // absent in JSON
             if (limit != null && (limit < 1 || limit > CHILDREN_LIMIT_MAX)) {
-                throw new IllegalArgumentException("limit is 1.." + CHILDREN_LIMIT_MAX + ", not " + limit);
+                throw new IllegalArgumentException("limit must be in 1.." + CHILDREN_LIMIT_MAX + ", not " + limit);
             }
         }
 
@@ -502,7 +502,7 @@ public sealed interface ClientRequest {
             require(reads, "reads");
             reads = List.copyOf(reads);
             if (reads.isEmpty() || reads.size() > MULTI_READS_MAX) {
-                throw new IllegalArgumentException("reads are 1.." + MULTI_READS_MAX + ", not " + reads.size());
+                throw new IllegalArgumentException("the number of reads must be in 1.." + MULTI_READS_MAX + ", not " + reads.size());
             }
             reads.forEach(read -> require(read.path(), "path"));
             stamp = stamp == null ? ReadStamp.NONE : stamp; // absent in JSON
@@ -658,11 +658,11 @@ public sealed interface ClientRequest {
             scope = scope == null ? WatchScope.ZNODE : scope; // absent in JSON
             stat = stat == null || stat; // absent in JSON
             if (types != null && types.isEmpty()) {
-                throw new IllegalArgumentException("types names one or more; leave it out for all");
+                throw new IllegalArgumentException("types must not be empty; omit it to watch all types");
             }
             types = types == null ? null : Collections.unmodifiableSortedSet(new TreeSet<>(types));
             if (depth != null && scope != WatchScope.SUBTREE) {
-                throw new IllegalArgumentException("depth is for the scope SUBTREE, not " + scope);
+                throw new IllegalArgumentException("depth requires the scope SUBTREE, not " + scope);
             }
             requireDepth(depth);
             requireShownFits(path, from, shown);
@@ -758,7 +758,7 @@ public sealed interface ClientRequest {
         public ChangeSettings {
             require(changes, "changes");
             if (changes.isEmpty() || changes.size() > CHANGES_MAX) {
-                throw new IllegalArgumentException("changes are 1 to " + CHANGES_MAX + ": " + changes.size());
+                throw new IllegalArgumentException("the number of changes must be in 1.." + CHANGES_MAX + ", not " + changes.size());
             }
             changes = Map.copyOf(changes);
         }
@@ -793,7 +793,7 @@ public sealed interface ClientRequest {
 
         public ListClients {
             if (limit != null && (limit < 1 || limit > LIMIT_MAX)) {
-                throw new IllegalArgumentException("limit is 1.." + LIMIT_MAX + ", not " + limit);
+                throw new IllegalArgumentException("limit must be in 1.." + LIMIT_MAX + ", not " + limit);
             }
         }
     }
@@ -825,16 +825,16 @@ public sealed interface ClientRequest {
 
     private static void requireShownFits(ZnodePath path, @Nullable ChangePosition from, @Nullable ZnodePath shown) {
         if (shown != null && from == null) {
-            throw new IllegalArgumentException("shown is said with from");
+            throw new IllegalArgumentException("shown requires from");
         }
         if (shown != null && !path.contains(shown)) {
-            throw new IllegalArgumentException("shown is " + path + " or below it, not " + shown);
+            throw new IllegalArgumentException("shown must be " + path + " or below it, not " + shown);
         }
     }
 
     private static void requireDepth(@Nullable Integer depth) {
         if (depth != null && depth < 0) {
-            throw new IllegalArgumentException("depth is 0 or more: " + depth);
+            throw new IllegalArgumentException("depth must not be negative: " + depth);
         }
     }
 

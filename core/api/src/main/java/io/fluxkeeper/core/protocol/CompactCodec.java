@@ -49,7 +49,7 @@ public final class CompactCodec implements MessageCodec {
 
     private static final ApiCodec JSON = ApiCodec.of(ApiCodec.Format.JSON);
 
-    private static final String NO_FORM = "streams have no compact form, but that of their connection";
+    private static final String NO_FORM = "streams have no compact encoding; use the connection's format";
 
     /** The initial buffer size, which fits most messages apart from their data. */
     private static final int BYTES_TYPICAL = 256;

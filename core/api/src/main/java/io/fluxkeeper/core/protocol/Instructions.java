@@ -17,10 +17,10 @@ public record Instructions(
         @Nullable List<Operation> otherwise) {
     public Instructions {
         if ((operations == null) == (when == null)) {
-            throw new IllegalArgumentException("there is either operations, or when with then and otherwise");
+            throw new IllegalArgumentException("exactly one of the fields operations and when must be given");
         }
         if (when == null && (then != null || otherwise != null)) {
-            throw new IllegalArgumentException("then and otherwise are for when, not for operations");
+            throw new IllegalArgumentException("the fields then and otherwise require the field when");
         }
     }
 }

@@ -83,6 +83,6 @@ public sealed interface ReadResult {
         } else if (reply instanceof ServerReply.Refused refused) {
             return new Refused(refused.code(), refused.message());
         }
-        throw new IllegalArgumentException("no read is answered " + reply);
+        throw new IllegalArgumentException("not a reply to a read: " + reply);
     }
 }

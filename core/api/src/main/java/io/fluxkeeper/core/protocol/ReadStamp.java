@@ -25,10 +25,10 @@ public record ReadStamp(
 
     public ReadStamp {
         if (after < 0) {
-            throw new IllegalArgumentException("after is 0 or more: " + after);
+            throw new IllegalArgumentException("after must not be negative: " + after);
         }
         if (session == null && after != 0) {
-            throw new IllegalArgumentException("after needs a session");
+            throw new IllegalArgumentException("after requires a session");
         }
     }
 

@@ -136,7 +136,7 @@ public final class Routes {
         Route<?, ?> route = BY_REQUEST.get(request.getClass());
         if (route == null) {
             throw new IllegalArgumentException(
-                    "no route takes a " + request.getClass().getSimpleName());
+                    "no route for request type " + request.getClass().getSimpleName());
         }
         return route;
     }

@@ -63,7 +63,7 @@ public final class WriteReplyCodec {
             in.requireEnd();
             return reply;
         } catch (IllegalArgumentException e) { // an invalid path or number
-            throw new MalformedBytesException("not a reply: " + e.getMessage());
+            throw new MalformedBytesException("invalid reply: " + e.getMessage());
         }
     }
 

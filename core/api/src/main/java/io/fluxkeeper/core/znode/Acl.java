@@ -66,7 +66,7 @@ public record Acl(int permissions, Identity identity) {
             case CREATE -> "CREATE";
             case DELETE -> "DELETE";
             case ADMIN -> "ADMIN";
-            default -> throw new IllegalArgumentException("no permission: " + permission);
+            default -> throw new IllegalArgumentException("unknown permission: " + permission);
         };
     }
 }

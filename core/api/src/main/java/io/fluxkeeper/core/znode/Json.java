@@ -34,7 +34,7 @@ public record Json<T>(JavaType type) {
         try {
             return MAPPER.writeValueAsBytes(value);
         } catch (JsonProcessingException cannot) {
-            throw new IllegalArgumentException("no JSON of " + name() + ": " + cannot.getOriginalMessage(), cannot);
+            throw new IllegalArgumentException("cannot serialize " + name() + " as JSON: " + cannot.getOriginalMessage(), cannot);
         }
     }
 
@@ -72,7 +72,7 @@ public record Json<T>(JavaType type) {
 
     private IllegalArgumentException invalid(IOException cannot) {
         String why = cannot instanceof JsonProcessingException json ? json.getOriginalMessage() : cannot.getMessage();
-        return new IllegalArgumentException("is no " + name() + ": " + where(cannot) + why, cannot);
+        return new IllegalArgumentException("is not a valid " + name() + ": " + where(cannot) + why, cannot);
     }
 
     /** Returns the path of the failing field, such as {@code limits.requests}; empty if the whole value failed. */

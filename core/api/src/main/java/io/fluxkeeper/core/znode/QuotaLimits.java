@@ -37,7 +37,7 @@ public record QuotaLimits(
 
     private static void requireLimit(@Nullable Long limit) {
         if (limit != null && limit < 0) {
-            throw new IllegalArgumentException("a limit is 0 or more, not " + limit);
+            throw new IllegalArgumentException("a quota limit must not be negative: " + limit);
         }
     }
 

@@ -37,7 +37,7 @@ public interface WithData {
             throw new IllegalArgumentException("the data " + invalid.getMessage(), invalid);
         }
         if (value == null) {
-            throw new IllegalArgumentException("the data is no " + typeName + ": it is null");
+            throw new IllegalArgumentException("the data is not a valid " + typeName + ": it is null");
         }
         return value;
     }

@@ -468,9 +468,9 @@ class ApiCodecTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
-            {}                                        | BAD_ARGUMENTS | there is either operations, or when with then and otherwise
-            {"when":[],"operations":[]}               | BAD_ARGUMENTS | there is either operations, or when with then and otherwise
-            {"operations":[],"then":[]}               | BAD_ARGUMENTS | then and otherwise are for when, not for operations
+            {}                                        | BAD_ARGUMENTS | exactly one of the fields operations and when must be given
+            {"when":[],"operations":[]}               | BAD_ARGUMENTS | exactly one of the fields operations and when must be given
+            {"operations":[],"then":[]}               | BAD_ARGUMENTS | the fields then and otherwise require the field when
             {"when":[{"path":"/a"}]}                  | MALFORMED     | when[0].is is missing; allowed are exists, absent, version, czxid, data
             {"when":[{"is":"version","path":"/a"}]}   | BAD_ARGUMENTS | when[0]: version is missing
             {"when":[{"is":"version","path":"/a","version":-1}]} | BAD_ARGUMENTS | when[0]: a version is 0 or more, not -1
@@ -487,24 +487,24 @@ class ApiCodecTest {
     @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
             When | {"when":[]}                                         | BAD_ARGUMENTS | when has 1..1000 conditions, not 0
             When | {"when":[{"is":"exists","path":"/a"}],"then":[{"op":"create","path":"/b","mode":"EPHEMERAL"}]} | BAD_ARGUMENTS | an ephemeral znode needs a session: stamp is missing
-            OpenSession | {"timeoutMillis":0}                          | BAD_ARGUMENTS | timeoutMillis is 1 or more: 0
-            OpenSession | {"timeoutMillis":1000,"session":5}           | BAD_ARGUMENTS | session and password come together or not at all
+            OpenSession | {"timeoutMillis":0}                          | BAD_ARGUMENTS | timeoutMillis must be at least 1, not 0
+            OpenSession | {"timeoutMillis":1000,"session":5}           | BAD_ARGUMENTS | session and password must be given together
             OpenSession | {"timeoutMillis":1000,"atLeast":-1}          | BAD_ARGUMENTS | atLeast: a zxid must not be negative: -1
             OpenSession | {"timeoutMillis":4294967296}                 | MALFORMED     | timeoutMillis is not a whole number of 32 bits
             Heartbeat   | {}                                           | BAD_ARGUMENTS | session is missing
-            GetData     | {"path":"/a","stamp":{"after":1}}             | BAD_ARGUMENTS | stamp: after needs a session
-            GetData     | {"path":"/a","stamp":{"session":1,"after":-1}} | BAD_ARGUMENTS | stamp: after is 0 or more: -1
+            GetData     | {"path":"/a","stamp":{"after":1}}             | BAD_ARGUMENTS | stamp: after requires a session
+            GetData     | {"path":"/a","stamp":{"session":1,"after":-1}} | BAD_ARGUMENTS | stamp: after must not be negative: -1
             SetData     | {"path":"/a","version":-2}                   | BAD_ARGUMENTS | an expected version is -1 (any) or more, not -2
-            Children    | {"path":"/a","limit":0}                      | BAD_ARGUMENTS | limit is 1..10000, not 0
-            Children    | {"path":"/a","limit":10001}                  | BAD_ARGUMENTS | limit is 1..10000, not 10001
-            ListChildren | {"path":"/a","limit":0}                     | BAD_ARGUMENTS | limit is 1..10000, not 0
-            MultiRead   | {"reads":[]}                                 | BAD_ARGUMENTS | reads are 1..1000, not 0
+            Children    | {"path":"/a","limit":0}                      | BAD_ARGUMENTS | limit must be in 1..10000, not 0
+            Children    | {"path":"/a","limit":10001}                  | BAD_ARGUMENTS | limit must be in 1..10000, not 10001
+            ListChildren | {"path":"/a","limit":0}                     | BAD_ARGUMENTS | limit must be in 1..10000, not 0
+            MultiRead   | {"reads":[]}                                 | BAD_ARGUMENTS | the number of reads must be in 1..1000, not 0
             MultiRead   | {"reads":[{"read":"get"}]}                   | BAD_ARGUMENTS | path is missing
             MultiRead   | {"reads":[{"read":"explode","path":"/a"}]}   | MALFORMED     | reads[0].read "explode" is unknown; allowed are get, exists, children, acl
             Watch       | {"path":"/a","scope":"ALL"}                  | MALFORMED     | scope is not one of ZNODE, CHILDREN, SUBTREE
             Watch       | {"path":"/a","data":1}                       | MALFORMED     | data is not true or false
             Watch       | {"path":"/a","from":{}}                      | BAD_ARGUMENTS | from: zxid is missing
-            Watch       | {"path":"/a","from":{"zxid":1,"ordinal":-1}} | BAD_ARGUMENTS | from: ordinal is 0 or more: -1
+            Watch       | {"path":"/a","from":{"zxid":1,"ordinal":-1}} | BAD_ARGUMENTS | from: ordinal must not be negative: -1
             """)
     void aWrongRequestOfAnyOtherRouteIsRefusedInWords(String request, String json, ErrorCode code, String sentence) {
         Class<? extends ClientRequest> type = Routes.ALL.stream()

@@ -347,7 +347,7 @@ class CompactCodecTest {
 
     @Test
     void streamsHaveNoCompactForm() {
-        String why = "streams have no compact form, but that of their connection";
+        String why = "streams have no compact encoding; use the connection's format";
         assertThatThrownBy(() -> COMPACT.readRequest(ClientRequest.Watch.class, new byte[8], 0, 8))
                 .isInstanceOf(MalformedRequestException.class)
                 .hasMessage(why);

@@ -263,7 +263,7 @@ class LargeValuesIT {
                             huge))
                     .isEqualTo(-1);
             assertThatThrownBy(() -> observed.blockFirst(PATIENCE))
-                    .hasMessageContaining("watch without data, and get them");
+                    .hasMessageContaining("watch without data, and read the data separately");
             client.close().block(PATIENCE);
         } finally {
             TestPorts.giveBack(ports);

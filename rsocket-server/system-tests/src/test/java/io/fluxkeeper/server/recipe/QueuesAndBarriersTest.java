@@ -123,7 +123,7 @@ class QueuesAndBarriersTest {
         assertThat(failed)
                 .extracting(element -> new String(element.data(), UTF_8))
                 .containsExactly("\"no number\"", "0");
-        assertThat(failed.get(0).reason()).contains("is no java.lang.Integer");
+        assertThat(failed.get(0).reason()).contains("is not a valid java.lang.Integer");
         assertThat(failed.get(1).reason()).isEqualTo("java.lang.ArithmeticException: / by zero");
         assertThat(queue.size(client).block(SOON)).isZero();
         consumer.dispose();

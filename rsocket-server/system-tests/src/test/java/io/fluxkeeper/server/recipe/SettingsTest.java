@@ -58,7 +58,7 @@ class SettingsTest {
         assertThat(failures)
                 .singleElement()
                 .asString()
-                .startsWith("/config/limits is no ")
+                .startsWith("/config/limits is not a valid ")
                 .contains("requests: ", "many");
         following.dispose();
     }

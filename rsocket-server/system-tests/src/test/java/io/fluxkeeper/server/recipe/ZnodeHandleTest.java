@@ -133,7 +133,7 @@ class ZnodeHandleTest {
         assertThatThrownBy(() -> wrong.put(ZnodeData.text(data))
                         .then(wrong.json(Limits.class))
                         .block(SOON))
-                .hasMessageContainingAll("/wrong: the data is no", "Limits", reason);
+                .hasMessageContainingAll("/wrong: the data is not a valid", "Limits", reason);
     }
 
     @Test
