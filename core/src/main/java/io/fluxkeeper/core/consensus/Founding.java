@@ -122,8 +122,8 @@ public final class Founding {
     private String waiting(Quorum quorum, Supplier<String> whoHasMost) {
         return switch (membership) {
             case NONE ->
-                "of no ensemble yet: one is founded when peers " + inWords(founders) + " are all up"
-                        + without(heard::containsKey, "not heard yet: ");
+                "not in an ensemble yet: bootstrap starts when peers " + inWords(founders) + " are all up"
+                        + without(heard::containsKey, "still waiting for: ");
             case FOUNDING -> "bootstrapping an ensemble" + without(this::agrees, "waiting for agreement from: ");
             case LEARNER, FOUNDED -> missingVotes(quorum, whoHasMost);
         };

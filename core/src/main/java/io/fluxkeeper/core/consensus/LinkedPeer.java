@@ -115,10 +115,9 @@ public abstract class LinkedPeer implements Founding.Port, Electorate.Port {
      */
     public final String standsAside(PeerId leader, Zxid theirs) {
         return "this peer has changes up to " + log().committed() + " that leader " + leader
-                + ", whose history is another one ("
-                + theirs
-                + " and on), lacks; it keeps them and stands aside. To go on with what the others have, empty this"
-                + " peer's data directory. To go on with what this peer has, stop the others and start this one once with"
+                + " lacks (the leader's log is at " + theirs
+                + "). This peer keeps its data and has stopped serving. To keep the other peers' data, empty this"
+                + " peer's data directory. To keep this peer's data, stop the others and start this one once with"
                 + " --accept-loss";
     }
 

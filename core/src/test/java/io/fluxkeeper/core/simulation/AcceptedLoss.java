@@ -163,7 +163,7 @@ final class AcceptedLoss {
                     Effect.Status status = peer.view().status();
                     return status.serving()
                             ? leads.equals(histories.last(peer.id))
-                            : String.valueOf(status.note()).contains("keeps them and stands aside");
+                            : String.valueOf(status.note()).contains("keeps its data and has stopped serving");
                 });
     }
 

@@ -62,9 +62,9 @@ class VitalsTest {
     @Test
     void whoNeverServedHasNoElectionToWaitFor() {
         vitals.running(lastTurn::get);
-        vitals.changed(false, "LOOKING, epoch 0: not heard yet: 2, 3");
+        vitals.changed(false, "LOOKING, epoch 0: still waiting for: 2, 3");
 
-        assertThat(vitals.ready().why()).contains("not heard yet: 2, 3");
+        assertThat(vitals.ready().why()).contains("still waiting for: 2, 3");
     }
 
     @Test

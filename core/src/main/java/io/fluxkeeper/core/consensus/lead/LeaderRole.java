@@ -323,7 +323,7 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
         }
         for (F follower : List.copyOf(followers.values())) {
             if (peer.now() - follower.heardAt() > patienceWith(follower)) {
-                drop(follower, "follower " + follower.id() + " is silent");
+                drop(follower, "follower " + follower.id() + " timed out");
             }
         }
         ticked();

@@ -212,7 +212,7 @@ final class Leading extends LeaderRole<PaxosFollower> implements PaxosRole {
     @Override
     protected @Nullable String whyStepDown() {
         return peer.now() - Math.max(since, quorumHeardAt()) > peer.timing.syncTicks()
-                ? "no word from a quorum of followers"
+                ? "heartbeat timeout: lost contact with a quorum of followers"
                 : null;
     }
 

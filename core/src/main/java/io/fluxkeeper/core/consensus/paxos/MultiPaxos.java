@@ -204,7 +204,7 @@ public final class MultiPaxos extends RolePeer<PaxosRole> {
         @Override
         public void propose(boolean takeOver) {
             if (takeOver) {
-                note("the leader hands over to this peer");
+                note("the leader is transferring leadership to this peer");
             }
             become(new Proposer(peer, acceptor, learner, takeOver));
         }

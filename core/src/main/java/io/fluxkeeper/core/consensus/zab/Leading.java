@@ -233,7 +233,7 @@ final class Leading extends LeaderRole<ZabFollower> implements ZabRole {
     @Override
     protected @Nullable String whyStepDown() {
         if (isServing()) {
-            return peer.now() - quorumHeardAt() > peer.timing.syncTicks() ? "no word from a quorum of followers" : null;
+            return peer.now() - quorumHeardAt() > peer.timing.syncTicks() ? "heartbeat timeout: lost contact with a quorum of followers" : null;
         }
         return peer.now() - progressAt > establishingTicks() ? "no quorum of followers for epoch " + epoch() : null;
     }

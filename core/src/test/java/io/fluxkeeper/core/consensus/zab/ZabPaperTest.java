@@ -314,7 +314,7 @@ class ZabPaperTest {
         cluster.isolate(leader);
         cluster.runUntil("it looks", () -> leader.role() == Role.LOOKING);
 
-        assertThat(leader.status().note()).isEqualTo("no word from a quorum of followers");
+        assertThat(leader.status().note()).isEqualTo("heartbeat timeout: lost contact with a quorum of followers");
         assertThat(leader.broadcast().availability()).isEqualTo(Availability.NOT_LEADING);
     }
 
