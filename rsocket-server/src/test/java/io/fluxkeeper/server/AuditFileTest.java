@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** Where the executable's lines of the audit log go. */
+/** Tests where the server executable writes its audit log. */
 class AuditFileTest {
     private final LoggerContext context = new LoggerContext();
 
@@ -54,7 +54,9 @@ class AuditFileTest {
                 .isEqualTo("rwx------");
     }
 
-    /** Java 17 takes the locale's by default, and a service may have none: paths would become question marks. */
+    /**
+     * Java 17 defaults to the locale's encoding. A service may have no locale, which turns paths into question marks.
+     */
     @Test
     void theirEncodingIsUtf8WhateverTheLocale() throws Exception {
         AuditFile.announce(new AuditTarget(true, null), directory);

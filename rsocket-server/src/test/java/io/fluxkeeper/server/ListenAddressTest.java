@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ListenAddressTest {
-    /** As Debian has it, for a machine called node1. */
+    /** The hosts file of a Debian machine named node1. */
     private static final Map<String, String> HOSTS = Map.of(
             "node1",
             "127.0.1.1",

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** How the executable writes a line of its log. */
+/** Tests the log line format of the server executable. */
 class LogFormatTest {
     private final LoggerContext context = new LoggerContext();
 

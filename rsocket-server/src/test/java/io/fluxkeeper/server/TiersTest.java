@@ -23,7 +23,7 @@ class TiersTest {
 
     @Test
     void everyTestClassIsRunBySomething() throws IOException {
-        // The simulation's profile names its class.
+        // The simulation's Maven profile names its test class explicitly.
         String named = Files.readString(ROOT.resolve(".ci/long")) + Files.readString(ROOT.resolve("core/pom.xml"));
         List<Path> sources = testSources();
         List<String> orphans = new ArrayList<>();
@@ -49,7 +49,7 @@ class TiersTest {
                 .isEmpty();
     }
 
-    /** Without looking into build output, which other tests are changing. */
+    /** Skips build output, which other tests modify concurrently. */
     private static List<Path> testSources() throws IOException {
         List<Path> sources = new ArrayList<>();
         Files.walkFileTree(ROOT, new SimpleFileVisitor<>() {

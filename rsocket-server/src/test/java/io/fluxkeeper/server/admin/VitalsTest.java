@@ -15,7 +15,7 @@ class VitalsTest {
         nanos.addAndGet(time.toNanos());
     }
 
-    /** The replica goes on meanwhile. */
+    /** Advances time while the replica keeps making progress. */
     private void passMoving(Duration time) {
         pass(time);
         lastTurn.set(nanos.get());

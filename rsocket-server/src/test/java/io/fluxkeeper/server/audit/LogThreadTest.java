@@ -15,7 +15,7 @@ class LogThreadTest {
     private static final Duration SOON = Duration.ofSeconds(20);
 
     private static final int LINES_MAX =
-            (int) (LogThread.BACKLOG_BYTES / LogThread.LINE_BYTES) - 1; // beside the one that hangs
+            (int) (LogThread.BACKLOG_BYTES / LogThread.LINE_BYTES) - 1; // excludes the line that is blocked
 
     private final List<Long> told = new CopyOnWriteArrayList<>();
     private final LogThread thread = new LogThread(told::add, Duration.ZERO);

@@ -24,7 +24,7 @@ class MessageEncoderTest {
         byte[] expected = CBOR.write(item);
 
         assertThat(shared(item, CBOR)).isEqualTo(expected);
-        data[0] = 1; // nobody does that: it would show if the object were read again
+        data[0] = 1; // this mutation would reveal a second encoding of the object
         assertThat(shared(item, CBOR)).isEqualTo(expected);
     }
 

@@ -12,12 +12,12 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What a connection has not sent, counted where it waits. */
+/** Tests the accounting of a connection's unsent bytes. */
 class UnsentBytesTest {
     private static final int FRAMING_BYTES = 3;
     private static final int FRAME_BYTES = 50;
 
-    /** With what goes with them they are above the mark, and in bytes they are far below Netty's own. */
+    /** With per-frame overhead these exceed our high-water mark, although their bytes are far below Netty's. */
     private static final int FRAMES = 300;
 
     private final List<Boolean> told = new ArrayList<>();
@@ -35,7 +35,7 @@ class UnsentBytesTest {
                 }
             });
 
-    /** Over a socket that takes nothing for a while. */
+    /** A channel whose socket is temporarily unwritable. */
     private static final class Channel extends EmbeddedChannel {
         private boolean jammed;
 
@@ -66,7 +66,7 @@ class UnsentBytesTest {
             assertThat(told).last().isEqualTo(true);
 
             channel.jammed = false;
-            channel.unsafe().flush(); // so the event loop does when the socket takes more: no handler hears of it
+            channel.unsafe().flush(); // as the event loop does for a writable socket: bypasses all handlers
 
             assertThat(unsent.unsent()).isZero();
             assertThat(told).hasSize(2 * round).last().isEqualTo(false);

@@ -31,7 +31,7 @@ class ServerConfigTest {
         assertThat(config.data()).isEqualTo(Path.of("fluxkeeper-data"));
     }
 
-    /** The keys' defaults are text, for the documentation; the records have them too, for whoever makes those. */
+    /** Defaults are declared twice and must agree: as text in the keys, for the manual, and in the records. */
     @Test
     void hasTheDefaultsOfTheRecordsItIsMadeOf() {
         ServerConfig config = ServerConfig.of(new ConfigText());
@@ -112,7 +112,7 @@ class ServerConfigTest {
             ConfigKey.TLS_KEY,
             ConfigKey.TLS_CA);
 
-    /** Whatever the key, its name and what is allowed are said. */
+    /** For every key, the error names the key and its allowed values. */
     @Test
     void refusesAWrongValueOfEveryKey() {
         for (ConfigKey<?> key : ConfigKey.all()) {
@@ -133,7 +133,7 @@ class ServerConfigTest {
                 .hasMessageStartingWith("config: " + directory + " cannot be read: ");
     }
 
-    /** Fewer could not confirm whoever comes later, and two such sets need have no peer in common. */
+    /** Less than a quorum could not confirm peers that join later, and two such bootstrap sets could be disjoint. */
     @Test
     void refusesFewerFoundersThanAQuorum() {
         assertThatThrownBy(() -> of("id: 1\nensemble: {1: h:1:2, 2: h:3:4, 3: h:5:6}\nfound: [3]\n"))
@@ -176,7 +176,7 @@ class ServerConfigTest {
                 .hasMessageContaining("use off, or some of ruok, srvr");
     }
 
-    /** One row a key, with its default, in the order of the keys. */
+    /** The manual has one row per key, with its default, in declaration order. */
     @Test
     void isDocumentedKeyByKey() throws IOException {
         String document = Files.readString(Path.of("docs/configuration.md"));

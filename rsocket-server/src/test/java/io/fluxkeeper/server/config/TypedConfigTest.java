@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A configuration file as people, editors and templates write it. */
+/** Tests the configuration syntax that people, editors and templates produce. */
 class TypedConfigTest {
     private static final String HOME = System.getProperty("user.home");
     private static final Map<String, String> ENVIRONMENT = Map.of("DATA_DIR", "/srv/fk", "EMPTY", "");
@@ -72,7 +72,7 @@ class TypedConfigTest {
         assertThat(of("webSocketPort: \"7480\"\n").webSocket()).hasToString("127.0.0.1:7480");
     }
 
-    /** As YAML has them; files that say so were read like that before. */
+    /** Existing configuration files may rely on YAML's number formats. */
     @Test
     void numbersMayBeWrittenAsInYaml() {
         assertThat(of("store: {changesMax: 200_000}\nid: 0x10\n").id()).isEqualTo(new PeerId(16));
@@ -124,7 +124,7 @@ class TypedConfigTest {
         }
     }
 
-    /** Whoever has data there finds them after an update. */
+    /** An existing data directory under the unexpanded path must still be used after an upgrade. */
     @Test
     void dataThatLieUnderAnEarlierReadingStayInUse() throws IOException {
         Path earlier = Files.createDirectory(directory.resolve("$NOWHERE"));

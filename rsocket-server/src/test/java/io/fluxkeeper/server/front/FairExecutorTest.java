@@ -41,7 +41,9 @@ class FairExecutorTest {
         await().atMost(Duration.ofSeconds(30)).until(() -> ran.size() + rejected.size() == submitted);
     }
 
-    /** In the first two columns, # stands for the number of a guess. The last counts guesses that come later. */
+    /**
+     * In the first two columns, # is replaced by the number of a password guess. The last column counts later guesses.
+     */
     @ParameterizedTest
     @CsvSource({
         "10.0.0.1, anna, 0",

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The token in a peer's data directory. */
+/** Tests the operator token in a peer's data directory. */
 class OperatorsTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 65})

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
-/** Passwords, which take a while to check. */
+/** Tests the scheduling of password checks, which are slow. */
 class PasswordChecksTest {
     private static final PasswordHash SECRET = PasswordHash.of("secret", 1_000, new byte[] {1, 2, 3});
 

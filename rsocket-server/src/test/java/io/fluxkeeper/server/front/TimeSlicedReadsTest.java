@@ -10,7 +10,11 @@ class TimeSlicedReadsTest {
     private long now;
     private final RecvByteBufAllocator.ExtendedHandle handle = new TimeSlicedReads(() -> now).newHandle();
 
-    /** One turn of a connection that always has more. @return the bytes read */
+    /**
+     * Runs one read cycle of a connection that always has more data.
+     *
+     * @return the number of bytes read
+     */
     private int turn(long nanosPerByte) {
         handle.reset(new EmbeddedChannel().config());
         int total = 0;

@@ -18,7 +18,7 @@ class UnreadResponsesTest {
     private final UnreadResponses unread = new UnreadResponses(MAX);
     private final List<Client> clients = new ArrayList<>();
 
-    /** Its socket takes only as many frames as the test allows. */
+    /** A client whose socket accepts only as many frames as the test allows. */
     private static final class Client extends EmbeddedChannel {
         private int mayRead;
 
@@ -35,7 +35,7 @@ class UnreadResponsesTest {
             }
         }
 
-        /** As when a socket takes more: no handler is told. */
+        /** Simulates the socket becoming writable, which notifies no handler. */
         void read(int frames) {
             mayRead = frames;
             unsafe().flush();

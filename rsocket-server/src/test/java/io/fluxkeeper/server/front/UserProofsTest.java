@@ -20,7 +20,7 @@ import javax.net.ssl.SSLContext;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** From where users may prove who they are while nothing encrypts their proofs. */
+/** Tests from which addresses users may authenticate over an unencrypted connection. */
 class UserProofsTest {
     private final List<ReplicaInput> asked = new ArrayList<>();
     private final List<ServerReply.Refused> refused = new ArrayList<>();

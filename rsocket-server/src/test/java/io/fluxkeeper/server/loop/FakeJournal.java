@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 
-/** A journal that writes down what it is asked to do, takes as long as a test wants, and fails when a test wants. */
+/** A journal that records its calls, and blocks or fails on demand. */
 public final class FakeJournal implements Journal {
-    /** What was asked, in order: {@code append 1 2 3}, {@code idle 1:7}, {@code trim 1:4}, {@code close}. */
+    /** The recorded calls, in order: {@code append 1 2 3}, {@code idle 1:7}, {@code trim 1:4}, {@code close}. */
     public final List<String> calls = new CopyOnWriteArrayList<>();
 
     /** Each append takes a permit. */

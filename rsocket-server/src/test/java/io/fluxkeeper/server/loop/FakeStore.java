@@ -14,11 +14,11 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 
-/** A store, and the files beside it, that write down what they are asked to do; each change weighs 100 bytes. */
+/** A state store and its sibling files that record their calls. Each change counts as 100 bytes. */
 public final class FakeStore implements StateStore, StateStores {
-    /** What was asked, in order: {@code fold 1:3}, {@code commit 1:3}, {@code open FILE}, {@code close FILE} … */
+    /** The recorded calls, in order: {@code fold 1:3}, {@code commit 1:3}, {@code open FILE}, {@code close FILE} … */
     public final List<String> calls;
-    /** Each fold takes a permit. */
+    /** Each flush of rows to the store takes a permit. */
     public final Semaphore foldsAllowed = new Semaphore(1_000_000);
 
     public volatile boolean fails;

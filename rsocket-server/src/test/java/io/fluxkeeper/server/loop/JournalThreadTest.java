@@ -104,7 +104,7 @@ class JournalThreadTest {
     void saysOnceThatTheDiskIsLowAndOnceThatItIsWellAgainAQuarterAboveTheFloor() {
         journal.freeBytes = 999;
         await().until(() -> !mailbox.inputs().isEmpty());
-        journal.freeBytes = 1_100; // above the floor, yet not well
+        journal.freeBytes = 1_100; // above the minimum, but below the recovery threshold
         awaitThatItHasLooked(1_100);
         assertThat(mailbox.inputs()).containsExactly(new ReplicaInput.DiskSpace(DiskRoom.LOW));
 

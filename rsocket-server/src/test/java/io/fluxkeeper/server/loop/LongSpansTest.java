@@ -11,12 +11,12 @@ class LongSpansTest {
 
     private final LongSpans spans = new LongSpans();
 
-    /** The clock may begin anywhere, and go over the end of its numbers. */
+    /** The clock has an arbitrary origin and may overflow. */
     @ParameterizedTest
     @ValueSource(longs = {0, -70 * MILLI, Long.MAX_VALUE - 70 * MILLI})
     void theySayHowMuchOfATimeWasTheirs(long zero) {
         spans.add(zero + 50 * MILLI, zero + 100 * MILLI);
-        spans.add(zero + 100 * MILLI, zero + 101 * MILLI); // too short to be kept
+        spans.add(zero + 100 * MILLI, zero + 101 * MILLI); // too short to be recorded
         spans.add(zero + 200 * MILLI, zero + 300 * MILLI);
 
         assertThat(spans.within(zero, zero + 400 * MILLI)).isEqualTo(150 * MILLI);

@@ -19,7 +19,7 @@ class PauseMonitorTest {
 
     private int wakeUps;
 
-    /** @param wakeUpAt when the thread runs again, given when it wants to; in milliseconds */
+    /** @param wakeUpAt maps the requested wake-up time to the actual one, in milliseconds */
     private void run(int seconds, LongUnaryOperator wakeUpAt) {
         for (long end = nanos + TimeUnit.SECONDS.toNanos(seconds); nanos < end; wakeUps++) {
             long wanted = TimeUnit.NANOSECONDS.toMillis(nanos + monitor.turn());

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 class PlainThreadTest {
-    /** The moment that matters is a few instructions long. */
+    /** The race window is only a few instructions wide. */
     private static final int TRIES = 1_000;
 
     @Test

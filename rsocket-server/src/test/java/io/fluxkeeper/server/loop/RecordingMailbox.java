@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
-/** Keeps what comes by the internal lane, the only one that journal and store use. */
+/** Records the inputs of the internal lane, the only lane that the journal and the store use. */
 public final class RecordingMailbox implements Mailbox {
     private final List<ReplicaInput> inputs = new CopyOnWriteArrayList<>();
 
-    /** Runs after an input was kept, on the thread that put it in. */
+    /** Runs on the producer's thread after an input is recorded. */
     volatile Consumer<ReplicaInput> whenInternal = input -> {};
 
     public List<ReplicaInput> inputs() {

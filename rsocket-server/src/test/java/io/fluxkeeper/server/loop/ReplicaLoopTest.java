@@ -125,9 +125,9 @@ class ReplicaLoopTest {
         assertThat(story).containsExactly("handle 1 at 100");
     }
 
-    /** Each input is put in only when the one before has been handled, so the thread rests in between again and again. */
+    /** Each input is enqueued only after the previous one was handled, so the thread parks repeatedly. */
     @Test
-    @SuppressWarnings("ThreadPriorityCheck") // with few cores, what it waits for needs this one
+    @SuppressWarnings("ThreadPriorityCheck") // with few cores, the awaited thread needs this core
     void missesNoWakeUpOnItsOwnThread() {
         AtomicLong last = new AtomicLong();
         ReplicaThread thread = new ReplicaThread((part, cause) -> failures.add(part));
@@ -194,7 +194,7 @@ class ReplicaLoopTest {
         return new ReplicaInput.Cancelled(number);
     }
 
-    /** Gives one effect for each input and one at the end of each drain. */
+    /** Emits one effect per input, and one at the end of each batch. */
     private final class ScriptedReplica implements ReplicaSteps {
         Runnable whenHandling = () -> {};
         Runnable whenEnding = () -> {};

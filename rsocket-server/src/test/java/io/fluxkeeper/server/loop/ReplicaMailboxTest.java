@@ -123,7 +123,9 @@ class ReplicaMailboxTest {
         assertThat(wakeUps).hasValue(5);
     }
 
-    /** Producers race for a lane of 64 while it is drained: what was taken comes out once, each producer's in order. */
+    /**
+     * Producers race for a lane of 64 slots while it is drained. Every accepted input arrives once, in producer order.
+     */
     @Test
     void losesAndDoublesNothingWhenManyProducersRace() throws InterruptedException {
         int producers = 3;

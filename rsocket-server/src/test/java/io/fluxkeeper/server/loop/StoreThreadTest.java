@@ -91,7 +91,7 @@ class StoreThreadTest {
         assertThat(mailbox.inputs().get(1)).isEqualTo(new ReplicaInput.StoreBehind(false));
     }
 
-    /** A few large values fill the heap long before there are too many changes. */
+    /** A few large values would fill the heap long before the limit on the number of changes is reached. */
     @Test
     void tellsTheReplicaToHoldBackAtTheBoundOfBytesAndToGoOnBelowHalfOfBoth() {
         start(new StoreThread.Settings(1L << 40, NEVER, 4, 1_000));
@@ -115,7 +115,7 @@ class StoreThreadTest {
     @Test
     void tellsTheReplicaToGoOnThoughItHadNothingLeftWhenTheReplicaBeganToHoldBack() {
         mailbox.whenInternal = input -> {
-            thread.execute((inUse, files) -> {}); // the store's thread is awake, as under load
+            thread.execute((inUse, files) -> {}); // keeps the store thread awake, as under load
             await().until(() -> store.calls.contains("fold 1:1"));
         };
         start(new StoreThread.Settings(1L << 40, NEVER, 10, 1L << 40));

@@ -12,7 +12,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** Time as the replica gets it: on its own thread, and never two ticks at once. */
+/** Tests that ticks reach the replica on its own thread, and never two at once. */
 class TicksTest {
     private final Queue<Thread> ticks = new ConcurrentLinkedQueue<>();
 

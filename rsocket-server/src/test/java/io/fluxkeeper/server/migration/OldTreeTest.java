@@ -11,7 +11,7 @@ import org.apache.zookeeper.txn.CloseSessionTxn;
 import org.apache.zookeeper.txn.DeleteTxn;
 import org.junit.jupiter.api.Test;
 
-/** What a real server's snapshot has only by chance. */
+/** Covers cases that a real ZooKeeper snapshot contains only by chance. */
 class OldTreeTest {
     private static RecordReader written(org.apache.jute.Record record) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();

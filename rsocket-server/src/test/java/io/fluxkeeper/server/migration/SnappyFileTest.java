@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.xerial.snappy.SnappyOutputStream;
 
-/** Reads what ZooKeeper's own library has written. */
+/** Reads files written by the Snappy library that ZooKeeper uses. */
 class SnappyFileTest {
     private static byte[] packed(byte[] whole) throws IOException {
         ByteArrayOutputStream file = new ByteArrayOutputStream();
@@ -34,7 +34,7 @@ class SnappyFileTest {
         byte[] whole = new byte[length];
         Random random = new Random(length);
         for (int i = 0; i < length; i++) {
-            whole[i] = (byte) (i % 1_000 < 300 ? random.nextInt() : i / 1_000); // some of it shrinks
+            whole[i] = (byte) (i % 1_000 < 300 ? random.nextInt() : i / 1_000); // partly compressible
         }
 
         assertThat(read(packed(whole))).isEqualTo(whole);

@@ -24,7 +24,7 @@ class ZooCfgTest {
         return new ZooCfg(Files.writeString(directory.resolve("zoo.cfg"), text)).lines();
     }
 
-    /** With the id filled in, as people do by the variable. */
+    /** Parses the configuration with the id filled in, as users do through the environment variable. */
     private ServerConfig config(List<String> lines) throws IOException {
         String text = String.join("\n", lines).replace("${FLUXKEEPER_ID}", "2");
         return ServerConfig.of(ConfigText.ofFile(Files.writeString(directory.resolve("fluxkeeper.yaml"), text)));
@@ -60,7 +60,7 @@ class ZooCfgTest {
                         "# autopurge.purgeInterval: old files are deleted without it");
     }
 
-    /** As Windows saves it, with the members in a file of their own, as ZooKeeper writes that. */
+    /** A file saved on Windows, with the members in a separate dynamic configuration file as ZooKeeper writes it. */
     @Test
     void everyFormOfTheFileIsUnderstood() throws IOException {
         Files.writeString(

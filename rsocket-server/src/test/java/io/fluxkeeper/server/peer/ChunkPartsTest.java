@@ -15,10 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Chunks of any size pass through frames of a bounded one, and come out as they went in. */
+/** Tests that chunks of any size are split into bounded frames and reassembled unchanged. */
 class ChunkPartsTest {
     private static final int PART = ChunkParts.PART_BYTES_MAX;
-    /** Of a chunk with one row: table 1, CRC 4, count 4, then key (2) and value with their lengths. */
+    /** Overhead of a one-row chunk: table 1, CRC 4, count 4, a 2-byte key, and the lengths of key and value. */
     private static final int AROUND_ONE_ROW = 1 + 4 + 4 + 4 + 2 + 4;
 
     private final SplittableRandom random = new SplittableRandom(7);
@@ -92,7 +92,7 @@ class ChunkPartsTest {
                 .isFalse();
     }
 
-    /** All parts, seen to fit their frames and to make the same chunk again. */
+    /** Splits the chunk, and asserts that the parts fit their frames and reassemble to the same chunk. */
     private static List<TransferFrame.Part> partsOf(StateChunk chunk) {
         ChunkParts.Outgoing outgoing = new ChunkParts.Outgoing(chunk);
         List<TransferFrame.Part> parts = new ArrayList<>();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** What a link is trusted with, by how its parts of 128 KiB come. */
+/** Tests how the snapshot transfer window adapts to the arrival rate of 128 KiB parts. */
 class FetchPaceTest {
     private final FetchPace pace = new FetchPace();
     private long nowNanos;

@@ -22,7 +22,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 class RehearsalTest {
-    /** Two sessions opened, one znode made, four times two hundred writes, nine others, two moves, one end. */
+    /** Two session opens, one create, 4 × 200 writes, nine other requests, two session moves and one session close. */
     private static final int ALL_REQUESTS = 2 + 1 + 4 * 200 + 9 + 2 + 1;
 
     @Test

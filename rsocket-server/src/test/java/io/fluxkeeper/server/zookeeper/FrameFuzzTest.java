@@ -15,14 +15,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Whatever comes in is a request, or ends the connection by the one exception that has words for it. {@code
- * -Dfuzz.frames=1000000} for long; {@code -Dfuzz.seed=N -Dfuzz.frames=1} replays one frame.
+ * Every frame must either parse as a request or close the connection with the one expected exception. Use
+ * {@code -Dfuzz.frames=1000000} for a long run; {@code -Dfuzz.seed=N -Dfuzz.frames=1} replays one frame.
  */
 class FrameFuzzTest {
     private static final long FIRST = Long.getLong("fuzz.seed", 1);
     private static final int FRAMES = Integer.getInteger("fuzz.frames", 20_000);
 
-    /** Of a frame: the request with all its objects takes no more than so many times its bytes, and this. */
+    /** Parsing a frame may allocate a fixed multiple of the frame's size, plus this many bytes. */
     private static final long ALLOCATED_MAX = 64 << 10;
 
     private static final int ALLOCATED_TIMES_MAX = 200;
@@ -42,7 +42,7 @@ class FrameFuzzTest {
             byte[] bytes = new FrameMaker(new Random(seed)).frame(KINDS);
             long max = ALLOCATED_MAX + (long) ALLOCATED_TIMES_MAX * bytes.length;
             long allocated = allocatedToRead(bytes, seed);
-            if (allocated > max) { // perhaps by loading a class, which happens once
+            if (allocated > max) { // possibly due to one-time class loading
                 allocated = allocatedToRead(bytes, seed);
             }
             assertThat(allocated)
@@ -89,7 +89,7 @@ class FrameFuzzTest {
         }
     }
 
-    /** Nobody looks at the connection before there is an answer. */
+    /** The connection can be null, because it is not used until a response is sent. */
     @SuppressWarnings("NullAway")
     private void read(ByteBuf frame) {
         try {

@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Random;
 
-/** Makes frames that are requests almost: of the right fields in the right order, with something wrong in most of them. */
+/** Generates near-valid request frames: the fields and their order are right, but most frames contain an error. */
 final class FrameMaker {
     private static final List<String> STRINGS = List.of(
             "/",
@@ -40,7 +40,7 @@ final class FrameMaker {
         this.random = random;
     }
 
-    /** @param kinds numbers of operations to choose from */
+    /** @param kinds the operation codes to choose from */
     byte[] frame(int[] kinds) {
         try {
             out.writeInt(0); // the length
@@ -129,7 +129,7 @@ final class FrameMaker {
         return NUMBERS[random.nextInt(NUMBERS.length)];
     }
 
-    /** A number in the place of others, wherever that is; some bits; or an end too soon. */
+    /** Overwrites a number at a random offset, flips some bits, or truncates the frame. */
     private byte[] damaged(byte[] frame) {
         ByteBuffer buffer = ByteBuffer.wrap(frame);
         switch (random.nextInt(4)) {

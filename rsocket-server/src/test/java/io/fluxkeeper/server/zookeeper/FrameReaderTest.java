@@ -13,7 +13,7 @@ import java.util.function.IntPredicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Frames come when there is room for them, and the end of the input behind them. */
+/** Tests that frames are delivered only when there is capacity, and that end of input follows the last frame. */
 class FrameReaderTest {
     private static final int UNFINISHED_MAX = 1_000;
 
@@ -41,7 +41,7 @@ class FrameReaderTest {
         channel.pipeline().addLast(reader);
     }
 
-    /** One whose connection takes what the test says. */
+    /** Creates a reader whose connection admits frames according to the predicate. */
     static FrameReader reader(EmbeddedChannel channel, IntPredicate admits) {
         FrameReader.Gate gate = new FrameReader.Gate() {
             @Override

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What is wrong with a file is said without what stands in it. */
+/** Tests that errors in a JAAS file are reported without revealing its contents. */
 class JaasSectionTest {
     @TempDir
     private Path directory;

@@ -7,7 +7,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class KerberosNamesTest {
-    /** The last one is of another realm: short, it would be somebody of this one. */
+    /** The last principal is from another realm. If shortened, it would be mistaken for a local user. */
     @ParameterizedTest
     @CsvSource({
         "anna@HERE, anna@HERE, anna@HERE, anna, anna",

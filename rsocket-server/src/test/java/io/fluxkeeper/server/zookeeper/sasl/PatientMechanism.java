@@ -4,7 +4,7 @@ import javax.security.auth.callback.CallbackHandler;
 import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
 
-/** Always asks for one more token, and breaks at one that it cannot read. */
+/** A SASL mechanism that always requests another token, and throws on a token that it cannot parse. */
 final class PatientMechanism implements SaslMechanism {
     static final byte[] UNREADABLE = {1};
 

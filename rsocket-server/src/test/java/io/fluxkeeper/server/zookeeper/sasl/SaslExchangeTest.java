@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What clients send that prove nothing. */
+/** Tests SASL exchanges that do not authenticate the client. */
 class SaslExchangeTest {
     private static final InetSocketAddress CLIENT = new InetSocketAddress("127.0.0.1", 1);
 
@@ -71,7 +71,7 @@ class SaslExchangeTest {
         }
     }
 
-    /** Without a password, the JDK would refuse at once, and the time would reveal the name. */
+    /** Without a password the JDK would fail immediately, and the timing would reveal whether the user exists. */
     @Test
     void anUnknownUserIsCheckedLikeAKnownOne() {
         DigestUsers users = new DigestUsers(Map.of("anna", "secret"));
