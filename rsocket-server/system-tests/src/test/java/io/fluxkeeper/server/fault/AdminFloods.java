@@ -10,7 +10,7 @@ import java.util.List;
 
 /** The rows of {@link FloodIT} for the admin port. */
 final class AdminFloods {
-    /** The longest that fits a request line. */
+    /** The longest path that fits in a request line. */
     private static final String LONG_PATH = "/" + "p".repeat(3_900);
 
     private AdminFloods() {}

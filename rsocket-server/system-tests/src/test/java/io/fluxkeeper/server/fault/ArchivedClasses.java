@@ -11,7 +11,10 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 
-/** The packaged jar's classes as {@code bin/archive-classes} stores them. It halves each of the tests' hundreds of starts. */
+/**
+ * A class data sharing archive of the packaged jar, like the one that {@code bin/archive-classes} creates. It halves
+ * the startup time of the hundreds of peers that tests start.
+ */
 final class ArchivedClasses {
     private static final Path ARCHIVE = ServerProcess.JAR.resolveSibling("peer-classes.jsa");
     private static final Path WORK = ServerProcess.JAR.resolveSibling("peer-classes");
@@ -19,9 +22,9 @@ final class ArchivedClasses {
 
     private ArchivedClasses() {}
 
-    /** The JVM's options that use the archive, which is written first if the jar is newer. */
+    /** Returns the JVM options that use the archive. Rebuilds the archive first if the jar is newer. */
     static synchronized List<String> options() throws IOException {
-        Path turn = ARCHIVE.resolveSibling("peer-classes.lock"); // other test JVMs run beside this one
+        Path turn = ARCHIVE.resolveSibling("peer-classes.lock"); // other test JVMs run concurrently
         try (FileChannel file = FileChannel.open(turn, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
                 FileLock held = file.lock()) {
             if (!Files.exists(ARCHIVE)
@@ -32,7 +35,7 @@ final class ArchivedClasses {
         return quietly("-XX:SharedArchiveFile=" + ARCHIVE);
     }
 
-    /** From a peer that has elected a leader with two others, and served a client. */
+    /** Creates the archive from a peer that has taken part in a three-peer election and served a client. */
     private static void write() throws IOException {
         Path directory = Files.createTempDirectory(Files.createDirectories(WORK), "ensemble");
         Path written = directory.resolve("written.jsa");

@@ -38,12 +38,13 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A backup is taken under load, all three peers are lost, and new ones are restored at their addresses. Each has the tree at the
- * backup's zxid. Clients that have seen later writes end with the restored state, or with an error that says what happened.
+ * Takes a backup under load, destroys all three peers, and restores new ones at the same addresses. Each peer must have
+ * the tree as of the backup's zxid. Clients that saw later writes must converge on the restored state, or fail with an
+ * error that explains what happened.
  */
 @Timeout(1200)
 class BackupUnderLoad {
-    /** Writes a second that must be acknowledged while the backup runs; a fifth more are offered. */
+    /** Writes per second that must be acknowledged during the backup. The offered load is 20% higher. */
     private static final int PACE = Integer.getInteger("backup.pace", 10_000);
 
     private static final long SEED = Long.getLong("backup.seed", 1);
@@ -167,7 +168,7 @@ class BackupUnderLoad {
         ensemble.awaitServing();
     }
 
-    /** A command of the packaged jar, on the backup's file. Returns what it prints. */
+    /** Runs a command of the packaged jar on the backup file, and returns its output. */
     private String run(String name, List<String> flags) throws Exception {
         List<String> command = new ArrayList<>(List.of(ServerProcess.JAVA.toString(), "-XX:TieredStopAtLevel=1"));
         command.addAll(ServerProcess.PROGRAM);

@@ -20,9 +20,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Processes with Curator's recipes and processes with ours contend for the same paths. Each round kills one of them, and
- * every third round the ensemble's leader too. {@code -Dchangeover.released=JAR} adds a process with an earlier client, at
- * the paths that it can share with Curator.
+ * Processes that use Curator's recipes and processes that use ours contend for the same paths. Each round kills one of
+ * them, and every third round also kills the ensemble's leader. {@code -Dchangeover.released=JAR} adds a process with
+ * an earlier client, on the paths that it can share with Curator.
  */
 class ChangeoverRounds {
     private static final int ROUNDS = Integer.getInteger("changeover.rounds", 4);
@@ -31,7 +31,7 @@ class ChangeoverRounds {
             System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
     private static final Duration PATIENCE = Duration.ofSeconds(180);
 
-    /** Of each process at each path, between two kills. */
+    /** Acquisitions required of each process on each path between two kills. */
     private static final int TURNS = 10;
 
     @TempDir
@@ -84,7 +84,7 @@ class ChangeoverRounds {
         }
     }
 
-    /** Nobody starves, and nobody has met another. */
+    /** Checks that no process starves and that mutual exclusion held. */
     private void awaitTurns() throws IOException {
         Map<String, Callable<Boolean>> goals = new LinkedHashMap<>();
         for (Instance instance : instances) {
@@ -96,7 +96,7 @@ class ChangeoverRounds {
         goals.forEach((goal, reached) -> await(goal).atMost(PATIENCE).until(reached));
     }
 
-    /** A process, and those that take its place. */
+    /** A worker process and its replacements. */
     private final class Instance {
         private final List<String> paths;
         private final Path log;
@@ -121,7 +121,7 @@ class ChangeoverRounds {
             process = command.start();
         }
 
-        /** At the paths that begin so. Fails if it has ever met another holder. */
+        /** Counts acquisitions on paths with this prefix. Fails if the worker ever saw a second holder. */
         long turns(String path) throws IOException {
             List<String> lines = Files.readAllLines(log);
             assertThat(lines)

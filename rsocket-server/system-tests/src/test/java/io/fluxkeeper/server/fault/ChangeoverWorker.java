@@ -24,9 +24,10 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * A process that contends for all {@link #PATHS} again and again, with Curator's recipes or with ours. Whoever has its turn
- * also takes a lock of the operating system, which a killed process loses at once: if that is taken, two have their turn.
- * Prints a line for each turn, and ends when its standard input does. Uses only what the client of 5cbbbc4 has.
+ * A process that repeatedly contends for all {@link #PATHS}, with Curator's recipes or with ours. The holder also takes
+ * an OS file lock, which is released at once if the process is killed. If the file lock is already held, mutual
+ * exclusion is broken. Prints a line per acquisition, and exits when standard input closes. Uses only the client API of
+ * 5cbbbc4.
  */
 final class ChangeoverWorker {
     static final List<String> PATHS = List.of("/latch", "/selector", "/mutex", "/read-write");
@@ -34,7 +35,7 @@ final class ChangeoverWorker {
     static final String HELD = "held ";
     static final String OVERLAP = "OVERLAP ";
 
-    /** Outlasts the change of a leader, since Curator's locks do not stop their holder when its session ends. */
+    /** Longer than a leader election, because Curator's locks do not stop their holder when its session expires. */
     private static final int SESSION_MILLIS = 8_000;
 
     private static final int RETRY_MILLIS = 100;

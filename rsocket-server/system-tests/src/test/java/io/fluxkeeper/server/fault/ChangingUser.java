@@ -8,22 +8,22 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client under load that can be told to connect in another way. On a thread of its own, it sets its own znode again and
- * again, expecting the version that its last write made: a write lost or applied twice is refused, and seen.
+ * A client under load whose connection settings can be changed. It repeatedly sets its own znode from a dedicated
+ * thread, expecting the version of its last write, so a lost or duplicated write causes a visible rejection.
  */
 abstract class ChangingUser implements AutoCloseable {
     private static final long PATIENCE_SECONDS = 60;
 
-    /** Between writes: the peers need the processor for their handshakes. */
+    /** The pause between writes, which leaves the peers CPU time for TLS handshakes. */
     private static final long PAUSE_NANOS = 20_000_000;
 
-    /** @param own its certificate and key, in one file */
+    /** @param own the client's certificate and key, in one file */
     record TlsFilesOfUser(Path ca, Path own) {}
 
     final String path;
     private final Thread thread;
 
-    // Written by the thread, or by the test, and read by the other.
+    // Shared between the client's thread and the test.
     private volatile int written;
     private volatile @Nullable Throwable failure;
     private volatile boolean stopped;
@@ -40,7 +40,11 @@ abstract class ChangingUser implements AutoCloseable {
 
     abstract void create() throws Exception;
 
-    /** Sets the znode, from that version on. @return the version that it has then */
+    /**
+     * Sets the znode, starting from the given version.
+     *
+     * @return the new version
+     */
     abstract int write(int version) throws Exception;
 
     abstract void disconnect() throws Exception;
@@ -69,7 +73,7 @@ abstract class ChangingUser implements AutoCloseable {
         }
     }
 
-    /** It connects anew, by TLS. */
+    /** Makes the client reconnect with TLS. */
     void change(TlsFilesOfUser files) {
         wanted = files;
     }
@@ -78,7 +82,7 @@ abstract class ChangingUser implements AutoCloseable {
         return Objects.equals(used, wanted);
     }
 
-    /** How many writes were acknowledged: the version and the data that the znode must have when the load ends. */
+    /** Returns the number of acknowledged writes, which must equal the znode's final version and data. */
     int written() {
         return written;
     }

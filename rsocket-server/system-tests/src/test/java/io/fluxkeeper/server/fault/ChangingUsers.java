@@ -26,14 +26,14 @@ import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 
-/** One {@link ChangingUser} for each way in which people connect. */
+/** One {@link ChangingUser} for each kind of client. */
 final class ChangingUsers {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int SESSION_MILLIS = 30_000;
 
     private ChangingUsers() {}
 
-    /** The Java client, with several writes under way. It keeps its session for as long as its connections are of one kind. */
+    /** The Java client, with several writes in flight. It keeps its session unless the connection type changes. */
     static final class Native extends ChangingUser {
         private static final int UNDER_WAY = 8;
 
@@ -74,7 +74,7 @@ final class ChangingUsers {
                     .version();
         }
 
-        /** As the peers know it on its present connection. */
+        /** Returns the identities that the peers see on the current connection. */
         List<Identity> who() {
             return client.whoAmI().block(PATIENCE);
         }
@@ -86,7 +86,9 @@ final class ChangingUsers {
         }
     }
 
-    /** ZooKeeper's client. It reports each lost connection, and what was under way then is looked up. */
+    /**
+     * ZooKeeper's client. After each connection loss, it reads the znode to learn the outcome of the in-flight write.
+     */
     static final class OfZooKeeper extends ChangingUser {
         private final String addresses;
         private @Nullable ZooKeeper client;
@@ -148,7 +150,7 @@ final class ChangingUsers {
         }
     }
 
-    /** A new command for each write, as scripts run them. */
+    /** Runs a new command for each write, as a script would. */
     static final class CommandLine extends ChangingUser {
         private final List<String> options;
         private final List<String> ofTls = new ArrayList<>();

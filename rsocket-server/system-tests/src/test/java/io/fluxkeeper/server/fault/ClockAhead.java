@@ -17,9 +17,9 @@ final class ClockAhead {
     private ClockAhead() {}
 
     /**
-     * What comes behind {@code java} and its options.
+     * Returns the arguments that follow {@code java} and its options.
      *
-     * @param directory for what is compiled
+     * @param directory the output directory for compiled classes
      */
     static List<String> program(Path directory) throws IOException {
         EditedProgram program = new EditedProgram(directory);

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A command of this machine, run to its end. */
+/** Runs a local command to completion. */
 final class Command {
     private static final long PATIENCE_SECONDS = 20;
 

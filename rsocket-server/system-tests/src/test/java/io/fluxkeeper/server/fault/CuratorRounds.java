@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Curator's recipes while leaders die: locks exclude, one of those who want to lead does, caches show what there is, and no
- * session is lost. {@code -Dcurator.rounds=20} kills more leaders.
+ * Runs Curator's recipes while leaders are killed. Locks must stay exclusive, one candidate must be elected, caches
+ * must match the tree, and no session may be lost. {@code -Dcurator.rounds=20} kills more leaders.
  */
 class CuratorRounds {
     private static final int ROUNDS = Integer.getInteger("curator.rounds", 1);
@@ -66,7 +66,7 @@ class CuratorRounds {
         awaitProgress(users);
     }
 
-    /** Each of them gets on with everything that it does. */
+    /** Waits until every client makes progress in each of its recipes. */
     private static void awaitProgress(List<CuratorUser> users) {
         users.forEach(CuratorUser::beginToCount);
         Awaitility.await("all recipes get on")

@@ -27,9 +27,9 @@ import org.apache.curator.framework.state.ConnectionState;
 import org.apache.curator.retry.RetryForever;
 import org.apache.zookeeper.CreateMode;
 
-/** A client with Curator's recipes, all at work at once, in the way that Curator configures itself. */
+/** A client that runs Curator's recipes concurrently, with Curator's default configuration. */
 final class CuratorUser implements AutoCloseable {
-    /** What it does over and over. */
+    /** The operations that the client repeats. */
     private enum Work {
         MUTEX,
         READ,
@@ -37,12 +37,12 @@ final class CuratorUser implements AutoCloseable {
         LEAD
     }
 
-    /** What the recipes protect: with all sessions alive, nobody may be there together. */
+    /** The resources that the recipes protect. While all sessions are alive, access must be exclusive. */
     static final class Shared {
         private final AtomicInteger holders = new AtomicInteger();
         private final AtomicInteger leaders = new AtomicInteger();
 
-        /** Readers; a writer counts for as many as there can be. */
+        /** The number of readers. A writer counts as the maximum number of readers. */
         private final AtomicInteger readers = new AtomicInteger();
 
         private final Queue<String> violations = new ConcurrentLinkedQueue<>();
@@ -62,7 +62,7 @@ final class CuratorUser implements AutoCloseable {
     private static final int RETRY_MILLIS = 100;
     private static final int WRITER = 1_000;
 
-    /** Long enough for others to come in, if they can. */
+    /** Time in the critical section: long enough for another client to enter if exclusion is broken. */
     private static final long INSIDE_NANOS = 2_000_000;
 
     private static final long STOP_MILLIS = 60_000;
@@ -173,7 +173,7 @@ final class CuratorUser implements AutoCloseable {
         }
     }
 
-    /** What holds of all of them some time after a death. */
+    /** Checks the conditions that must eventually hold for all clients after a peer is killed. */
     static void checkTogether(List<CuratorUser> users, List<Integer> ports) throws Exception {
         assertThat(users.stream().filter(user -> user.latch.hasLeadership())).hasSize(1);
         for (CuratorUser user : users) {
@@ -183,14 +183,14 @@ final class CuratorUser implements AutoCloseable {
                     .isEqualTo(user.session);
             assertThat(user.client.checkExists().forPath("/nodes/" + user.name).getEphemeralOwner())
                     .isEqualTo(user.session);
-            for (Integer port : ports) { // as /zookeeper/config tells Curator
+            for (Integer port : ports) { // Curator learns these from /zookeeper/config
                 assertThat(user.client.getZookeeperClient().getCurrentConnectionString())
                         .contains(":" + port);
             }
         }
     }
 
-    /** When nobody writes any more. */
+    /** Call only after all writes have stopped. */
     static void checkCaches(List<CuratorUser> users) throws Exception {
         for (CuratorUser user : users) {
             for (CuratorUser other : users) {

@@ -19,8 +19,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A peer's journal or state file is damaged while the peer is down: it comes back, heals from the others without a hand,
- * votes again, and never shows anything else than they do. One of each kind; {@code -Dfault.damages=10} makes the long run.
+ * Corrupts a stopped peer's journal or state file. The peer must restart, recover from the others automatically, vote
+ * again, and never serve data that differs from theirs. Runs each kind of damage once; use {@code -Dfault.damages=10}
+ * for a long run.
  */
 class DamagedFilesIT {
     private static final int EACH = Integer.getInteger("fault.damages", 1);
@@ -54,7 +55,7 @@ class DamagedFilesIT {
                 }
                 ServerProcess victim = ensemble.peer(1 + random.nextInt(3));
                 victim.kill();
-                client.sync().block(PATIENCE); // by now it is connected to another: no write is under way to the dead
+                client.sync().block(PATIENCE); // the client has failed over, so no write goes to the dead peer
                 client.set("/value", bytes("while peer " + victim.id + " is down"))
                         .block(PATIENCE);
                 String what = damage(victim.data(), Damage.values()[round % Damage.values().length]);
@@ -67,7 +68,11 @@ class DamagedFilesIT {
         }
     }
 
-    /** In what is written of a journal or state file. @return what was done */
+    /**
+     * Corrupts the used part of a journal or state file.
+     *
+     * @return a description of the damage
+     */
     private String damage(Path data, Damage damage) throws IOException {
         List<Path> files;
         try (Stream<Path> all = Files.list(data)) {

@@ -11,18 +11,18 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Which writes have left their names in the files of a data directory. */
+/** Finds the znode names that writes have left in the files of a data directory. */
 final class DiskTrace {
     private static final String KEPT = "kept-";
 
     private DiskTrace() {}
 
-    /** In the files that a peer goes on with; in one that serves, these may be remains of what it has dropped. */
+    /** Searches the active files. On a serving peer, matches may be remnants of discarded data. */
     static TreeSet<String> inUse(Path data, Pattern names) {
         return read(data, names, false);
     }
 
-    /** In files that a peer has put aside for its operator. */
+    /** Searches the files that a peer has set aside for its operator. */
     static TreeSet<String> kept(Path data, Pattern names) {
         return read(data, names, true);
     }
@@ -49,7 +49,7 @@ final class DiskTrace {
         try {
             return new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1);
         } catch (NoSuchFileException deleted) {
-            return ""; // by its peer, which runs
+            return ""; // deleted by the running peer
         }
     }
 }

@@ -13,11 +13,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import reactor.core.publisher.Flux;
 
-/** Packaged servers, one of which holds a state that is sound by itself and not what its history leads to. */
+/** Tests packaged servers where one peer's state is internally consistent but does not match its log. */
 @Timeout(300)
 class DivergedStateIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-    /** More than two states are compared by. */
+    /** More writes than the interval between two digest comparisons. */
     private static final int WRITES = 300;
 
     @TempDir

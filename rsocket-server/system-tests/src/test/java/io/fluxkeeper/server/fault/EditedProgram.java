@@ -11,14 +11,14 @@ import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
-/** The packaged server with some of its classes compiled anew, from sources in which a test has changed a few words. */
+/** The packaged server with some classes recompiled from sources that a test has patched. */
 final class EditedProgram {
     static final List<Path> SOURCE_ROOTS = List.of(Path.of("src/main/java"), Path.of("../core/src/main/java"), Path.of("../core/api/src/main/java"));
 
     private final Path classes;
     private final Path sources;
 
-    /** @param directory for what is edited and compiled */
+    /** @param directory the directory for patched sources and compiled classes */
     EditedProgram(Path directory) throws IOException {
         classes = Files.createDirectories(directory.resolve("classes"));
         sources = directory.resolve("sources");
@@ -72,7 +72,7 @@ final class EditedProgram {
         }
     }
 
-    /** What comes behind {@code java} and its options. */
+    /** Returns the arguments that follow {@code java} and its options. */
     List<String> command() {
         return List.of("-cp", classes + ":" + ServerProcess.JAR, "io.fluxkeeper.server.Main");
     }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Embedded peers, killed and started again at once, all in one process: their starts are milliseconds apart. */
+/** Kills and immediately restarts embedded peers in one process, so that their starts are milliseconds apart. */
 @Timeout(300)
 class EmbeddedRestarts {
     private static final Duration PATIENCE = Duration.ofSeconds(60);

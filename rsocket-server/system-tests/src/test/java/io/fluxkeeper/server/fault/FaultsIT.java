@@ -14,9 +14,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * One fault after another while clients write and read: SIGKILL, SIGSTOP and SIGCONT, links that are slow, cut, or carry
- * one way only. Then the simulation's checkers read what the clients were told. {@code -Dfault.steps=200} makes the long
- * run, {@code -Dfault.seed=N} steers it; it does not make it repeatable.
+ * Injects one fault after another while clients read and write: SIGKILL, SIGSTOP and SIGCONT, and slow, cut or one-way
+ * links. The simulation's checkers then verify the clients' responses. Use {@code -Dfault.steps=200} for a long run.
+ * {@code -Dfault.seed=N} selects the faults, but does not make the run reproducible.
  */
 class FaultsIT {
     private static final int STEPS = Integer.getInteger("fault.steps", 6);
@@ -39,7 +39,7 @@ class FaultsIT {
             }
             awaitProgress(10);
             for (int step = 0; step < STEPS; step++) {
-                // each kind has its turn, the first one by chance
+                // Cycle through all kinds of fault, starting at a random one.
                 fault(ensemble, Math.floorMod(seed + step, 6));
                 awaitProgress(10);
             }
@@ -54,7 +54,7 @@ class FaultsIT {
         System.out.println("faults: steps=" + STEPS + " seed=" + seed + ": " + HistoryCheck.check(data, clients));
     }
 
-    /** It lasts until clients have felt it, and is over before their patience is. */
+    /** The fault lasts long enough to affect clients, but ends before they time out. */
     private void fault(ProcessEnsemble ensemble, int kind) throws InterruptedException {
         ServerProcess victim = random.nextBoolean() ? ensemble.awaitLeader() : ensemble.peer(1 + random.nextInt(3));
         switch (kind) {
@@ -77,7 +77,7 @@ class FaultsIT {
                 last(500 + random.nextInt(1_000));
             }
             case 4 -> {
-                boolean heard = random.nextBoolean(); // it is heard and hears nothing, or the other way round
+                boolean heard = random.nextBoolean(); // the peer can send but not receive, or vice versa
                 for (FaultyProxy link : ensemble.linksOf(victim)) {
                     link.hold(ensemble.dials(victim, link) != heard);
                 }
@@ -85,7 +85,7 @@ class FaultsIT {
             }
             default -> {
                 FaultyProxy link = ensemble.linksOf(victim).get(random.nextInt(2));
-                link.cut(); // the two reach each other only by way of the third
+                link.cut(); // both peers can still reach the third
                 last(500 + random.nextInt(2_500));
             }
         }
@@ -93,7 +93,7 @@ class FaultsIT {
         ensemble.awaitServing();
     }
 
-    /** Part of the scenario: so long is the fault. */
+    /** Sleeps for the duration of the fault, which is part of the scenario. */
     private static void last(int millis) throws InterruptedException {
         Thread.sleep(millis);
     }

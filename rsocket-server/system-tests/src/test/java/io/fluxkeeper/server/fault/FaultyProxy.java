@@ -11,26 +11,26 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Sits on the TCP connection by which one peer dials another. It forwards what comes, late or not at all: bytes that are
- * held back stay in order and arrive when it is healed, as behind a lost route.
+ * A TCP proxy between two peers that can delay or block traffic. Blocked bytes stay in order and are delivered when the
+ * link heals, as after a routing outage.
  */
 public final class FaultyProxy implements AutoCloseable {
     private static final int BUFFER_BYTES = 8 << 10;
-    /** How often a held direction looks whether it may go on. */
+    /** The polling interval of a blocked direction. */
     private static final int LOOK_MILLIS = 5;
 
     private final ServerSocket listening;
     private final int target;
     private final List<Socket> open = new CopyOnWriteArrayList<>();
 
-    // Set by the test, read by the threads that forward.
+    // Set by the test, read by the forwarding threads.
     private volatile boolean refusing;
     private volatile int delayMillis;
     private volatile boolean holdsThere;
     private volatile boolean holdsBack;
     private volatile boolean closed;
 
-    /** @param target port of the peer that is dialled */
+    /** @param target the port of the destination peer */
     public FaultyProxy(int target) {
         this.target = target;
         try {
@@ -45,19 +45,23 @@ public final class FaultyProxy implements AutoCloseable {
         return listening.getLocalPort();
     }
 
-    /** Breaks what is open, and takes nothing new. */
+    /** Closes open connections and refuses new ones. */
     public void cut() {
         refusing = true;
         open.forEach(FaultyProxy::close);
         open.clear();
     }
 
-    /** Each piece that arrives waits so long before it goes on. */
+    /** Delays each chunk of data by the given time. */
     void delay(int millis) {
         delayMillis = millis;
     }
 
-    /** One direction stands still. @param there from the peer that dials to the other one */
+    /**
+     * Blocks one direction.
+     *
+     * @param there true for the direction from the dialling peer to its destination
+     */
     void hold(boolean there) {
         holdsThere |= there;
         holdsBack |= !there;
@@ -84,7 +88,7 @@ public final class FaultyProxy implements AutoCloseable {
                 start(() -> forward(dialling, dialled, true));
                 start(() -> forward(dialled, dialling, false));
             } catch (IOException notThere) {
-                // The peer is down, or this proxy is closed: whoever dials tries again.
+                // The peer is down or this proxy is closed. The dialling peer will retry.
             }
         }
     }
@@ -103,7 +107,7 @@ public final class FaultyProxy implements AutoCloseable {
                 out.write(buffer, 0, count);
             }
         } catch (IOException broken) {
-            // As a cable does: the other end learns of it by its own socket.
+            // As with a broken cable, the other end finds out through its own socket.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -119,7 +123,7 @@ public final class FaultyProxy implements AutoCloseable {
         try {
             each.close();
         } catch (Exception alreadyBroken) {
-            // Then it is closed.
+            // The socket counts as closed anyway.
         }
     }
 

@@ -23,7 +23,7 @@ record Flood(
         int connections,
         int repeats) {
 
-    /** More than a connection may have unanswered. */
+    /** Exceeds the limit of pending requests per connection. */
     private static final int REPEATS = 2_500;
 
     enum Port {

@@ -17,12 +17,15 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A socket that sends one {@link Flood}: blocking during its handshake and prelude, then as fast as the peer takes it. */
+/**
+ * A socket that sends one {@link Flood}. It blocks during the handshake and prelude, then sends as fast as the peer
+ * reads.
+ */
 final class FloodConnection implements AutoCloseable {
     private static final int BATCH_BYTES = 32 << 10;
     private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(60);
 
-    /** A flood ends when the peer has neither taken nor sent a byte for so long: it is applying back-pressure. */
+    /** A flood ends when the peer has neither read nor sent a byte for this long, which indicates back-pressure. */
     private static final Duration QUIET = Duration.ofMillis(200);
 
     final Flood.Sender sender;
@@ -45,7 +48,7 @@ final class FloodConnection implements AutoCloseable {
     /** Connects, opens a session and sends the prelude. @return false if the peer refused or closed the connection */
     boolean open(String from, int port) throws IOException {
         if (!reads) {
-            socket.setOption(StandardSocketOptions.SO_RCVBUF, 4_096); // what is not read must stay with the peer
+            socket.setOption(StandardSocketOptions.SO_RCVBUF, 4_096); // unread data must queue up in the peer
         }
         socket.setOption(StandardSocketOptions.TCP_NODELAY, true);
         socket.bind(new InetSocketAddress(from, 0)).connect(new InetSocketAddress("127.0.0.1", port));
@@ -77,7 +80,7 @@ final class FloodConnection implements AutoCloseable {
         return protocol.readAccepted(in);
     }
 
-    /** Sends the request once. Closing the connection is a way to refuse it. */
+    /** Sends the request once. A closed connection counts as a rejection. */
     boolean isAccepted() throws IOException {
         try {
             return exchange(flood.kind(), flood.request());
@@ -86,7 +89,7 @@ final class FloodConnection implements AutoCloseable {
         }
     }
 
-    /** Sends on all connections at once, until each has sent its share, is closed or is not read from any more, or time is up. */
+    /** Sends on all connections concurrently until each has sent its share, is closed or stalls, or the time is up. */
     static void sendAll(List<FloodConnection> connections, long requestsEach, long bytesEach, Duration atMost)
             throws IOException {
         long deadline = System.nanoTime() + atMost.toNanos();
@@ -133,7 +136,7 @@ final class FloodConnection implements AutoCloseable {
                 }
             }
         } catch (IOException closedByPeer) {
-            key.cancel(); // one of the peer's defences
+            key.cancel(); // closing the connection is a valid defence
         }
     }
 

@@ -32,12 +32,12 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * No client can take a peer down. One client repeats each kind of request with its largest arguments, accepted and refused,
- * on connections that read and on connections that do not. Meanwhile a bystander writes and uses locks. In the end, the
- * peer restarts in the same heap.
+ * Tests that no client can take a peer down. One client repeats each kind of request with its largest arguments, both
+ * accepted and rejected, on connections that read and on connections that do not. Meanwhile a bystander client writes
+ * and uses locks. Finally, the peer must restart with the same heap size.
  *
- * <p>{@code -Dflood.rows=REGEX} runs the rows whose names contain a match, {@code -Dflood.scale=N} sends N times as much, and
- * {@code -Dflood.jar=PATH} tests another build.
+ * <p>{@code -Dflood.rows=REGEX} runs the rows whose names contain a match, {@code -Dflood.scale=N} sends N times as
+ * much, and {@code -Dflood.jar=PATH} tests another build.
  */
 @Timeout(value = 2, unit = TimeUnit.HOURS)
 @Tag("slow")
@@ -45,13 +45,13 @@ class FloodIT {
     private static final Pattern ROWS = Pattern.compile(System.getProperty("flood.rows", ""));
     private static final int SCALE = Integer.getInteger("flood.scale", 1);
 
-    /** What one connection sends at most: more than its share of any budget. */
+    /** The most that one connection sends. It exceeds the connection's share of any budget. */
     private static final long BYTES_PER_CONNECTION = 4_000_000;
 
-    /** Budgets and socket buffers are full long before; from then on a flood only keeps the peer busy. */
+    /** Budgets and socket buffers fill up well within this time. After that, a flood only keeps the peer busy. */
     private static final Duration SENDING_MAX = Duration.ofSeconds(2);
 
-    /** So many connections cannot use up the reserve of a budget, so the bystander's larger writes must work too. */
+    /** Too few connections to exhaust a budget's reserve, so the bystander's larger writes must also succeed. */
     private static final int FEW_CONNECTIONS = 100;
 
     /** Below the default of {@code limits.connectionsPerAddressMax}. */
@@ -102,7 +102,7 @@ class FloodIT {
                 .collect(Collectors.toSet());
     }
 
-    /** The refusal of an unknown word or page lists all that exist. */
+    /** The error for an unknown four-letter word or admin page lists all valid ones. */
     private static List<String> listedByPeer(Flood.Port port, String unknown, String body, String each, String example)
             throws IOException {
         Flood row = Flood.of(port, unknown, "", false, sender -> new byte[0]);
@@ -248,7 +248,7 @@ class FloodIT {
         peer().assertAlive();
     }
 
-    /** The connections of a row take turns at the transports, and at reading and not reading. */
+    /** The connections of a row alternate between the transports, and between reading and not reading. */
     private static FloodConnection open(Flood row, int index) throws IOException {
         FloodedPeer peer = peer();
         int transports = row.port() == Flood.Port.RSOCKET ? FloodOverRSocket.Transport.values().length : 1;

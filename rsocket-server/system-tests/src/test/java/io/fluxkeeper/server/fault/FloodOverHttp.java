@@ -7,7 +7,7 @@ import java.io.IOException;
 
 /** Pipelined HTTP requests to the admin port. A body is {@code METHOD REST-OF-URI}, a line feed, and the content. */
 record FloodOverHttp(String token) implements FloodProtocol {
-    /** Put before a body to send it without the operator's token. */
+    /** Prefix a body with this to send it without the operator token. */
     static final String ANONYMOUS = "anonymous ";
 
     @Override

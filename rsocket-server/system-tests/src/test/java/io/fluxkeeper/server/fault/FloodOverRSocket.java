@@ -18,7 +18,7 @@ import java.util.Arrays;
 
 /** RSocket over TCP or WebSocket, with a stream per request or with the pipeline. */
 final class FloodOverRSocket implements FloodProtocol {
-    /** Kinds of rows that are frames and not routes. */
+    /** Row kinds that stand for frame types rather than routes. */
     static final String KEEPALIVE = "(keep-alive)";
 
     static final String PING = "(WebSocket ping)";

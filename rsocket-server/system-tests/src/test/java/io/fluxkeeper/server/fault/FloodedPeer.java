@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** The packaged peer at {@code -Xmx256m} with all ports open, the znodes that floods aim at, and a bystander. */
+/** The packaged peer at {@code -Xmx256m} with all ports open, the znodes that floods target, and a bystander client. */
 final class FloodedPeer implements AutoCloseable {
     static final String SMALL = "/flood/small";
     static final String BIG = "/flood/big";
@@ -160,7 +160,7 @@ final class FloodedPeer implements AutoCloseable {
     }
 
     /**
-     * What the bystander must be able to do at any time: write, read, take and release a lock, and use the lock it holds.
+     * Performs the operations that must always succeed: write, read, acquire and release a lock, and use a held lock.
      *
      * @param path the znode to write, without changing its size
      */
@@ -206,7 +206,7 @@ final class FloodedPeer implements AutoCloseable {
         assertThat(output.length()).as("size of the peer's log").isLessThan(1 << 20);
     }
 
-    /** Kills the peer and starts it in the same heap. */
+    /** Kills the peer and restarts it with the same heap size. */
     void restart() {
         process.kill();
         launch();

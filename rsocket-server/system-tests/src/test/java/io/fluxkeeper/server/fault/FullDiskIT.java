@@ -30,22 +30,24 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Packaged servers whose disks run full: small ones of their own, where the machine allows that. */
+/** Tests packaged servers whose disks fill up. Each gets its own small file system, if the machine allows it. */
 @Timeout(600)
 class FullDiskIT {
     private static final int SMALL_MIB = 96;
     private static final int LARGE_MIB = 512;
     private static final int VALUE_BYTES = 100_000;
-    /** More than fit a small disk several times over. */
+    /** Enough writes to fill a small disk several times. */
     private static final int WRITES_MAX = 4 * (SMALL_MIB << 20) / VALUE_BYTES;
 
-    /** As much as a small disk, which holds each value more than once. */
+    /** These values add up to the size of a small disk. They cannot fit, because each is stored more than once. */
     private static final int MORE_THAN_SMALL = (SMALL_MIB << 20) / VALUE_BYTES;
 
-    /** A tree of that size may take so much. */
+    /** The heap that a tree of this size may need. */
     private static final String HEAP = "512m";
 
-    /** An eighth of the heap: half of it is room for what a peer still has to store when it stands aside. */
+    /**
+     * An eighth of the heap size. Half of it is reserved for data that a peer must still flush when it stops voting.
+     */
     private static final String FLOOR = "64MiB";
 
     private static final Duration PATIENCE = Duration.ofSeconds(120);
@@ -78,7 +80,7 @@ class FullDiskIT {
                     written++;
                 } catch (RetryableException refused) {
                     refusedWith = refused.code();
-                } catch (OutcomeUnknownException handedOver) { // by the first to be full, while the others had room
+                } catch (OutcomeUnknownException handedOver) { // the leader filled up first and stepped down
                     boolean applied = client.sync()
                             .then(client.exists("/fill-" + written).hasElement())
                             .block(PATIENCE);
@@ -135,7 +137,7 @@ class FullDiskIT {
                         });
             }
             for (int i = 2; i < written - 1; i++) {
-                // On a slow machine, the session goes on after a timeout, and a write that timed out may be missing.
+                // On a slow machine the session continues after a timeout, and a write that timed out may be missing.
                 client.delete("/fill-" + i)
                         .onErrorComplete(failure ->
                                 failure instanceof OutcomeUnknownException || failure instanceof NoNodeException)
@@ -173,7 +175,7 @@ class FullDiskIT {
     void aFollowerWithAFullDiskStandsAsideUntilThereIsRoomAndTheOthersGoOn() throws IOException {
         try (ProcessEnsemble ensemble = ensembleWithFloor(FLOOR, 1)) {
             ensemble.awaitServing();
-            ServerProcess full = ensemble.peer(1); // the lowest id: it does not lead while the others are equal
+            ServerProcess full = ensemble.peer(1); // lowest id, so it loses a tied election
             FluxkeeperClient client = connectToTheOthers(ensemble);
             int written = 0;
             while (written < MORE_THAN_SMALL) {
@@ -193,7 +195,7 @@ class FullDiskIT {
     @Test
     @Tag("slow")
     void aLeaderWithAFullDiskHandsOverAndItsClientsGoOn() throws IOException {
-        int leaderToBe = 3; // of those that hold everything the highest id takes over
+        int leaderToBe = 3; // the highest id among up-to-date peers wins
         try (ProcessEnsemble ensemble = ensembleWithFloor(FLOOR, leaderToBe)) {
             ensemble.awaitServing();
             ServerProcess full = ensemble.peer(leaderToBe);
@@ -230,7 +232,7 @@ class FullDiskIT {
         try (ProcessEnsemble ensemble = ensembleWithFloor("0", 1)) {
             ensemble.awaitServing();
             ServerProcess full = ensemble.peer(1);
-            // it has a session: should the full peer lead, then what was under way has its outcome all the same
+            // The client has a session, so in-flight writes get a definite outcome even if the full peer is the leader.
             FluxkeeperClient client = connectToTheOthers(ensemble);
             int written = 0;
             while (full.isAlive() && written < WRITES_MAX) {
@@ -251,7 +253,7 @@ class FullDiskIT {
 
     private ProcessEnsemble ensembleWithFloor(String freeBytesMin, Integer... small) throws IOException {
         String settings = "journal:\n  freeBytesMin: " + freeBytesMin + "\n  spaceCheckInterval: 50ms\n"
-                + "replica:\n  treeBytesMax: 0\n"; // it is the disks that are to be too small
+                + "replica:\n  treeBytesMax: 0\n"; // only the disks should be the limit
         Path file = Files.writeString(directory.resolve("fluxkeeper.yaml"), settings);
         return ProcessEnsemble.prepared(directory, "--config", file.toString()).started(peer -> {
             peer.heap(HEAP);

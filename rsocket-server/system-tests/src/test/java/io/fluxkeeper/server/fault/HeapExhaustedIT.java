@@ -28,23 +28,23 @@ import reactor.test.StepVerifier;
 @Timeout(300)
 class HeapExhaustedIT {
     private static final int HEAP_MIB = 128;
-    /** The least for a peer of an ensemble. */
+    /** The minimum heap for a peer in an ensemble. */
     private static final int LARGE_HEAP_MIB = 256;
 
-    /** The longest that stay in the heap. */
+    /** The largest value that is kept on the heap. */
     private static final int VALUE_BYTES = ValueName.LENGTH_MIN - 1;
 
     private static final int ZNODES_A_WRITE = 200;
-    /** G1 gives each array of it a region of its own, and two if it is a little longer. */
+    /** G1 gives each array of this size its own region, and a slightly larger array two regions. */
     private static final int LARGE_VALUE_BYTES = 1_000_000;
 
     private static final int WRITES_MAX = 2 * (HEAP_MIB << 20) / VALUE_BYTES / ZNODES_A_WRITE;
-    /** More than what was taken while the tree filled and was not counted yet. */
+    /** More than the writes that were admitted beyond the limit before the tree's size was updated. */
     private static final int DELETED = 16;
 
     private static final int LARGE_WRITES = 200;
     private static final int LARGE_ZNODES = 30;
-    /** Just less than what makes a leader send the state instead. */
+    /** Just below the number of writes at which a leader sends a snapshot instead. */
     private static final int LARGE_WRITES_OF_DIFF = 28;
 
     private static final Duration PATIENCE = Duration.ofSeconds(120);
@@ -72,7 +72,7 @@ class HeapExhaustedIT {
         });
     }
 
-    /** Each write is in the heap several times, on its way and in what is kept of it: all that has its bound. */
+    /** Each write has several copies on the heap, in flight and retained. All of them must be bounded. */
     @Test
     void largeValuesAreWrittenIntoAFullTreeAgainAndAgain() throws Exception {
         outlives(LARGE_HEAP_MIB, client -> {
@@ -82,7 +82,7 @@ class HeapExhaustedIT {
         });
     }
 
-    /** Beside a full tree its heap has room for what it is sent, be that transactions or another tree. */
+    /** With a full tree, the heap must still have room to catch up, by transactions or by a snapshot. */
     @Test
     @Tag("slow")
     void aPeerThatWasAwayForManyLargeWritesTakesThemOrTheState() {
@@ -104,7 +104,7 @@ class HeapExhaustedIT {
         }
     }
 
-    /** @return what the peer says when it is back */
+    /** @return the peer's log output after it returns */
     private static String awayFor(int writes, ServerProcess away, ProcessEnsemble ensemble, FluxkeeperClient client) {
         away.kill();
         setLargeValues(writes, client);
@@ -113,7 +113,7 @@ class HeapExhaustedIT {
         return away.outputSinceStart();
     }
 
-    /** A peer with such a heap is still alive after that. */
+    /** Asserts that a peer with the given heap survives the load. */
     private void outlives(int heapMib, Consumer<FluxkeeperClient> load) throws IOException {
         String address = "127.0.0.1:" + TestPorts.take(1).get(0);
         Process peer = start(heapMib, address, directory.resolve("output"));
@@ -136,7 +136,7 @@ class HeapExhaustedIT {
                 .flatMap(client::multi, 4);
     }
 
-    /** Large values can still take the place of small ones in a full tree. */
+    /** Fills the tree. Large values can still replace small ones afterwards. */
     private static void fillUp(FluxkeeperClient client) {
         fill(client).onErrorComplete(RefusedException.class).blockLast(PATIENCE);
     }
@@ -147,7 +147,7 @@ class HeapExhaustedIT {
                 .blockLast(PATIENCE);
     }
 
-    /** A process that lives on would keep its sockets, and its place. */
+    /** A process that survived would keep its sockets and its role in the ensemble. */
     @Test
     @Tag("slow")
     void aPeerWhoseHeapIsExhaustedEndsAndSaysWhy() throws Exception {

@@ -28,13 +28,13 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * The simulation's checkers on what real clients wrote down: the committed log is read from the disks of the peers once
- * they have stopped, the model executes it, and every answer is held against that.
+ * Runs the simulation's checkers on the histories of real clients. It reads the committed log from the disks of the
+ * stopped peers, executes it on the model, and compares every response with the result.
  */
 final class HistoryCheck {
     private HistoryCheck() {}
 
-    /** @return what was checked, in words */
+    /** @return a summary of the checks */
     static String check(List<Path> data, List<RecordedClient> clients) throws IOException {
         Model model = new Model();
         committed(data).forEach(model::execute);
@@ -57,7 +57,7 @@ final class HistoryCheck {
                 + " registers undecided";
     }
 
-    /** What is known committed anywhere; equal wherever two know it. */
+    /** Returns the entries that any peer knows to be committed, and checks that the peers agree on them. */
     private static List<Entry> committed(List<Path> data) throws IOException {
         Algorithm algorithm = Algorithm.of(ProcessEnsemble.CONSENSUS).orElseThrow();
         TreeMap<Zxid, Entry> all = new TreeMap<>();

@@ -12,24 +12,23 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Kills a random peer again and again, the leader every other time, while eight clients write; the peer is started
- * again before the next one goes; with one algorithm, and then for fewer rounds with the other.
- * {@code -Dfault.rounds=100} makes the long run, {@code -Dfault.consensus=multi-paxos} one of that alone,
- * {@code -Dfault.seed=N} steers it. It prints how long writes stood still after each death of a leader, as the client
- * saw it that waited longest, and how many writes a second there were over all of it.
+ * Repeatedly kills and restarts one peer while eight clients write. Every other victim is the leader. The test runs
+ * with one algorithm, then for fewer rounds with the other. Use {@code -Dfault.rounds=100} for a long run,
+ * {@code -Dfault.consensus=multi-paxos} for that algorithm only, and {@code -Dfault.seed=N} to vary the victims. It
+ * prints the longest write stall that any client saw after each leader kill, and the overall write throughput.
  *
- * <p>By default the next peer dies as soon as the one before serves again, which is hard on correctness, and on times: the
- * JVM of a peer that has just started is still compiling. {@code -Dfault.writes=1000} lets each client make so many writes
- * in between; together with {@code -Dfault.tiers=4 -Dtest.leakDetection=disabled} the times printed are those of an ensemble in
- * service.
+ * <p>By default the next peer is killed as soon as the previous one serves again. This stresses correctness but
+ * inflates the times, because a freshly started JVM is still compiling. {@code -Dfault.writes=1000} makes each client
+ * complete that many writes between kills. Combined with {@code -Dfault.tiers=4 -Dtest.leakDetection=disabled}, the
+ * printed times represent a warm ensemble.
  */
 class KillRoundsIT {
     private static final int ROUNDS_OF_ZAB = 4;
     private static final int ROUNDS_OF_MULTI_PAXOS = 2;
-    /** What each client must get done before the next peer is killed. */
+    /** Writes that each client must complete before the next peer is killed. */
     private static final int WRITES_BETWEEN = Integer.getInteger("fault.writes", 20);
 
-    /** Likewise after it was killed: the death is over for everybody. */
+    /** Writes that each client must complete after a kill, to show that it has recovered. */
     private static final int WRITES_AFTER = 20;
 
     private final Random random = new Random(Long.getLong("fault.seed", System.nanoTime()));
@@ -78,7 +77,7 @@ class KillRoundsIT {
         }
     }
 
-    /** @return the longest that any of the clients went without an answer, in milliseconds */
+    /** @return the longest time that any client waited for a response, in milliseconds */
     private long killAndRestart(ProcessEnsemble ensemble, Writers writers, boolean leader) {
         writers.awaitProgress(WRITES_BETWEEN);
         ServerProcess victim = leader ? ensemble.awaitLeader() : ensemble.peer(1 + random.nextInt(3));

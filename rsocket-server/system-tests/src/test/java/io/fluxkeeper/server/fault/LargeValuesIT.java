@@ -39,7 +39,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
-/** Values that stay in the journal, with real processes; {@code core/docs/testing.md} has the sizes of the long run. */
+/** Tests blobs with real processes. {@code .ci/long values} runs it at full size. */
 @Timeout(value = 1, unit = TimeUnit.HOURS)
 class LargeValuesIT {
     private static final Duration PATIENCE = Duration.ofMinutes(10);
@@ -47,16 +47,16 @@ class LargeValuesIT {
     private static final int WRITERS = 8;
     private static final int WRITES_A_ROUND = 400;
 
-    /** So late that the victim does not need the whole state, and goes on with its own files. */
+    /** Late enough that the killed peer needs no snapshot and recovers from its own files. */
     private static final int KILLED_AT = 375;
 
-    /** How often a read asks again at a peer that has no leader. */
+    /** The maximum number of retries of a read at a peer that has no leader. */
     private static final int READ_RETRIES_MAX = 20;
 
     @TempDir
     Path directory;
 
-    /** Another one for each znode and version. */
+    /** Returns a distinct value for each znode and version. */
     private static byte[] value(int znode, int version, int bytes) {
         byte[] value = new byte[bytes];
         new SplittableRandom((long) znode << 32 | version).nextBytes(value);
@@ -76,7 +76,7 @@ class LargeValuesIT {
         });
     }
 
-    /** Once the new ensemble has its semantics version. */
+    /** Connects, and waits until the new ensemble has raised its semantics version. */
     private static FluxkeeperClient connect(String... addresses) {
         FluxkeeperClient client = FluxkeeperClient.builder()
                 .addresses(addresses)
@@ -150,7 +150,7 @@ class LargeValuesIT {
         }
     }
 
-    /** Most writes go to a few znodes, so that each segment keeps some values and loses most: those are moved. */
+    /** Most writes go to a few znodes, so each segment ends up mostly garbage and compaction moves its live blobs. */
     @Test
     @Tag("long")
     void everyReadIsTheNewestValueWhileValuesMoveAndPeersAreKilled() throws IOException {
@@ -200,7 +200,7 @@ class LargeValuesIT {
         }
     }
 
-    /** Each writer has znodes of its own, so it knows what they hold. It reads one itself, and has another session read one. */
+    /** Each writer owns its znodes, so it knows their contents. It reads one itself and one through another session. */
     private static Flux<ServerReply.Data> writeAndRead(
             FluxkeeperClient client,
             List<FluxkeeperClient> readers,
@@ -247,7 +247,7 @@ class LargeValuesIT {
                     .map(TreeEvent.OfZnode::data);
             assertThat(Arrays.mismatch(observed.blockFirst(PATIENCE), large)).isEqualTo(-1);
 
-            // The build sets jute.maxbuffer: that client reads it once, for all of the process.
+            // The build sets jute.maxbuffer, because ZooKeeper's client reads it only once per process.
 
             try (ZooKeeper other = new ZooKeeper("127.0.0.1:" + ports.get(follower - 1), 40_000, event -> {})) {
                 other.setData("/large", huge, 0);

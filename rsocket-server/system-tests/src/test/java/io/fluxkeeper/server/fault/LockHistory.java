@@ -14,21 +14,24 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Judges by what the service did, in the order of its transactions: whoever writes under a lock must have it at that very
- * transaction. It knows the names of places and the rules of the line, and nothing of the recipes' code.
+ * Checks from the transaction order that every write made under a lock came from the holder at that transaction. It
+ * relies only on lock node names and the queueing rules, not on the recipes' code.
  */
 final class LockHistory {
     private static final int PERMITS_MAX = 3;
     private static final int NUMBER_LENGTH = 10;
 
-    /** @param number the transaction that took it @param holder the data */
+    /**
+     * @param number the transaction that created the lock node
+     * @param holder the lock node's data
+     */
     private record Place(String name, long number, String holder) {
         boolean isShared() {
             return name.contains("-shared-");
         }
     }
 
-    /** Of each lock, by the numbers at the end of their names. Read by the test, written by the client's loop. */
+    /** Each lock's wait queue, keyed by sequence number. Written by the client's event loop, read by the test. */
     private final Map<String, TreeMap<Integer, Place>> lines = new ConcurrentHashMap<>();
 
     final List<String> violations = new CopyOnWriteArrayList<>();
@@ -89,7 +92,7 @@ final class LockHistory {
         return own.get(0).isShared() ? before.stream().allMatch(Place::isShared) : before.isEmpty();
     }
 
-    /** The data of the first place; empty if there is none. */
+    /** Returns the data of the first lock node, or an empty string if there is none. */
     String holderOf(String lock) {
         TreeMap<Integer, Place> line = lines.getOrDefault(lock, new TreeMap<>());
         synchronized (line) {

@@ -21,9 +21,9 @@ import org.junit.jupiter.api.io.TempDir;
 import reactor.core.Disposable;
 
 /**
- * Processes that want locks of every kind all the time, and write under them, also when they should not any more. Round by
- * round the one that holds a lock is stopped with SIGSTOP for twice its session, and in every other round the leader is
- * killed meanwhile. {@code -Dlocks.rounds=100} makes the long run.
+ * Processes contend continuously for every kind of lock and write under it, even after losing it. Each round suspends a
+ * lock holder with SIGSTOP for twice its session timeout. Every other round also kills the leader. Use
+ * {@code -Dlocks.rounds=100} for a long run.
  */
 class LockRoundsIT {
     private static final int ROUNDS = Integer.getInteger("locks.rounds", 1);
@@ -95,7 +95,7 @@ class LockRoundsIT {
                 .start();
     }
 
-    /** @param ensemble whose leader is killed meanwhile; null for none */
+    /** @param ensemble the ensemble whose leader is killed during the pause, or null to kill none */
     private void pauseHolder(String lock, ProcessEnsemble ensemble) throws InterruptedException {
         int before = history.writes.get();
         await("somebody holds " + lock + said())

@@ -14,9 +14,9 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * A process that wants every kind of lock all the time. Under each it writes the lock's number, and it does what it should
- * not: its writes go on after the lock was given back or lost. Prints a line for each write that was refused for that.
- * Ends in order when its standard input does.
+ * A process that contends continuously for every kind of lock, and writes the fencing token under each. It deliberately
+ * keeps writing after it has released or lost the lock, and prints a line for each write rejected for that reason.
+ * Exits cleanly when standard input closes.
  */
 final class LockWorker {
     static final String LOCKS = "/recipes/locks/";
@@ -67,7 +67,7 @@ final class LockWorker {
                                         term -> work(term.fence(), "office"))))
                 .subscribe();
         while (System.in.read() >= 0) {
-            // until whoever started this closes it
+            // Wait until the parent process closes standard input.
         }
         client.close().block(SOON);
         System.exit(0);
@@ -90,7 +90,7 @@ final class LockWorker {
                                 .doOnError(LeaseLostException.class, lost -> System.out.println(REFUSED))
                                 .onErrorComplete(),
                         1)
-                .subscribe(); // nobody cancels this
+                .subscribe(); // never cancelled
         return Mono.delay(HELD);
     }
 }

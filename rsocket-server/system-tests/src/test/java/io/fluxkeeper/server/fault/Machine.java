@@ -17,17 +17,14 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One machine of an operator's {@link Machines}: an address, a disk, and at most one peer, which is started anew with
- * whatever command the operator types.
- */
+/** One of the {@link Machines}: an address, a disk, and at most one peer, which the operator's commands restart. */
 final class Machine {
     private static final String SERVER = "fluxkeeper server ";
-    /** Without a word of why: the peer did not stop in time, as on a busy machine. */
+    /** Exit code without a diagnosis: the peer did not stop in time, which can happen on a busy machine. */
     private static final int FAILED = 70;
 
     private static final Duration PATIENCE = Duration.ofSeconds(120);
-    /** For a peer that may have good reasons never to serve; longer than it takes three new ones to find each other. */
+    /** How long to wait for a peer that may rightly never serve. Longer than three new peers need to bootstrap. */
     private static final Duration CHANCE = Duration.ofSeconds(Integer.getInteger("mistakes.chanceSeconds", 12));
 
     private static final String LISTENS = ": clients at ";
@@ -50,7 +47,7 @@ final class Machine {
         this.disk = disk;
     }
 
-    /** Types that command: the peer goes on in the background, anything else runs to its end. */
+    /** Runs the command. A peer keeps running in the background; any other command runs to completion. */
     void run(String command) {
         if (!command.startsWith(SERVER)) {
             List<String> words = onDisk(command);
@@ -78,25 +75,25 @@ final class Machine {
         stopped = false;
     }
 
-    /** Stops the peer in order, if it still runs, and types that command. */
+    /** Stops the peer gracefully if it is running, then runs the command. */
     void restart(String command) {
         stop();
         run(command);
     }
 
-    /** The words of a command; every path in it lies on this machine's disk. */
+    /** Splits a command into arguments, and maps every path to this machine's disk. */
     private List<String> onDisk(String command) {
         return Arrays.stream(command.split(" "))
                 .map(word -> word.startsWith("/") ? disk + word : word)
                 .toList();
     }
 
-    /** From its next start on, another program in the place of the packaged jar. */
+    /** Replaces the packaged jar with another program from the next start. */
     void runs(List<String> other) {
         program = other;
     }
 
-    /** SIGTERM; nothing where the peer has ended by itself. */
+    /** Sends SIGTERM, unless the peer has already exited. */
     void stop() {
         if (isUp()) {
             stopped = true;
@@ -110,7 +107,7 @@ final class Machine {
         }
     }
 
-    /** SIGKILL. */
+    /** Sends SIGKILL. */
     void kill() {
         stopped = true;
         peer().kill();
@@ -120,7 +117,7 @@ final class Machine {
         return peer != null && peer.isAlive();
     }
 
-    /** Whether the peer that was started last has ended, and nobody asked it to. */
+    /** Whether the most recently started peer has exited on its own. */
     boolean endedByItself() {
         return peer != null && !peer.isAlive() && !stopped;
     }
@@ -154,18 +151,22 @@ final class Machine {
         }
     }
 
-    /** Waits until it serves, has ended by itself, or had its chance beside all others. @return whether it serves */
+    /**
+     * Waits until the peer serves, exits, or {@link #CHANCE} has passed with all peers up.
+     *
+     * @return whether it serves
+     */
     boolean servesInTime() {
         return servesWithin(CHANCE);
     }
 
-    /** @param time from when every peer that was started listens */
+    /** @param time the timeout, counted from when every started peer is listening */
     boolean servesWithin(Duration time) {
         all.awaitListening();
         return isTrueWithin(time, this::serves);
     }
 
-    /** Whether its {@code status} comes to tell the operator to use that flag. */
+    /** Whether the peer's {@code status} eventually recommends the flag. */
     boolean advises(String flag) {
         all.awaitListening();
         return isTrueWithin(
@@ -187,22 +188,22 @@ final class Machine {
         return !endedByItself();
     }
 
-    /** Whether it listens for clients, or has ended. */
+    /** Whether the peer is listening for clients or has exited. */
     boolean hasStarted() {
         return !isUp() || said().contains(LISTENS);
     }
 
-    /** What its peer has said since it was last started; empty when there was none. */
+    /** Returns the peer's output since its last start, or an empty string if none was started. */
     String said() {
         return peer == null ? "" : peer.outputSinceStart();
     }
 
-    /** As {@code /var/lib/fluxkeeper} in a command. */
+    /** Returns the directory that {@code /var/lib/fluxkeeper} maps to. */
     Path data() {
         return disk.resolve(Machines.DATA.substring(1));
     }
 
-    /** A copy of the data, as a backup takes it; the peer must not run. */
+    /** Copies the data directory, like a file-level backup. The peer must be stopped. */
     void copyData(Path to) {
         if (isUp()) {
             throw new AssertionError(this + " runs");
@@ -210,13 +211,13 @@ final class Machine {
         copy(data(), to);
     }
 
-    /** Puts a copy in the place of the data; the peer must not run. */
+    /** Replaces the data directory with a copy. The peer must be stopped. */
     void setBackTo(Path copy) {
         emptyData();
         copy(copy, data());
     }
 
-    /** A new disk. */
+    /** Simulates a disk replacement. */
     void emptyData() {
         if (isUp()) {
             throw new AssertionError(this + " runs");

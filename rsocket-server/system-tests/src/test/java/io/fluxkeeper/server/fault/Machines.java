@@ -22,12 +22,12 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
 /**
- * The machines of an operator, all on this one. In the commands that are typed there, machine N has the address
- * {@code 10.0.0.N}, which stands for ports of its own at 127.0.0.1, and paths lead to a disk of its own. So a test runs a
- * command as the manual shows it.
+ * Simulates an operator's machines locally, so that tests can run commands exactly as the manual shows them. In a
+ * command, the address {@code 10.0.0.N} maps to machine N's ports on 127.0.0.1, and paths map to that machine's own
+ * directory.
  */
 final class Machines implements AutoCloseable {
-    /** Where every command of the manual has its data. */
+    /** The data directory in all commands of the manual. */
     static final String DATA = "/var/lib/fluxkeeper";
 
     private static final Pattern PEER_ADDRESS = Pattern.compile("10\\.0\\.0\\.(\\d+):7501:7401");
@@ -42,12 +42,12 @@ final class Machines implements AutoCloseable {
     private final List<Integer> ports;
     private final List<Machine> machines = new ArrayList<>();
 
-    /** What a machine dials instead of another one. */
+    /** A proxy that one machine dials instead of another machine. */
     private record Cable(Machine from, Machine to, FaultyProxy proxy) {}
 
     private final List<Cable> cables = new ArrayList<>();
 
-    /** @param consensus the algorithm's name, as the flag has it */
+    /** @param consensus the algorithm's name, as given on the command line */
     Machines(Path directory, String consensus, int count) {
         this.consensus = consensus;
         ports = TestPorts.take(2 * count);
@@ -62,7 +62,7 @@ final class Machines implements AutoCloseable {
         }
     }
 
-    /** Both, or the one that {@code -Dfault.consensus} names. */
+    /** Returns both algorithms, or the one that {@code -Dfault.consensus} names. */
     static Stream<String> algorithms() {
         String only = System.getProperty("fault.consensus");
         return only == null ? Stream.of("zab", "multi-paxos") : Stream.of(only);
@@ -75,7 +75,7 @@ final class Machines implements AutoCloseable {
                 .collect(Collectors.joining(","));
     }
 
-    /** The commands of a script, one a line, with the values of its variables in them: {@code NAME=VALUE} gives one. */
+    /** Splits a script into one command per line, and expands the variables that {@code NAME=VALUE} lines define. */
     List<String> expand(String script) {
         Map<String, String> variables = new HashMap<>();
         List<String> commands = new ArrayList<>();
@@ -92,19 +92,19 @@ final class Machines implements AutoCloseable {
         return commands;
     }
 
-    /** Types all commands of a script that start peers, each on its machine, without waiting. */
+    /** Runs every command of the script that starts a peer, on that peer's machine, without waiting. */
     void type(String script) {
         expand(script).forEach(this::typeLine);
     }
 
-    /** Types the command on the machine of its peer, in the place of what runs there. */
+    /** Runs the command on its peer's machine, replacing the process that runs there. */
     Machine typeLine(String command) {
         Machine machine = at(command);
         machine.restart(command);
         return machine;
     }
 
-    /** The machine where its ensemble has the peer. */
+    /** Returns the machine that the command's {@code --ensemble} assigns to its peer. */
     Machine at(String command) {
         Matcher id = PEER_ID.matcher(command);
         if (id.find()) {
@@ -117,18 +117,22 @@ final class Machines implements AutoCloseable {
         throw new AssertionError("no peer's address is in: " + command);
     }
 
-    /** The command that starts a peer. @param more flags */
+    /**
+     * Returns the command that starts a peer.
+     *
+     * @param more additional flags
+     */
     static String server(int id, String line, String... more) {
         return "fluxkeeper server --id " + id + " --ensemble " + line + " --data " + DATA
                 + Arrays.stream(more).map(flag -> " " + flag).collect(Collectors.joining());
     }
 
-    /** Types, on the machine with the number of each peer, the command that starts it. */
+    /** Starts each peer on the machine with the same number. */
     void start(String line, List<Integer> peers, String... more) {
         peers.forEach(id -> get(id).run(server(id, line, more)));
     }
 
-    /** Starts them, waits until they serve, and has them write. */
+    /** Starts the peers, waits until they serve, and writes through them. */
     OwedWrites inService(String line, List<Integer> peers) {
         start(line, peers);
         peers.forEach(id -> get(id).awaitServing());
@@ -137,7 +141,7 @@ final class Machines implements AutoCloseable {
         return owed;
     }
 
-    /** So much that copying the state takes its time. */
+    /** Writes enough data for a snapshot transfer to take noticeable time. */
     void writeMegabytes(int count, int by) {
         FluxkeeperClient client = get(by).peer().connect();
         for (int i = 0; i < 2 * count; i++) {
@@ -162,7 +166,7 @@ final class Machines implements AutoCloseable {
         Arrays.stream(numbers).forEach(number -> get(number).awaitServing());
     }
 
-    /** It is no longer without one, as a peer is that has lost its disk. */
+    /** Waits until the peer votes again, which it does not at first after losing its disk. */
     void awaitVote(int number) {
         Awaitility.await("machine " + number + " has a vote")
                 .atMost(PATIENCE)
@@ -195,7 +199,7 @@ final class Machines implements AutoCloseable {
                 .isPresent();
     }
 
-    /** Restarts leaders until it is one of these. */
+    /** Restarts the leader until one of the wanted peers is elected. */
     void leadBy(String line, Integer... wanted) {
         for (int restarts = 0; restarts < RESTARTS_MAX; restarts++) {
             Machine leader = leader();
@@ -208,7 +212,7 @@ final class Machines implements AutoCloseable {
         throw new AssertionError("none of the peers " + List.of(wanted) + " becomes the leader" + saidByAll());
     }
 
-    /** Every peer that was started listens for clients, or has ended. */
+    /** Waits until every started peer is listening for clients or has exited. */
     void awaitListening() {
         Awaitility.await("all peers listen")
                 .atMost(PATIENCE)
@@ -219,14 +223,14 @@ final class Machines implements AutoCloseable {
         Arrays.stream(numbers).forEach(number -> get(number).stop());
     }
 
-    /** From its next start on, the first machine dials the second by this. */
+    /** Routes the first machine's connections to the second through a proxy, from its next start. */
     FaultyProxy cable(int from, int to) {
         FaultyProxy proxy = new FaultyProxy(get(to).peerPort);
         cables.add(new Cable(get(from), get(to), proxy));
         return proxy;
     }
 
-    /** With the addresses that the manual's have here, as seen from that machine. */
+    /** Replaces the manual's addresses with the local ones, as seen from the given machine. */
     String translate(String command, Machine at) {
         String peers = PEER_ADDRESS.matcher(command).replaceAll(found -> {
             Machine named = named(found);
@@ -247,7 +251,7 @@ final class Machines implements AutoCloseable {
                 .orElse(to.peerPort);
     }
 
-    /** For whoever reads why a test failed. */
+    /** Returns the output of all peers, for failure messages. */
     String saidByAll() {
         return machines.stream()
                 .map(machine -> "\n" + machine + ", " + machine.status() + ":\n" + machine.said())

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The manual shows the very commands that {@link OperatorWays} types. */
+/** Checks that the manual shows exactly the commands that {@link OperatorWays} runs. */
 class ManualCommandsTest {
     private static final Path PAGE = Path.of("docs/operations.md");
 
@@ -29,7 +29,7 @@ class ManualCommandsTest {
         assertThat(Files.readString(PAGE)).contains("```\n" + commands.strip() + "\n```\n");
     }
 
-    /** For a dynamic user systemd makes that directory a link, and a copy of a link saves nothing. */
+    /** With a dynamic user, systemd makes the directory a symlink, and copying a symlink would back up nothing. */
     @Test
     void theUnitKeepsItsDataInTheDirectoryThatTheyName() throws IOException {
         assertThat(Files.readAllLines(Path.of("src/package/systemd/fluxkeeper.service")))

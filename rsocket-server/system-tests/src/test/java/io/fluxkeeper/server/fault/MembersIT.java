@@ -23,16 +23,16 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Members come and go while eight clients write, which know three addresses and learn the others. In each round two are added, the
- * leader is removed, a killed machine is replaced by an empty one under its id, and a peer moves. {@code -Dmembers.rounds=50} makes
- * the long run, {@code -Dfault.seed=N} steers it.
+ * Changes membership while eight clients write. The clients start with three addresses and discover the others. Each
+ * round adds two members, removes the leader, replaces a killed machine with an empty one under the same id, and moves
+ * a peer. Use {@code -Dmembers.rounds=50} for a long run, and {@code -Dfault.seed=N} to vary it.
  */
 class MembersIT {
     private static final int MACHINES = 7;
     private static final int WRITES = 20;
     private static final int ROUNDS_A_DEATH = 3;
 
-    /** Clients ask every ten seconds who is there. */
+    /** Clients refresh the member list every ten seconds. */
     private static final Duration LEARNING = Duration.ofSeconds(11);
 
     private static final Duration PATIENCE = Duration.ofMinutes(5);
@@ -45,7 +45,7 @@ class MembersIT {
 
     private final Deque<Integer> free = new ArrayDeque<>();
 
-    /** For each kind of step, how long writes stood still each time, in milliseconds. */
+    /** The write stalls measured for each kind of step, in milliseconds. */
     private final Map<String, List<Long>> pauses = new LinkedHashMap<>();
 
     @Test
@@ -93,7 +93,7 @@ class MembersIT {
         step(writers, "a peer is removed", () -> remove(machines, anyMember()));
     }
 
-    /** To compare with. */
+    /** Measures a leader failure as a baseline. */
     private void leaderDies(Machines machines, Writers writers) {
         int leader = leader(machines);
         step(writers, "the leader dies", () -> machines.get(on.get(leader)).kill());
@@ -186,7 +186,7 @@ class MembersIT {
                 .getKey();
     }
 
-    /** By whoever serves; complete once the ensemble is as wanted. */
+    /** Submits the change through any serving peer, and waits until it has taken effect. */
     private void change(Machines machines, Map<Integer, String> changes) {
         String[] serving = on.values().stream()
                 .filter(machine -> machines.get(machine).isUp())

@@ -22,8 +22,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A peer starts once while its machine's clock is ten years ahead, or beside another one that has its id. A long run with a
- * command of its own, in {@code core/docs/testing.md}.
+ * A peer starts once with its clock ten years ahead, or alongside another peer with the same id. Run by {@code .ci/long
+ * operators}.
  */
 @Timeout(600)
 class MistakenClocks {
@@ -34,7 +34,7 @@ class MistakenClocks {
     @TempDir
     private Path directory;
 
-    /** The leader's clock is the one that counts; the peers that follow must not refuse its later, earlier starts. */
+    /** Only the leader's clock matters. Other peers must accept later starts although their timestamps are earlier. */
     @ParameterizedTest
     @MethodSource("io.fluxkeeper.server.fault.Machines#algorithms")
     void oneStartWithAClockTenYearsAhead(String consensus) throws IOException {
@@ -82,7 +82,9 @@ class MistakenClocks {
         return time;
     }
 
-    /** The ephemeral znode of a client that is silent for longer than its session. */
+    /**
+     * Asserts that the ephemeral znode of a client disappears once it is silent for longer than its session timeout.
+     */
     private static void assertThatSessionsEnd(Machines machines) {
         FaultyProxy wire = new FaultyProxy(machines.get(1).clientPort);
         FluxkeeperClient silent = FluxkeeperClient.builder()
@@ -106,7 +108,7 @@ class MistakenClocks {
                 .flatMap(consensus -> Stream.of(false, true).map(ahead -> Arguments.of(consensus, ahead)));
     }
 
-    /** The real peer serves beside the stray one, and when it starts after that has gone. */
+    /** The real peer must serve while the duplicate runs, and when restarted after the duplicate is gone. */
     @ParameterizedTest(name = "{0}, its clock is ahead: {1}")
     @MethodSource("strays")
     void aStrayMachineHasTheIdOfAPeerThatRuns(String consensus, boolean ahead) throws IOException {

@@ -11,8 +11,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Operators who start a data directory that is a copy of another one, or older than its peer. What a service owes them is
- * in {@link OwedWrites}. Run by {@code .ci/long}.
+ * Operator mistakes: starting a peer on a cloned or rolled-back data directory. {@link OwedWrites} defines the
+ * guarantees that must still hold. Run by {@code .ci/long operators}.
  */
 @Timeout(600)
 class MistakenCopies {
@@ -45,7 +45,7 @@ class MistakenCopies {
         }
     }
 
-    /** Peer 3 has moved to machine 4 when machine 3 is switched on again; then a cable breaks. */
+    /** After peer 3 has moved to machine 4, machine 3 is switched on again. Then a link fails. */
     @ParameterizedTest
     @MethodSource("io.fluxkeeper.server.fault.Machines#algorithms")
     void theOldMachineOfAPeerThatMovedIsSwitchedOnAgain(String consensus) {
@@ -111,7 +111,7 @@ class MistakenCopies {
                 machines.get(id).copyData(directory.resolve("copy-" + id));
                 machines.start(THREE, List.of(id));
                 machines.awaitServing(1, 2, 3);
-                if (id < 3) { // what comes after the last copy is in none of them
+                if (id < 3) { // writes after the last copy would be in no copy
                     owed.mustWrite(id == 1 ? "second" : "third", 20, 1, 2, 3);
                 }
             }

@@ -14,8 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Operators who forget a flag, leave one behind, or start peers with the wrong line. What a service owes them is in
- * {@link OwedWrites}. Run by {@code .ci/long}.
+ * Operator mistakes: a missing flag, a leftover flag, or the wrong {@code --ensemble}. {@link OwedWrites} defines the
+ * guarantees that must still hold. Run by {@code .ci/long operators}.
  */
 @Timeout(600)
 class MistakenFlags {
@@ -24,7 +24,7 @@ class MistakenFlags {
     private static final String ACCEPT_LOSS = "--accept-loss";
     private static final String FOUND = "--found 1,2";
 
-    /** Longer than peers wait for others before they go on without them. */
+    /** Longer than peers wait for missing peers before continuing without them. */
     private static final Duration LATE = Duration.ofSeconds(45);
 
     private static final Duration PATIENCE = Duration.ofSeconds(120);
@@ -93,8 +93,8 @@ class MistakenFlags {
     }
 
     /**
-     * The others' disks were replaced, or set back to older copies, while every unit file has the flag. All start, and are
-     * restarted once more.
+     * Every unit file still has the flag, and the other peers' disks were replaced or rolled back. All peers start, and
+     * are then restarted once.
      */
     @ParameterizedTest(name = "{0}, disks emptied: {1}, the data return late: {2}")
     @MethodSource("flagsLeftBehind")
@@ -162,7 +162,7 @@ class MistakenFlags {
         }
     }
 
-    /** Two new peers are to be an ensemble with a third one, whose address is that of another service's peer. */
+    /** The configuration of two new peers lists a third address that belongs to a peer of another ensemble. */
     @ParameterizedTest
     @MethodSource("io.fluxkeeper.server.fault.Machines#algorithms")
     void aNewEnsemblesLineHasAPeerOfAnOldOne(String consensus) {
@@ -184,7 +184,7 @@ class MistakenFlags {
         }
     }
 
-    /** One peer is behind, one has a new disk, and the third one, which has everything, is away for now. */
+    /** One peer lags, one has an empty disk, and the third, which has all the data, is temporarily down. */
     @ParameterizedTest
     @MethodSource("io.fluxkeeper.server.fault.Machines#algorithms")
     void acceptLossIsGivenToThePeerWithoutData(String consensus) {
@@ -208,7 +208,7 @@ class MistakenFlags {
         }
     }
 
-    /** One peer becomes three; the one that copies its state is killed too early, and starts again as it did before. */
+    /** One peer grows to three. A peer is killed while it receives the snapshot, and restarts with the same flags. */
     @ParameterizedTest
     @MethodSource("io.fluxkeeper.server.fault.Machines#algorithms")
     void aPeerWithAcceptLossStartsAgainInTheMiddleOfAStateTransfer(String consensus) {
@@ -245,7 +245,7 @@ class MistakenFlags {
         return directory.resolve("copy-" + id);
     }
 
-    /** An ensemble in service, with some writes. */
+    /** Starts an ensemble and makes some writes. */
     private static OwedWrites running(Machines machines, String line, Integer... peers) {
         return machines.inService(line, List.of(peers));
     }

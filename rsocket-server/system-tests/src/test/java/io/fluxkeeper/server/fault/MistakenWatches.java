@@ -24,8 +24,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A single peer is set back to a copy and written to, and a program goes on with its watch where it was. It must be told
- * that what it has seen is void. Run by {@code .ci/long}.
+ * A single peer is rolled back to a copy and takes new writes, and a client then resumes a watch from its old position.
+ * The client must be told that the events it saw are no longer valid. Run by {@code .ci/long operators}.
  */
 @Timeout(300)
 class MistakenWatches {
@@ -38,8 +38,8 @@ class MistakenWatches {
     private Path directory;
 
     /**
-     * A position without a history number is refused only while the service has not reached it. Under Zab that is chance, because a
-     * single peer skips a random number of epochs at each start.
+     * A position without a history number is rejected only while the service has not reached it. Under Zab this depends
+     * on chance, because a single peer skips a random number of epochs at each start.
      */
     private static Stream<Arguments> cases() {
         return Machines.algorithms()
@@ -73,7 +73,7 @@ class MistakenWatches {
         }
     }
 
-    /** Where a watch stands that has seen changes which will be lost. */
+    /** Returns the position of a watch that has seen changes which will be lost. */
     private static ChangePosition seen(Machine peer, boolean history) {
         AtomicReference<@Nullable ChangePosition> seen = new AtomicReference<>();
         FluxkeeperClient client = peer.peer().connect();
@@ -91,7 +91,7 @@ class MistakenWatches {
         return history ? position : ChangePosition.after(position.zxid());
     }
 
-    /** Goes on there until it is told, or sees a change that is written now. */
+    /** Resumes the watch from the position, until it is told of the rollback or sees a new write. */
     private static boolean isTold(Machine peer, ChangePosition from) {
         List<TreeEvent> events = new CopyOnWriteArrayList<>();
         AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();

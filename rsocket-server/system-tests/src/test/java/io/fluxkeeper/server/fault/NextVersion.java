@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The program that may come next: this one with a few words of its sources changed. It knows one more semantics version,
- * which brings a setting, and a field in the row of each znode whose data begin with {@link #NOTE}.
+ * A simulated next release, built by patching this version's sources. It supports one more semantics version, which
+ * adds a setting, and a field in the row of each znode whose data starts with {@link #NOTE}.
  */
 final class NextVersion {
     static final String NOTE = "note:";
@@ -16,7 +16,7 @@ final class NextVersion {
 
     private final EditedProgram program;
 
-    /** Compiles it into that directory. */
+    /** Compiles the patched classes into the directory. */
     NextVersion(Path directory, int semanticsVersion) throws IOException {
         program = new EditedProgram(directory);
         program.edit("SemanticsVersion", "return REPLY_EVICTION;", "return " + semanticsVersion + ";");
@@ -43,7 +43,7 @@ final class NextVersion {
         program.compile();
     }
 
-    /** What comes behind {@code java} and its options. */
+    /** Returns the arguments that follow {@code java} and its options. */
     List<String> program() {
         return program.command();
     }

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The version that comes next, with one more setting and one more field in a znode's row, takes over from this one, peer by
- * peer and under load, on data that the first release wrote. Nothing is lost, and this version then refuses in words.
+ * Performs a rolling upgrade under load to a simulated next version, on data written by the first release. That version
+ * adds a setting and a znode row field. No data may be lost, and a later downgrade must fail with a clear message.
  */
 @Timeout(300)
 class NextVersionIT {
@@ -97,7 +97,7 @@ class NextVersionIT {
                 .block(PATIENCE);
     }
 
-    /** Those that stay when their sessions end, with their data. */
+    /** Returns the persistent znodes with their data. */
     private static Map<String, String> znodes(FluxkeeperClient client) {
         client.sync().block(PATIENCE);
         Map<String, String> found = new TreeMap<>();

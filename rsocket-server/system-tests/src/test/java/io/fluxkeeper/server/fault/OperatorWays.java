@@ -10,12 +10,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The ways in which the manual changes a running service, by its own {@link ManualCommands}. Nothing that was acknowledged
- * is lost, and every peer that should serve does. Run by {@code .ci/long}.
+ * Runs the manual's procedures for changing a running service, using {@link ManualCommands}. No acknowledged write may
+ * be lost, and every peer that should serve must do so. Run by {@code .ci/long operators}.
  */
 @Timeout(600)
 class OperatorWays {
-    /** What each of the clients must get done between two steps. */
+    /** Writes that each client must complete between two steps. */
     private static final int WRITES = 50;
 
     private static final int KILLS = 10;
@@ -39,7 +39,7 @@ class OperatorWays {
             machines.awaitServing(1, 2, 3);
             owed.check();
             machines.stop(1);
-            owed.mustWrite("others", 20, 2, 3); // both have a vote
+            owed.mustWrite("others", 20, 2, 3); // shows that both are voters
         }
     }
 
@@ -62,12 +62,12 @@ class OperatorWays {
             machines.awaitServing(4, 5);
             owed.mustWrite("five", 20, 4, 5);
             machines.stop(1, 2);
-            writers.awaitProgress(WRITES); // three of five are enough: the new ones have their votes
+            writers.awaitProgress(WRITES); // three of five are a quorum, so the new peers vote
             toFive.subList(2, 4).forEach(machines::typeLine);
             machines.awaitServing(1, 2);
 
             for (String restart : machines.expand(ManualCommands.START_THREE)) {
-                machines.typeLine(restart); // which serves at once only if no peer that goes leads
+                machines.typeLine(restart); // serves at once unless a departing peer is the leader
                 writers.awaitProgress(WRITES);
             }
             machines.awaitServing(1, 2, 3);
@@ -127,7 +127,7 @@ class OperatorWays {
             machines.type(ManualCommands.START_THREE);
             machines.awaitServing(1, 2, 3);
             owed.mustWrite("later", 20, 1, 2, 3);
-            owed.forget("later"); // no copy has them
+            owed.forget("later"); // these writes are in no copy
 
             machines.stop(1, 2, 3);
             for (Machine machine : machines.all()) {
@@ -142,7 +142,7 @@ class OperatorWays {
         }
     }
 
-    /** As a scheduler does with pods that fail: some are killed before they have come up. */
+    /** Like a scheduler restarting failing pods: some peers are killed before they finish starting. */
     @ParameterizedTest
     @MethodSource("io.fluxkeeper.server.fault.Machines#algorithms")
     void peersAreKilledAndStartedAgainAtOnce(String consensus) {
@@ -168,7 +168,7 @@ class OperatorWays {
         }
     }
 
-    /** Each is replaced in turn, and for a while peers of both programs work together. */
+    /** Peers are replaced one at a time, so the ensemble runs mixed versions for a while. */
     @ParameterizedTest
     @MethodSource("io.fluxkeeper.server.fault.Machines#algorithms")
     void aReleasedProgramIsReplacedWhileClientsWrite(String consensus) {

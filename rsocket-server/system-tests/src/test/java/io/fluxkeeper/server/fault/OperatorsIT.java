@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The quickest of the tests like {@link OperatorWays}, for every build. */
+/** The fastest operator scenarios in the style of {@link OperatorWays}, run in every build. */
 @Timeout(300)
 class OperatorsIT {
     @TempDir

@@ -42,11 +42,11 @@ import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Mono;
 
 /**
- * A data directory that one client filled until release 31d7d29 ran out of a heap of 256 MiB opens in the same heap, and an
- * operator can clean it up.
+ * One client fills a data directory until release 31d7d29 exhausts a 256 MiB heap. This version must open the directory
+ * with the same heap, so that an operator can clean it up.
  *
- * <p>By default, this program with its limits removed and a larger heap stands in for the release. With
- * {@code -Dupgrade.released=JAR}, the release itself is filled until it stops answering.
+ * <p>By default, this version with its limits removed and a larger heap stands in for the release. With
+ * {@code -Dupgrade.released=JAR}, the release itself is filled until it stops responding.
  */
 @Timeout(400)
 @Tag("slow")
@@ -76,7 +76,7 @@ class OverfilledDirectoryIT {
         program.edit("SemanticsVersion", "return REPLY_EVICTION;", "return VALUES_IN_JOURNAL;");
         program.edit("admission/PathLimits", "path.length() <= 2 * QUOTA_LEVELS_MAX", "true");
         program.edit("admission/UnevictedReplies", "used + bytes <= bytesMax", "true");
-        // With the store's queue of a larger heap, it would leave more journal behind than the release can.
+        // A larger heap enlarges the store's queue, which would leave a longer journal tail than the release can.
         program.edit("memory/MemoryBudgets",
                 "storeQueue() {\n        return Math.max(8 * MIB, heap / 32);",
                 "storeQueue() {\nreturn 8 * MIB;");
@@ -116,7 +116,7 @@ class OverfilledDirectoryIT {
         return peer.status().map(ServerReply.Status::serving).orElse(false);
     }
 
-    /** @param killsTheRelease how many steps the release takes at most before it stops answering */
+    /** @param killsTheRelease the maximum number of steps before the release stops responding */
     private void fill(int killsTheRelease, IntConsumer step) {
         if (RELEASED == null) {
             IntStream.range(0, killsTheRelease).forEach(step);
@@ -206,7 +206,7 @@ class OverfilledDirectoryIT {
         servesAndRestarts(operator);
     }
 
-    /** They differ between znodes, so that sharing them would not help. */
+    /** Each znode gets a different ACL, so that deduplication does not help. */
     private static List<Acl> longAcl(int znode) {
         return IntStream.range(0, 80)
                 .mapToObj(i ->
@@ -214,7 +214,7 @@ class OverfilledDirectoryIT {
                 .toList();
     }
 
-    /** The reply or the refusal. */
+    /** Returns the reply or the error. */
     private static JsonNode ask(RSocket socket, String route, Map<String, Object> body) {
         try {
             Payload request = ByteBufPayload.create(

@@ -14,26 +14,26 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 
 /**
- * The writes that a service has acknowledged, and what it owes for them whatever its operator does. In the end,
+ * Tracks acknowledged writes, and checks the guarantees that hold despite any operator mistake. Eventually:
  *
  * <ul>
- *   <li>each is readable from the ensemble that serves; or the peers that have it do not serve, keep it on their disks, and
- *       say whose directory that is, or whose two histories do not go together;
- *   <li>and no two ensembles serve that have one of them in common.
+ * <li>Each write is readable from the serving ensemble. Otherwise, the peers that have it do not serve, keep it on
+ * disk, and report a foreign data directory or diverged histories.
+ * <li>No two separate ensembles that share one of the writes are serving.
  * </ul>
  *
- * <p>Where nobody could know that there is more, it is enough that a {@code kept-…} file has it.
+ * <p>If no running peer could know about a write, it is enough that a {@code kept-…} file contains it.
  */
 final class OwedWrites {
-    /** Much longer than any peer waits for others before it goes on without them: a look takes long on a busy machine. */
+    /** Much longer than any peer waits for missing peers, because each check is slow on a busy machine. */
     private static final Duration SETTLED_WITHIN = Duration.ofSeconds(180);
 
-    /** For one request; a peer may need some time to say that it does not serve. */
+    /** The timeout of one request. A peer may take a while to report that it is not serving. */
     private static final Duration REQUEST = Duration.ofSeconds(30);
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration LOOK = Duration.ofSeconds(1);
-    /** Looks in a row that must agree, since peers may be between two states. */
+    /** Consecutive checks that must agree, because peers may be in transition. */
     private static final int STEADY = 4;
 
     private static final Pattern NAMES = Pattern.compile("owed-[a-z]+-\\d{4}");
@@ -48,17 +48,17 @@ final class OwedWrites {
     }
 
     /**
-     * Creates znodes by those machines, as long as they are acknowledged.
+     * Creates znodes through the given machines until a write is not acknowledged.
      *
-     * @param batch a word that tells these writes from others
-     * @return how many were
+     * @param batch a label that distinguishes these writes from others
+     * @return the number of acknowledged writes
      */
     int write(String batch, int count, int... by) {
         int before = acknowledged.size();
         try {
             FluxkeeperClient client = FluxkeeperClient.builder()
                     .addresses(machines.addresses(by))
-                    .sessionTimeout(REQUEST) // with one, a write is sent again when its leader is gone
+                    .sessionTimeout(REQUEST) // with a session, writes are retried after a leader failure
                     .requestTimeout(REQUEST)
                     .connect()
                     .block(PATIENCE);
@@ -79,7 +79,7 @@ final class OwedWrites {
         return done;
     }
 
-    /** Likewise, and all must be acknowledged. */
+    /** Like {@link #write}, but every write must be acknowledged. */
     void mustWrite(String batch, int count, int... by) {
         int done = write(batch, count, by);
         if (done != count) {
@@ -87,25 +87,32 @@ final class OwedWrites {
         }
     }
 
-    /** What was written last was given up on purpose: all copies that are left are older. */
+    /** Stops tracking a batch that was discarded on purpose, because all remaining copies predate it. */
     void forget(String batch) {
         acknowledged.removeIf(name -> name.startsWith("owed-" + batch + "-"));
     }
 
-    /** Nobody who is up could know that there is more. */
+    /**
+     * Accepts writes that survive only in a {@code kept-…} file, for cases where no running peer could know of them.
+     */
     OwedWrites orKept() {
         mayBeKept = true;
         return this;
     }
 
-    /** What one look found. @param wrong for good @param open what may still come right */
+    /**
+     * The result of one check.
+     *
+     * @param wrong permanent violations
+     * @param open violations that may still resolve
+     */
     private record Finding(List<String> wrong, List<String> open) {
         boolean isFine() {
             return wrong.isEmpty() && open.isEmpty();
         }
     }
 
-    /** Waits until what is owed is given and remains so, or is lost. */
+    /** Waits until the guarantees hold steadily or are permanently violated. */
     void check() {
         int[] inARow = new int[2];
         Finding[] last = new Finding[1];
@@ -163,7 +170,7 @@ final class OwedWrites {
                 missing.isEmpty() ? List.of() : List.of("on disks of peers that do not say why: " + summary(missing)));
     }
 
-    /** By batch. */
+    /** Summarizes the names by batch. */
     private static String summary(TreeSet<String> names) {
         return names.stream()
                 .collect(Collectors.groupingBy(name -> name.split("-")[1], TreeMap::new, Collectors.counting()))

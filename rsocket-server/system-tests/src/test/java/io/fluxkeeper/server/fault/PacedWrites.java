@@ -20,7 +20,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
-/** Creates, sets and deletes znodes at a steady pace, and can tell from the answers alone what the tree was at any zxid. */
+/** Creates, sets and deletes znodes at a steady rate. It can reconstruct the tree at any zxid from the responses. */
 final class PacedWrites implements AutoCloseable {
     static final String TOP = "/load";
     static final int ZNODES = 50_000;
@@ -29,7 +29,7 @@ final class PacedWrites implements AutoCloseable {
     private static final int WRITES_MAX = 1_500_000;
     private static final long PAUSE_NANOS = 2_000_000;
 
-    /** What a znode has. */
+    /** The state of a znode. */
     record Content(Stat stat, int dataHash) {}
 
     /** @param content null for a deletion */
@@ -89,7 +89,7 @@ final class PacedWrites implements AutoCloseable {
         return done.size();
     }
 
-    /** Once it is closed. */
+    /** Call only after {@link #close}. */
     Map<String, Content> treeAt(Zxid zxid) {
         Map<String, Content> tree = new HashMap<>();
         done.stream()
@@ -99,7 +99,7 @@ final class PacedWrites implements AutoCloseable {
         return tree;
     }
 
-    /** Waits for the last answers. */
+    /** Waits for the outstanding responses. */
     @Override
     public void close() throws InterruptedException {
         stopped = true;

@@ -23,7 +23,7 @@ class PausedLeaderIT {
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
     void itHandsOver(String consensus) throws Exception {
-        // With such timeouts, the followers never give up on it by themselves.
+        // With these timeouts, the followers never detect the leader as failed.
         Path file =
                 Files.writeString(directory.resolve("fluxkeeper.yaml"), "timing: {syncTicks: 400, initTicks: 400}\n");
         try (ProcessEnsemble ensemble = ProcessEnsemble.of(consensus, directory, "--config", file.toString())) {

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 
-/** Three peers in three processes on this machine, with Zab or what {@code -Dfault.consensus} names. */
+/** Three peers in separate local processes. They use Zab unless {@code -Dfault.consensus} names another algorithm. */
 final class ProcessEnsemble implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(120);
 
@@ -21,34 +21,38 @@ final class ProcessEnsemble implements AutoCloseable {
 
     final List<ServerProcess> peers = new ArrayList<>();
 
-    /** Between two peers, on the connection by which the one with the higher id dials the other. */
+    /** A proxied link between two peers. The peer with the higher id dials. */
     private record Link(int dialling, int dialled, FaultyProxy proxy) {}
 
     private final List<Link> links = new ArrayList<>();
     private final List<Integer> ports;
 
-    /** @param more flags for each peer */
+    /** @param more additional flags for each peer */
     ProcessEnsemble(Path directory, String... more) {
         this(false, CONSENSUS, directory, more);
         started(peer -> {});
     }
 
-    /** @param consensus the algorithm's name, as the flag has it */
+    /** @param consensus the algorithm's name, as given on the command line */
     static ProcessEnsemble of(String consensus, Path directory, String... more) {
         return new ProcessEnsemble(false, consensus, directory, more).started(peer -> {});
     }
 
-    /** Not running yet. */
+    /** Creates the ensemble without starting it. */
     static ProcessEnsemble prepared(Path directory, String... more) {
         return new ProcessEnsemble(false, CONSENSUS, directory, more);
     }
 
-    /** The same with that algorithm. */
+    /** Creates an ensemble with the given algorithm without starting it. */
     static ProcessEnsemble prepared(String consensus, Path directory, String... more) {
         return new ProcessEnsemble(false, consensus, directory, more);
     }
 
-    /** Starts all. @param before what is done with each first */
+    /**
+     * Starts all peers.
+     *
+     * @param before applied to each peer before it starts
+     */
     ProcessEnsemble started(Consumer<ServerProcess> before) {
         peers.forEach(before);
         peers.forEach(ServerProcess::start);
@@ -75,7 +79,7 @@ final class ProcessEnsemble implements AutoCloseable {
         }
     }
 
-    /** With a proxy on every link between peers. */
+    /** Creates an ensemble with a proxy on every link between peers. */
     static ProcessEnsemble behindProxies(Path directory, String... more) {
         return new ProcessEnsemble(true, CONSENSUS, directory, more).started(peer -> {});
     }
@@ -88,12 +92,12 @@ final class ProcessEnsemble implements AutoCloseable {
                 .toList();
     }
 
-    /** Whether it is that peer which dials by it. */
+    /** Whether the peer is the dialling side of the proxy. */
     boolean dials(ServerProcess peer, FaultyProxy proxy) {
         return links.stream().anyMatch(link -> link.proxy() == proxy && link.dialling() == peer.id);
     }
 
-    /** All links carry everything again. */
+    /** Heals all links. */
     void heal() {
         links.forEach(link -> link.proxy().heal());
     }
@@ -106,7 +110,7 @@ final class ProcessEnsemble implements AutoCloseable {
         return peers.get(id - 1);
     }
 
-    /** All of them, and meanwhile all run. */
+    /** Waits until all peers serve. None may exit in the meantime. */
     void awaitServing() {
         peers.forEach(peer -> awaitServing(peer, peers));
     }
@@ -164,12 +168,12 @@ final class ProcessEnsemble implements AutoCloseable {
         return leader[0];
     }
 
-    /** What the peer says of itself; empty when it does not answer. */
+    /** Returns the peer's status, or empty if it does not respond. */
     Optional<ServerReply.Status> status(ServerProcess peer) {
         return peer.status();
     }
 
-    /** A client of that peer alone, without a session. */
+    /** Connects a sessionless client to this peer only. */
     FluxkeeperClient connectTo(ServerProcess peer) {
         return peer.connect();
     }

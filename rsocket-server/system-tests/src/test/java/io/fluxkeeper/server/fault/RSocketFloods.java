@@ -176,7 +176,7 @@ final class RSocketFloods {
                 refused("acl.get", "longest path", s -> at(s.longestPath())));
     }
 
-    /** Reads that wait until they time out. An idle peer refuses them only after seconds, so they are not probed. */
+    /** Reads that wait until they time out. An idle peer takes seconds to reject them, so they are not probed. */
     static List<Flood> waitingReads() {
         return List.of(
                 refused(

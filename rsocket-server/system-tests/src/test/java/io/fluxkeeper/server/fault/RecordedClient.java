@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
- * A client on a thread of its own, one request after another, that writes down what it asked, when, and what it was told.
- * It ends at the first request that it is told nothing definite about.
+ * A client that sends one request at a time from its own thread, and records each request, its timing and its response.
+ * It stops at the first request whose outcome is unknown.
  */
 final class RecordedClient implements AutoCloseable {
     static final String REGISTER = "/register-";
@@ -32,10 +32,10 @@ final class RecordedClient implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(120);
 
     /**
-     * One request. Which session it had, and which number as a write of it, is known only when the log is read.
+     * One recorded request. Its session and cxid are known only after the log is read.
      *
-     * @param number of a write, from 1; 0 for a read
-     * @param before the highest zxid that was seen before it
+     * @param number the write's sequence number, starting at 1; 0 for a read
+     * @param before the highest zxid seen before the request
      */
     private record Line(
             long number,
@@ -69,12 +69,12 @@ final class RecordedClient implements AutoCloseable {
         thread.start();
     }
 
-    /** Requests so far that were answered. */
+    /** Returns the number of requests answered so far. */
     long answered() {
         return answered.get();
     }
 
-    /** What ended it early; null for nothing. */
+    /** Returns the failure that stopped the client early, or null. */
     @Nullable Throwable failure() {
         return failure;
     }
@@ -123,7 +123,7 @@ final class RecordedClient implements AutoCloseable {
         ask(asked, ++writes, System.nanoTime(), false, request);
     }
 
-    /** @return whether it was not refused */
+    /** @return whether the request was accepted */
     private boolean ask(
             Mono<? extends ServerReply> asked,
             long number,
@@ -143,7 +143,7 @@ final class RecordedClient implements AutoCloseable {
         return !(reply instanceof ServerReply.Refused);
     }
 
-    /** Ends it, and gives its zxids: the writes that were answered. */
+    /** Stops the client and waits for its last request to complete. */
     void stop() throws InterruptedException {
         stopping = true;
         thread.join(PATIENCE.toMillis());
@@ -161,7 +161,7 @@ final class RecordedClient implements AutoCloseable {
                 .orElse(null);
     }
 
-    /** @param session all of it happened in that one */
+    /** @param session the session in which all requests ran */
     List<Call> calls(SessionId session) {
         List<Call> calls = new ArrayList<>();
         for (Line line : lines) {

@@ -26,14 +26,16 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * How a peer comes back: by the whole state when its disk was lost, by the entries it lacks when it was away for a
- * moment, by dropping what was never committed. One ensemble for all; each test leaves it as it found it, serving.
+ * Tests how a peer catches up: by snapshot after a disk loss, by missing entries after a short outage, and by
+ * discarding uncommitted entries. All tests share one ensemble, and each leaves it serving.
  */
 @Timeout(180)
 class RecoveryIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    /** Little history, so that little work is out of its reach; patient, so that a leader stays one for some seconds. */
+    /**
+     * Short log retention makes a few writes force a snapshot. Long timeouts keep a leader in place for some seconds.
+     */
     private static final String CONFIGURATION = """
             history:
               entriesKept: 50
@@ -47,7 +49,7 @@ class RecoveryIT {
     static Path directory;
 
     private static ProcessEnsemble ensemble;
-    /** Of no session, so that its writes are the only entries. */
+    /** Sessionless, so that its writes are the only log entries. */
     private static FluxkeeperClient client;
 
     @BeforeAll
@@ -82,7 +84,7 @@ class RecoveryIT {
         delete(wiped.data());
         wiped.start();
         ensemble.awaitServing(wiped);
-        awaitRole(wiped, "FOLLOWING"); // no longer LEARNING: it has its vote
+        awaitRole(wiped, "FOLLOWING"); // no longer LEARNING, so it votes
         awaitProgress(writer, 100);
         writer.stop();
         Awaitility.await().atMost(PATIENCE).until(writer::isIdle);
@@ -100,7 +102,7 @@ class RecoveryIT {
     void aPeerThatWasAwayForTenEntriesTakesThese() {
         ServerProcess away = follower();
         FluxkeeperClient own = ensemble.connectTo(away);
-        own.sync().block(PATIENCE); // it has all that there is
+        own.sync().block(PATIENCE); // the peer has caught up
         own.close().block(PATIENCE);
         killAndMoveOn(away);
         for (int i = 0; i < 10; i++) {
@@ -164,7 +166,7 @@ class RecoveryIT {
         leader.start();
         ensemble.awaitServing(leader);
 
-        // Multi-Paxos cuts nothing away: the votes are outvoted
+        // Multi-Paxos does not truncate: a higher ballot supersedes the accepted entries.
         String way = ProcessEnsemble.CONSENSUS.equals("zab") ? "TRUNC to" : "DIFF from";
         assertThat(leader.outputSinceStart())
                 .containsPattern(
@@ -186,10 +188,10 @@ class RecoveryIT {
                 .orElseThrow();
     }
 
-    /** A write without a session that is under way to a peer when that dies has an unknown outcome: none is. */
+    /** Ensures that no sessionless write is sent to the killed peer, because its outcome would be unknown. */
     private static void killAndMoveOn(ServerProcess peer) {
         peer.kill();
-        client.sync().block(PATIENCE); // answered by another peer: a read is asked again there
+        client.sync().block(PATIENCE); // the read is retried on another peer
     }
 
     private static void awaitProgress(Writer writer, int count) {

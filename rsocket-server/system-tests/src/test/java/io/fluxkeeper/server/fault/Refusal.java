@@ -6,24 +6,24 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * What a peer that does not serve tells its operator about its data.
+ * The diagnosis that a non-serving peer gives its operator about its data.
  *
- * @param ended it has ended by itself
- * @param code its exit code then, else 0
- * @param words from standard error and from {@code status}: whose its data are, or whom they do not go together with
+ * @param ended whether the peer exited on its own
+ * @param code the exit code if it exited, otherwise 0
+ * @param words messages from standard error and {@code status} that name the data's owner or a conflicting peer
  */
 record Refusal(boolean ended, int code, List<String> words) {
     private static final int CANNOT_START = 1;
 
     private static final String SOMEBODY = "(peers?|leader|ensemble) \\[?[0-9a-f]+";
-    /** How two sides, or a directory and its owner, stand to each other. */
+    /** Matches phrases that describe a conflict between two histories, or between a directory and its owner. */
     private static final String RELATION =
             "(belongs? to|lacks?\\b|runs already|has changes|(another|other|different) (history|ensemble)|(set|rolled) back|copy of)";
 
     private static final Pattern NAMES_BOTH =
             Pattern.compile(RELATION + ".*" + SOMEBODY + "|" + SOMEBODY + ".*" + RELATION);
 
-    /** Of the log, what an operator is to read; not which link went up and down, and why. */
+    /** Matches log lines below WARN, such as link changes, which are not part of the diagnosis. */
     private static final Pattern PASSING = Pattern.compile("^\\S+ +(INFO|DEBUG|TRACE) ");
 
     static Refusal of(Machine machine) {
@@ -38,7 +38,7 @@ record Refusal(boolean ended, int code, List<String> words) {
         return new Refusal(ended, ended ? machine.peer().exitCode() : 0, words);
     }
 
-    /** The operator knows what to look at; a peer that ends does so as one that cannot start. */
+    /** Whether the diagnosis points to the cause and, if the peer exited, the exit code means a startup failure. */
     boolean isClear() {
         return !words.isEmpty() && (!ended || code == CANNOT_START);
     }

@@ -29,11 +29,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RepairIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    /** Together they fill more than a segment, so that some leave the journal. */
+    /** Together these fill more than one segment, so that some values are trimmed from the journal. */
     private static final int ZNODES = 40;
 
     private static final int VALUE_BYTES = 600_000;
-    /** Small znodes, which stay in the rows of the state. */
+    /** Small znodes, which are stored inline in the state's rows. */
     private static final int ROWS = 400;
 
     @TempDir
@@ -93,7 +93,7 @@ class RepairIT {
             ensemble.peer(3).terminate();
             List<ServerProcess> running = List.of(first, ensemble.peer(2));
             await().until(() -> hasOnDisk(7, first));
-            running.forEach(ServerProcess::pause); // or one would repair the other
+            running.forEach(ServerProcess::pause); // otherwise one would repair the other
             for (ServerProcess peer : running) {
                 flipAByteOf(7, peer);
             }
@@ -233,7 +233,7 @@ class RepairIT {
         }
     }
 
-    /** A peer with its whole journal would rebuild the state from that alone. */
+    /** A peer with an untrimmed journal would rebuild its state from the journal alone. */
     private static void awaitTrimmedJournals(ProcessEnsemble ensemble) {
         FluxkeeperClient client = connect(ensemble.addresses());
         await().until(() -> {
@@ -291,7 +291,7 @@ class RepairIT {
         return Awaitility.await().atMost(PATIENCE.multipliedBy(2)).pollInterval(Duration.ofMillis(200));
     }
 
-    /** Returns when the first values have left the journal of every peer. */
+    /** Returns once every peer has trimmed the first values from its journal. */
     private ProcessEnsemble filled(String consensus, String... settings) throws IOException {
         Path file = Files.writeString(
                 directory.resolve("peer.yaml"),

@@ -25,9 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
 
 /**
- * Kills all three peers under pipelined sets, and prints how long they take until all serve again: for this build, and in
- * alternating rounds for the jar that {@code -Dupgrade.released} names. A long run, whose command is in
- * {@code core/docs/testing.md}.
+ * Kills all three peers under pipelined sets, and prints the time until all serve again. Rounds alternate between this
+ * build and the jar that {@code -Dupgrade.released} names. Run by {@code .ci/long restarts}.
  */
 class RestartUnderLoad {
     private static final Duration PATIENCE = Duration.ofSeconds(120);
@@ -37,10 +36,10 @@ class RestartUnderLoad {
     private static final int VALUE_BYTES = 100;
     private static final int UNDER_WAY_MAX = 1_000;
 
-    /** A start executes what came after the last commit, so the rounds' kills are spread over the time between two. */
+    /** Startup replays the journal since the last checkpoint, so the kills are spread over one checkpoint interval. */
     private static final Duration COMMIT_INTERVAL = Duration.ofSeconds(10);
 
-    /** A client's usual pauses would be part of what is measured. */
+    /** A short polling interval, because the client's usual backoff would distort the measurement. */
     private static final Duration ASKING_INTERVAL = Duration.ofMillis(50);
 
     private record Program(String name, Consumer<ServerProcess> setUp) {}
@@ -93,7 +92,11 @@ class RestartUnderLoad {
         }
     }
 
-    /** Without a session, no write is sent again that could stand in for a lost one. @return how many were acknowledged */
+    /**
+     * Uses no session, so that no retried write can mask a lost one.
+     *
+     * @return the number of acknowledged writes
+     */
     private static long loadAndKill(ProcessEnsemble ensemble, Duration time, Map<String, Written> acknowledged) {
         FluxkeeperClient client = FluxkeeperClient.builder()
                 .addresses(ensemble.awaitLeader().clientAddress)
@@ -131,7 +134,7 @@ class RestartUnderLoad {
         return "/z" + write % ZNODES;
     }
 
-    /** A znode may be newer, by a write whose answer the kill took. */
+    /** A znode may be newer than acknowledged, if the kill prevented a write's response. */
     private static void check(ServerProcess peer, Map<String, Written> acknowledged) {
         FluxkeeperClient client = peer.connect();
         client.sync().block(PATIENCE);

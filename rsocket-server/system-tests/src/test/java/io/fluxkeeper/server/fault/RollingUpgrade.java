@@ -21,13 +21,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three peers of a released version are replaced by this one, one after another, while eight clients write; then back
- * again, and once more. Then the semantics version is raised, and from then on the released program refuses what a peer
- * has on disk, in words, and changes nothing of it. Each time one of the three has lost its disk, and takes the state from
- * a leader of the other version.
+ * Upgrades three peers from a released version to this one while eight clients write, downgrades them, and upgrades
+ * again. It then raises the semantics version. From then on, the released version must refuse a peer's data with a
+ * clear message and leave it unchanged. In each pass one peer loses its disk, and gets a snapshot from a leader of the
+ * other version.
  *
- * <p>Run by {@code .ci/long}; {@code -Dupgrade.released} names the released
- * server's jar. It prints how long writes stood still at each change, and before at deaths of the leader.
+ * <p>Run by {@code .ci/long upgrades}; {@code -Dupgrade.released} names the released server's jar. It prints the write
+ * stall at each replacement and, as a baseline, at leader failures.
  */
 class RollingUpgrade {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -36,15 +36,15 @@ class RollingUpgrade {
     static final List<String> RELEASED_PROGRAM =
             List.of("-jar", RELEASED.toAbsolutePath().toString());
 
-    /** What each client must get done between two changes. */
+    /** Writes that each client must complete between two replacements. */
     private static final int WRITES_BETWEEN = Integer.getInteger("fault.writes", 500);
 
-    /** Likewise behind each: it is over for everybody. */
+    /** Writes that each client must complete after a replacement, to show that it has recovered. */
     private static final int WRITES_AFTER = 20;
 
     private static final int LEADERS_KILLED = 3;
 
-    /** Transactions that a leader has for a peer which comes back; there are more before the first disk is lost. */
+    /** Transactions that a leader retains for catch-up. More than this are written before the first disk is lost. */
     private static final int ENTRIES_KEPT = 10_000;
 
     @Test
@@ -77,7 +77,7 @@ class RollingUpgrade {
         }
     }
 
-    /** For comparison, over the same span of time: with the start of a JVM in it. */
+    /** Measures a baseline over a comparable period, which includes a JVM start. */
     private static void leaderDies(ProcessEnsemble ensemble, Writers writers) {
         writers.awaitProgress(WRITES_BETWEEN);
         ServerProcess leader = ensemble.awaitLeader();
@@ -90,9 +90,9 @@ class RollingUpgrade {
     }
 
     /**
-     * As an operator does: stops it in order, starts the other program on its data, waits until it serves.
+     * Stops the peer gracefully, starts the other version on its data, and waits until it serves.
      *
-     * @param emptied its data are lost meanwhile
+     * @param emptied whether the peer's data is wiped in between
      */
     private static void replace(
             ProcessEnsemble ensemble, Writers writers, ServerProcess peer, List<String> program, boolean emptied)
@@ -138,7 +138,7 @@ class RollingUpgrade {
         client.close().block(PATIENCE);
     }
 
-    /** The ensemble is at a version that the released program does not know. Starts the peer again with this one. */
+    /** Checks that the release refuses an unknown semantics version, then restarts the peer with this version. */
     private static void refusesToGoBack(ProcessEnsemble ensemble, ServerProcess peer, Writers writers)
             throws IOException {
         assertThat(peer.terminate()).as(peer.output()).isZero();

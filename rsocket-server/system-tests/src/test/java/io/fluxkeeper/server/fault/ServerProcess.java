@@ -17,13 +17,15 @@ import java.util.function.UnaryOperator;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
-/** One peer as an operator runs it: the packaged jar in a process of its own, its output in a file. */
+/** One peer, run as an operator would: the packaged jar in a separate process, with its output in a file. */
 final class ServerProcess {
     static final Path JAR = Path.of("target", "fluxkeeper-server.jar").toAbsolutePath();
-    /** A process lives for seconds here, in which the second compiler only takes; 4 for runs that print times. */
+    /**
+     * Processes live only for seconds here, so the C2 compiler does not pay off. Use 4 for runs that report timings.
+     */
     private static final String TIERS = "-XX:TieredStopAtLevel=" + Integer.getInteger("fault.tiers", 1);
 
-    /** What comes behind {@code java} and its options. */
+    /** The arguments that follow {@code java} and its options. */
     static final List<String> PROGRAM = List.of("-jar", JAR.toString());
 
     static final Path JAVA = Path.of(System.getProperty("java.home"), "bin", "java");
@@ -45,7 +47,7 @@ final class ServerProcess {
     private Process process;
     private long outputBefore;
 
-    /** @param more flags */
+    /** @param more additional flags */
     ServerProcess(int id, String ensemble, String clientAddress, Path directory, List<String> more) {
         this(id, clientAddress, directory.resolve("data-" + id), directory.resolve("peer-" + id + ".log"));
         command.addAll(List.of(ID, Integer.toString(id), "--ensemble", ensemble, "--data", data.toString()));
@@ -61,51 +63,51 @@ final class ServerProcess {
         command.addAll(PROGRAM);
     }
 
-    /** @param flags all of them, the first {@code --id}; they name the directory and the address */
+    /** @param flags all flags, starting with {@code --id} and including the directory and the address */
     static ServerProcess of(int id, String clientAddress, Path data, Path output, List<String> flags) {
         ServerProcess process = new ServerProcess(id, clientAddress, data, output);
         process.command.addAll(flags);
         return process;
     }
 
-    /** From its next start on, with more flags. */
+    /** Adds flags from the next start. */
     void with(String... flags) {
         command.addAll(List.of(flags));
     }
 
-    /** From its next start on, by this command, which must become the one it is given. */
+    /** Uses a wrapper command from the next start. The wrapper must exec its arguments. */
     void launchBy(List<String> prefix) {
         launcher = prefix;
     }
 
-    /** From its next start on, as {@code -Xmx} takes it. */
+    /** Sets the heap size, in {@code -Xmx} format, from the next start. */
     void heap(String size) {
         command.replaceAll(argument -> argument.startsWith(HEAP) ? HEAP + size : argument);
     }
 
-    /** From its next start on, with the JVM's options that the launchers give. Its {@link #heap} still counts. */
+    /** Uses the launchers' JVM options from the next start. {@link #heap} still applies. */
     void withShippedOptions() {
         command.add(1, "@" + SHIPPED_OPTIONS);
     }
 
-    /** From its next start on with the optimizing compiler, which pays off in a process that works for minutes. */
+    /** Enables the optimizing compiler from the next start, which pays off in a process that runs for minutes. */
     void withAllCompilers() {
         command.add(command.indexOf(TIERS) + 1, "-XX:TieredStopAtLevel=4");
     }
 
-    /** From its next start on another program, in the place of {@link #PROGRAM}. */
+    /** Replaces {@link #PROGRAM} from the next start. */
     void runs(List<String> program) {
         List<String> current = command.subList(command.indexOf(TIERS) + 1, command.indexOf(ID));
         current.clear();
         current.addAll(program);
     }
 
-    /** From its next start on, with these options of the JVM in the place of {@link ArchivedClasses#options}. */
+    /** Uses these JVM options instead of {@link ArchivedClasses#options} from the next start. */
     void classesBy(List<String> options) {
         classes = options;
     }
 
-    /** What it is started with. */
+    /** Returns the peer's command-line flags. */
     List<String> flags() {
         return List.copyOf(command.subList(command.indexOf(ID), command.size()));
     }
@@ -125,7 +127,7 @@ final class ServerProcess {
         }
     }
 
-    /** Runs that print times compare programs, so there none starts from an archive. */
+    /** Timed runs compare different programs, so they use no class archive. */
     private List<String> classOptions() throws IOException {
         if (classes != null) {
             return classes;
@@ -133,13 +135,13 @@ final class ServerProcess {
         return TIERS.endsWith("=1") && command.containsAll(PROGRAM) ? ArchivedClasses.options() : List.of();
     }
 
-    /** SIGKILL, and waits until the process is gone. */
+    /** Sends SIGKILL and waits for the process to exit. */
     void kill() {
         process.destroyForcibly();
         awaitEnd();
     }
 
-    /** SIGSTOP: it runs no more and answers nobody, and nobody is told. Until {@link #goOn}, or until it is killed. */
+    /** Sends SIGSTOP. The peer freezes with its connections open, until {@link #goOn} or until it is killed. */
     void pause() {
         signal("STOP");
         Awaitility.await("peer " + id + " stands still")
@@ -148,7 +150,7 @@ final class ServerProcess {
                 .until(() -> procState() == 'T');
     }
 
-    /** SIGCONT: it goes on where it stood. */
+    /** Sends SIGCONT to resume the peer. */
     void goOn() {
         signal("CONT");
     }
@@ -160,24 +162,28 @@ final class ServerProcess {
         }
     }
 
-    /** The letter behind the name in /proc/PID/stat. */
+    /** Returns the state letter that follows the name in /proc/PID/stat. */
     private char procState() throws IOException {
         String stat = Files.readString(Path.of("/proc", Long.toString(process.pid()), "stat"));
         return stat.charAt(stat.lastIndexOf(')') + 2);
     }
 
-    /** SIGTERM, and does not wait. */
+    /** Sends SIGTERM without waiting. */
     void askToStop() {
         process.destroy();
     }
 
-    /** SIGTERM, and waits for the end. @return the exit code */
+    /**
+     * Sends SIGTERM and waits for the process to exit.
+     *
+     * @return the exit code
+     */
     int terminate() {
         process.destroy();
         return exitCode();
     }
 
-    /** Waits until it has ended by itself. */
+    /** Waits for the process to exit on its own. */
     int exitCode() {
         awaitEnd();
         return process.exitValue();
@@ -203,7 +209,7 @@ final class ServerProcess {
         }
     }
 
-    /** What it has said since it was last started. */
+    /** Returns the peer's output since its last start. */
     String outputSinceStart() {
         try {
             byte[] all = Files.readAllBytes(output);
@@ -214,7 +220,7 @@ final class ServerProcess {
         }
     }
 
-    /** What the peer says of itself; empty when it does not answer. */
+    /** Returns the peer's status, or empty if it does not respond. */
     Optional<ServerReply.Status> status() {
         try {
             FluxkeeperClient client = connect();
@@ -224,16 +230,16 @@ final class ServerProcess {
                 client.close().block(Duration.ofSeconds(5));
             }
         } catch (RuntimeException notThere) {
-            return Optional.empty(); // it does not answer
+            return Optional.empty(); // no response
         }
     }
 
-    /** How clients of this peer alone connect to it from now on. */
+    /** Sets the options for future clients that connect to this peer only. */
     void connectsBy(UnaryOperator<FluxkeeperClientBuilder> options) {
         ofClients = options;
     }
 
-    /** A client of this peer alone, without a session. */
+    /** Connects a sessionless client to this peer only. */
     FluxkeeperClient connect() {
         return ofClients
                 .apply(FluxkeeperClient.builder())

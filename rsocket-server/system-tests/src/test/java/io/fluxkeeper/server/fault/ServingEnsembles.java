@@ -13,17 +13,17 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Who takes writes at one moment, together with whom, and what can be read there. */
+/** Finds which peers currently accept writes, which of them replicate to each other, and what each can read. */
 final class ServingEnsembles {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
     private static final AtomicLong PROBES = new AtomicLong();
 
-    /** Names of all znodes at the top, by machine, for those that serve. */
+    /** The names of the top-level znodes on each serving machine. */
     private final Map<Integer, TreeSet<String>> contents = new TreeMap<>();
 
     private ServingEnsembles() {}
 
-    /** Writes one znode by each peer that serves, and then reads at each of these what is there. */
+    /** Writes one znode through each serving peer, then reads the tree from each of them. */
     static ServingEnsembles find(Machines machines) {
         List<Machine> writing = machines.all().stream()
                 .filter(Machine::serves)
@@ -43,7 +43,7 @@ final class ServingEnsembles {
         return found;
     }
 
-    /** @return whether it was answered */
+    /** @return whether the request was answered */
     private static boolean ask(Machine machine, Consumer<FluxkeeperClient> question) {
         try {
             FluxkeeperClient client = machine.peer().connect();
@@ -62,12 +62,12 @@ final class ServingEnsembles {
         return contents.containsKey(machine.number);
     }
 
-    /** The names that can be read from any of them. */
+    /** Returns the names that are readable from at least one peer. */
     TreeSet<String> readable() {
         return contents.values().stream().flatMap(Collection::stream).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** In words, each two that take writes which the other one does not see, though both have some of these. */
+    /** Describes each split brain: two peers that share acknowledged writes but do not see each other's new writes. */
     List<String> thatShare(Collection<String> acknowledged) {
         List<String> pairs = new ArrayList<>();
         contents.forEach((one, ofOne) -> contents.forEach((other, ofOther) -> {

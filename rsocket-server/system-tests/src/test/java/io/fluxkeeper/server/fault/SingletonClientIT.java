@@ -36,14 +36,14 @@ import reactor.netty.http.server.HttpServer;
 import reactor.netty.http.server.HttpServerResponse;
 
 /**
- * A web application with one client for all it does, cut off from the service until that has ended the client's session.
- * Requests, changes and the cut are real: HTTP, a peer with its disk, and a proxy between the two.
+ * A web application that shares one client is cut off from the service until its session expires. Nothing is mocked:
+ * the test uses HTTP, a peer with a real disk, and a proxy between application and peer.
  */
 @Timeout(120)
 class SingletonClientIT {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-    /** The shortest the service gives. */
+    /** The shortest timeout that the service grants. */
     private static final Duration SESSION_TIMEOUT = Duration.ofSeconds(1);
 
     private static final String MEMBER = "/members/application";
@@ -125,7 +125,7 @@ class SingletonClientIT {
                 .requestTimeout(PATIENCE);
     }
 
-    /** Its ephemeral znode goes with the session. */
+    /** Detects the expiry by the deletion of the application's ephemeral znode. */
     private void cutUntilTheSessionIsOver() {
         await("a member")
                 .atMost(PATIENCE)
@@ -156,7 +156,7 @@ class SingletonClientIT {
         return data == null ? "" : new String(data, UTF_8);
     }
 
-    /** Serves settings over HTTP, follows them, and is a member while it runs. */
+    /** Serves settings over HTTP, watches them for changes, and is a group member while it runs. */
     private static final class Application implements AutoCloseable {
         final FluxkeeperClient client;
         final ZnodeCache settings;

@@ -8,20 +8,20 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A file system of a few MiB for the data of one process: a tmpfs in a mount namespace of the process's own, which needs
- * no rights where Linux lets users have namespaces. It is gone, with all that is in it, when the process is.
+ * A file system of a few MiB for the data of one process. It is a tmpfs in a private mount namespace, which needs no
+ * privileges if Linux allows user namespaces. It disappears with its contents when the process exits.
  */
 final class SmallDisk {
     private SmallDisk() {}
 
-    /** Whether this machine lets us. */
+    /** Whether this machine allows such a mount. */
     static boolean canBeHad(Path directory) {
         List<String> command = new ArrayList<>(launcher(directory, 1));
         command.add("true");
         return Command.run(command) == 0;
     }
 
-    /** What a command is put behind to have that directory on such a disk. */
+    /** Returns the command prefix that mounts a small disk on the directory. */
     static List<String> launcher(Path directory, int mebibytes) {
         try {
             Files.createDirectories(directory);

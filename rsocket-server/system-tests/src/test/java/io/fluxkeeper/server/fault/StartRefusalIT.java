@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the packaged jar says, in one line, and with which code it ends when it cannot start. */
+/** Tests the one-line message and the exit code of the packaged jar when it cannot start. */
 @Timeout(120)
 class StartRefusalIT {
     private static final String ANYWHERE = "127.0.0.1:0";
@@ -136,7 +136,7 @@ class StartRefusalIT {
                                 + " a newer version.\n"));
     }
 
-    /** Only the other peers know: it starts, hears them, and ends. */
+    /** Only the other peers can detect the mismatch, so the peer starts, connects to them, and then exits. */
     @Test
     void aDataDirectoryOfAnotherEnsembleIsCodeOneAndHarmsNobody() throws Exception {
         Path stray = directory.resolve("stray");
@@ -178,7 +178,7 @@ class StartRefusalIT {
         }
     }
 
-    /** Both slots as a later version would write them: the format is in the upper half of the second word. */
+    /** Rewrites both slots of the sync marker with a newer format version, held in the upper half of the second int. */
     private static void raiseFormat(Path sidecar) throws IOException {
         int slotStride = 4096;
         int slotBytes = 80;

@@ -11,11 +11,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** SIGTERM, as an operator or an orchestrator sends it to the packaged jar. */
+/** Tests how the packaged jar handles SIGTERM from an operator or an orchestrator. */
 @Timeout(180)
 class StopIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-    /** A line that a person can read in a terminal. */
+    /** The longest line that is still readable in a terminal. */
     private static final int LINE_LENGTH_MAX = 200;
 
     @Test

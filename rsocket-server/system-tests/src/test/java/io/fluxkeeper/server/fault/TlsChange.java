@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The steps of {@code rsocket-server/docs/tls.md}, under load: an ensemble and its clients change over to TLS, and then to the
- * certificates of another authority. No client has an error that its own retries do not hide, and nothing is lost.
+ * Follows the steps of {@code rsocket-server/docs/tls.md} under load: an ensemble and its clients migrate to TLS, and
+ * then to another CA. No client may see an error beyond its own retries, and no write may be lost.
  */
 @Timeout(900)
 class TlsChange {
@@ -83,9 +83,9 @@ class TlsChange {
         awaitAllToTake(1);
         replace(ofPeers, second.of("peer"));
         awaitAllToTake(2);
-        replace(ofUsers, second.of("ann")); // sessions belong to that name
+        replace(ofUsers, second.of("ann")); // sessions are bound to this name
         configure("required", "required");
-        restartOneByOne(); // and every connection is a new one
+        restartOneByOne(); // forces every client to reconnect
         assertThat(user.who()).contains(new Identity("x509", "CN=ann"));
         replace(trusted, second.ca());
         awaitAllToTake(1);
@@ -116,7 +116,7 @@ class TlsChange {
         return directory.resolve("peer.yml");
     }
 
-    /** Of all peers, from their next start on. */
+    /** Configures all peers, effective from their next start. */
     private void configure(String use, String certificatesOfClients) throws IOException {
         Files.writeString(configuration(), """
                 tls:
@@ -142,7 +142,7 @@ class TlsChange {
         }
     }
 
-    /** Everybody gets on, in the way in which he is told to connect. */
+    /** Waits until every client makes progress with its current connection settings. */
     private void awaitProgress() {
         int[] goals =
                 users.stream().mapToInt(user -> user.written() + WRITES_BETWEEN).toArray();
@@ -159,7 +159,11 @@ class TlsChange {
                 });
     }
 
-    /** The ports for clients and for peers each look for themselves. @param times since the peers were started */
+    /**
+     * Waits until all peers have reloaded their TLS files. Client and peer ports reload independently.
+     *
+     * @param times the number of reloads since the peers started
+     */
     private void awaitAllToTake(int times) {
         Awaitility.await("all peers take the replaced files")
                 .atMost(PATIENCE)
@@ -187,7 +191,7 @@ class TlsChange {
         }
     }
 
-    /** Asked alone. */
+    /** Queries this peer only. */
     private void checkThatItHasEverything(ServerProcess peer) {
         FluxkeeperClient client = peer.connect();
         client.sync().block(PATIENCE);

@@ -12,13 +12,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A client under load. It sets its own znode again and again, several writes under way, each expecting the version that
- * the one before it makes: a write lost, applied twice or out of order is refused, and seen.
+ * A client that repeatedly sets its own znode, with several writes in flight. Each write expects the version that the
+ * previous one produces, so a lost, duplicated or reordered write causes a visible rejection.
  */
 final class Writer {
     private static final int IN_FLIGHT = 4;
 
-    /** Behind the number in each value; {@code -Dfault.padding=1000} makes values that stay in the journal. */
+    /** Appended to the number in each value. {@code -Dfault.padding=1000} makes the values blobs. */
     static final String PADDING = ".".repeat(Integer.getInteger("fault.padding", 0));
 
     final String path;
@@ -55,7 +55,7 @@ final class Writer {
         }
     }
 
-    /** Called in the order of the writes, so that the expected versions are too. */
+    /** Called in write order, so that the expected versions are in order too. */
     private void write() {
         int version = next++;
         underWay.incrementAndGet();
@@ -86,7 +86,7 @@ final class Writer {
         return acknowledged.get();
     }
 
-    /** Longest time without an answer since the last call, in milliseconds. */
+    /** Returns the longest time without a response since the last call, in milliseconds. */
     long takeLongestGapMillis() {
         return Math.max(longestGapNanos.getAndSet(0), System.nanoTime() - lastAnswerNanos) / 1_000_000;
     }

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.TreeMap;
 import org.awaitility.Awaitility;
 
-/** Eight clients that write all the time, and what must be true of it in the end. */
+/** Eight clients that write continuously, and the final checks on their writes. */
 final class Writers {
     private static final int COUNT = 8;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -29,7 +29,7 @@ final class Writers {
         FluxkeeperClient setUp = FluxkeeperClient.builder()
                 .addresses(addresses)
                 .connect()
-                .block(PATIENCE); // in a session, it is written once
+                .block(PATIENCE); // the session makes it exactly-once
         setUp.create("/load", null).block(PATIENCE);
         setUp.close().block(PATIENCE);
         Writers all = new Writers();
@@ -44,7 +44,7 @@ final class Writers {
         return writers.stream().mapToLong(Writer::acknowledged).sum();
     }
 
-    /** The longest that any of them has gone without an answer since the last call, in milliseconds. */
+    /** Returns the longest time that any client waited for a response since the last call, in milliseconds. */
     long takeLongestGapMillis() {
         return writers.stream().mapToLong(Writer::takeLongestGapMillis).max().orElseThrow();
     }
@@ -65,12 +65,15 @@ final class Writers {
                 });
     }
 
-    /** Ends the load. No client has had an error, or lost its session; every peer has what was acknowledged, once. */
+    /**
+     * Stops the load. Checks that no client failed or lost its session, and that every peer applied each acknowledged
+     * write exactly once.
+     */
     void stopAndCheck(ProcessEnsemble ensemble) {
         stopAndCheck(ensemble.peers);
     }
 
-    /** @param peers those that must have it all */
+    /** @param peers the peers that must have all writes */
     void stopAndCheck(List<ServerProcess> peers) {
         writers.forEach(Writer::stop);
         Awaitility.await("every write is answered")
@@ -83,7 +86,7 @@ final class Writers {
         checkTrees(peers);
     }
 
-    /** Every peer, asked alone, has every acknowledged write, once, and all have the same. */
+    /** Checks each peer separately for every acknowledged write, applied once, and that all trees are equal. */
     private void checkTrees(List<ServerProcess> peers) {
         List<TreeMap<String, String>> trees = new ArrayList<>();
         for (ServerProcess peer : peers) {

@@ -178,7 +178,7 @@ final class ZooKeeperFloods {
         return jute(Collections.nCopies(count, one).toArray(), -1, true, -1);
     }
 
-    /** As many as a client sends at once when it reconnects. */
+    /** Returns as many paths as a client sends in one request when it reconnects. */
     private static List<String> paths(Flood.Sender s) {
         return IntStream.range(0, 12_000)
                 .mapToObj(i -> "/" + Long.toString(s.unique(), 36))

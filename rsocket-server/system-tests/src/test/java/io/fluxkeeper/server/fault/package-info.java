@@ -1,7 +1,8 @@
 /**
- * Real processes, real sockets, real disks: SIGKILL, SIGSTOP and SIGCONT, and a proxy on every link between peers that is
- * slow, cut, or carries one way only. Not reproducible: a seed only steers whom it hits and when. The simulation's checkers
- * read what clients were told. Not covered here: power loss (the page cache survives a kill), full and lying disks.
+ * Fault injection with real processes, sockets and disks: SIGKILL, SIGSTOP and SIGCONT, and proxies that make links
+ * between peers slow, cut or one-way. Runs are not reproducible: a seed only selects the victims and the timing. The
+ * simulation's checkers verify the clients' responses. Not covered: power loss (the page cache survives a kill) and
+ * disks that ignore fsync.
  */
 @org.jspecify.annotations.NullMarked
 package io.fluxkeeper.server.fault;
