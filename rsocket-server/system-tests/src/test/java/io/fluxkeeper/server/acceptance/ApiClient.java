@@ -20,7 +20,9 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.netty.tcp.TcpClient;
 
-/** Plain RSocket with JSON, as in the API's manual. Unlike the Java client it never retries, so tests see every refusal. */
+/**
+ * Plain RSocket with JSON, as in the API manual. Unlike the Java client it never retries, so tests see every rejection.
+ */
 record ApiClient(RSocket socket) implements AutoCloseable {
     /** @param from a loopback address */
     static ApiClient connect(String from, int port) {

@@ -20,12 +20,14 @@ import java.util.concurrent.FutureTask;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Injects faults into an unmodified peer through the JDK's debug interface. Closing it ends them. */
+/**
+ * Injects faults into an unmodified peer through the JDK's debug interface. Closing the debugger removes the faults.
+ */
 record Debugger(VirtualMachine vm) implements AutoCloseable {
     private static final Pattern LISTENING = Pattern.compile("dt_socket at address: (\\d+)");
     private static final int EVENT_POLL_MILLIS = 50;
 
-    /** @param standardOutput of the peer, where its JVM has printed the port */
+    /** @param standardOutput the peer's output, which contains the JVM's debug port */
     static Debugger attach(String standardOutput) throws Exception {
         Matcher listening = LISTENING.matcher(standardOutput);
         assertThat(listening.find()).as(standardOutput).isTrue();

@@ -115,7 +115,7 @@ class EnsembleIT extends Installation {
         for (LaunchedPeer peer : peers) {
             peer.kill();
         }
-        // A lone peer gives up on the others after ten times initTicks, which is 30 seconds by default.
+        // An isolated peer stops waiting for the others after ten times initTicks, which is 30 seconds by default.
         leader.set("acceptLoss", true)
                 .set("timing.pingTicks", 2)
                 .set("timing.syncTicks", 6)
@@ -145,11 +145,11 @@ class EnsembleIT extends Installation {
 
         peer.debugger().suspend("fluxkeeper-replica");
 
-        // The process waits five seconds beyond the timeout, so fifteen by default.
+        // The process waits for the timeout plus five seconds, which is 15 seconds by default.
         assertThat(peer.requestStop()).succeedsWithin(Duration.ofSeconds(14));
     }
 
-    /** Peers that are not started yet. */
+    /** Creates the peers without starting them. */
     private List<LaunchedPeer> ensemble(int size, UnaryOperator<LaunchedPeer> configure) throws IOException {
         List<LaunchedPeer> peers = new ArrayList<>();
         List<String> members = new ArrayList<>();

@@ -82,7 +82,7 @@ abstract class Installation {
                 .pollInSameThread();
     }
 
-    /** A peer that is not started yet, with its own directory, client port and admin port. */
+    /** Creates a peer with its own directory, client port and admin port, without starting it. */
     LaunchedPeer peer() throws IOException {
         Path folder = Files.createDirectory(directory.resolve("peer-" + (peers.size() + 1)));
         LaunchedPeer peer = new LaunchedPeer(launcher(), folder, port(), port());
@@ -95,7 +95,7 @@ abstract class Installation {
         return ports.get(ports.size() - 1);
     }
 
-    /** Runs the launcher to its end. */
+    /** Runs the launcher and waits for it to exit. */
     Result fluxkeeper(Object... arguments) throws Exception {
         return run(Stream.concat(Stream.of(launcher()), Stream.of(arguments)).toArray());
     }
@@ -109,7 +109,7 @@ abstract class Installation {
         return new Result(process.exitValue(), Files.readString(output));
     }
 
-    /** Starts a program that runs until the end of the test at most. */
+    /** Starts a program that is stopped at the end of the test if it is still running. */
     Process start(Path output, Object... command) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(
                         Stream.of(command).map(String::valueOf).toList())

@@ -19,9 +19,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** A peer that runs by {@code bin/fluxkeeper server --config FILE}. */
+/** A peer started with {@code bin/fluxkeeper server --config FILE}. */
 final class LaunchedPeer {
-    /** Keys to leave out of the file, to see that their test fails without them. */
+    /** Keys to omit from the file, to verify that their test fails without them. */
     private static final List<String> OMITTED =
             List.of(System.getProperty("acceptance.omit", "").split(","));
 
@@ -101,7 +101,7 @@ final class LaunchedPeer {
         return this;
     }
 
-    /** Asks the admin port, so it needs a peer without {@code tls.clients: required}. */
+    /** Polls the admin port, so the peer must not have {@code tls.clients: required}. */
     LaunchedPeer awaitServing() {
         awaitListening();
         await().untilAsserted(
@@ -113,13 +113,13 @@ final class LaunchedPeer {
         return launch().awaitServing();
     }
 
-    /** SIGTERM. The future completes when the process has ended. */
+    /** Sends SIGTERM. The future completes when the process exits. */
     CompletableFuture<Process> requestStop() {
         process.destroy();
         return process.onExit();
     }
 
-    /** SIGTERM, and waits for an orderly end. */
+    /** Sends SIGTERM and waits for a clean exit. */
     void stop() throws InterruptedException {
         process.destroy();
         assertThat(exitCode()).isZero();
@@ -133,7 +133,7 @@ final class LaunchedPeer {
         return process.exitValue();
     }
 
-    /** SIGKILL. */
+    /** Sends SIGKILL. */
     void kill() throws InterruptedException {
         if (api != null) {
             api.close();

@@ -124,7 +124,7 @@ class LimitsIT extends Installation {
     })
     void queuesAndBatchesAreLimited() throws Exception {
         LaunchedPeer peer = peer().debuggable()
-                .jvmOption("-XX:ActiveProcessorCount=2") // where the default is a shared thread
+                .jvmOption("-XX:ActiveProcessorCount=2") // with two cores, the default is a shared thread
                 .set("replica.thread", "own")
                 .set("mailbox.clientInputsMax", 100)
                 .set("mailbox.drainInputsMax", 1)
@@ -165,7 +165,7 @@ class LimitsIT extends Installation {
                 .count();
     }
 
-    /** In how many batches the replica handles reads that are all waiting for it. */
+    /** Returns the number of batches that the replica needs for reads that are all queued already. */
     private static double batchesFor(int reads, LaunchedPeer peer, Debugger debugger) throws Exception {
         ThreadReference replica = debugger.suspend("fluxkeeper-replica");
         double before = peer.metric("fluxkeeper_replica_drain_count");
@@ -177,7 +177,7 @@ class LimitsIT extends Installation {
         return peer.metric("fluxkeeper_replica_drain_count") - before;
     }
 
-    /** Sends more requests than may wait for a suspended thread. Some are refused, and the others succeed once it resumes. */
+    /** Overflows the queue of a suspended thread. Some requests are rejected, and the rest succeed once it resumes. */
     private static void overflow(ThreadReference suspended, ApiClient api, int count, String route, String request) {
         List<String> replies = new CopyOnWriteArrayList<>();
         api.sendMany(count, route, request).subscribe(replies::add);
@@ -187,7 +187,7 @@ class LimitsIT extends Installation {
         assertThat(replies).anyMatch(reply -> reply.contains("\"stat\""));
     }
 
-    /** Opens watches, and returns the first refusal. */
+    /** Opens watches and returns the first rejection. */
     private static String firstRefusal(ApiClient api, int watches) {
         return Flux.range(0, watches)
                 .flatMap(i -> api.watch("{'path':'/watched-" + i + "'}"), watches)

@@ -127,7 +127,7 @@ class PortsAndLogsIT extends Installation {
         assertThat(jsonLines(peer.log())).isNotEmpty().allMatch(line -> line.has("level"));
     }
 
-    /** Reading such a configuration logs a warning, before the peer knows where its audit log is. */
+    /** Reading this configuration logs a warning before the peer knows the location of its audit log. */
     @Test
     void anEarlyWarningDoesNotFixTheLoggingConfiguration() throws Exception {
         Path audit = directory.resolve("elsewhere/who.log");

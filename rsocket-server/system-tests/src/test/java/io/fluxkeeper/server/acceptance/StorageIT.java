@@ -45,7 +45,7 @@ class StorageIT extends Installation {
         await().until(() -> peer.metric(COMMITS) > commits);
 
         peer.api().create("/last", 0);
-        Thread.sleep(QUIET.toMillis()); // with the default of idleAfter, the commit would be recorded by now
+        Thread.sleep(QUIET.toMillis()); // with the default idleAfter, the commit would be recorded by now
         peer.kill();
         assertThat(fluxkeeper("server", "inspect", peer.data, "--journal", journal, "--path", "/last")
                         .output())
@@ -126,7 +126,7 @@ class StorageIT extends Installation {
             assertThat(oldChange).succeedsWithin(DEADLINE);
 
             debugger.suspend("fluxkeeper-store");
-            // The replica hands its rows to the store when it has 32,768 of them, or earlier.
+            // The replica flushes its dirty rows to the store once it has 32,768 of them, or earlier.
             int multis = 0;
             while (!api.call("znode.multi", ApiClient.creates(1_000, "/n-")).contains("TOO_BUSY")) {
                 assertThat(++multis)
