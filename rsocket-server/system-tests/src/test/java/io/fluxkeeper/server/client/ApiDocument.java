@@ -16,15 +16,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The examples of {@code docs/api.md} and {@code docs/pipeline.md}, in order, ready to be sent to a server. A value {@code
- * <name>} is learned where it is met first in an answer; in a later request it is filled in, in a later answer it must be
- * the same.
+ * Parses the examples of {@code docs/api.md} and {@code docs/pipeline.md}, in order, so they can be sent to a server. A
+ * placeholder {@code <name>} is bound at its first occurrence in a response. Later requests substitute the bound value,
+ * and later responses must match it.
  */
 final class ApiDocument {
-    /** One block. @param kind {@code request}, {@code reply}, {@code item} or {@code error} */
+    /**
+     * One code block of the document.
+     *
+     * @param kind {@code request}, {@code reply}, {@code item} or {@code error}
+     */
     record Block(String kind, String route, String json) {}
 
-    /** A request and what the document says comes of it: a reply, an error, or items. */
+    /** A request and its documented outcome: a reply, an error, or stream items. */
     record Example(Block request, List<Block> answers) {}
 
     private static final Pattern FENCE =
@@ -52,7 +56,7 @@ final class ApiDocument {
         return examples;
     }
 
-    /** The JSON with what has been learned filled in. */
+    /** Substitutes the bound placeholders in the JSON. */
     static String filled(String json, Map<String, String> learned) {
         return PLACEHOLDER.matcher(json).replaceAll(match -> {
             String value = learned.get(match.group(1));
@@ -63,12 +67,12 @@ final class ApiDocument {
         });
     }
 
-    /** Compares an answer with the documented one and learns from it. */
+    /** Compares a response with the documented one, and binds new placeholders. */
     static void match(String documented, String actual, Map<String, String> learned) throws IOException {
         match("", JSON.readTree(documented), JSON.readTree(actual), learned, documented + "\n" + actual);
     }
 
-    /** As {@link #match}, for the document of an earlier version: an answer may have fields that it does not know. */
+    /** Like {@link #match}, but for an earlier version's document, so the response may have additional fields. */
     static void matchEarlier(String documented, String actual, Map<String, String> learned) throws IOException {
         JsonNode earlier = JSON.readTree(documented);
         JsonNode seen = EarlierJson.seenIn(JSON.readTree(actual), earlier);
@@ -102,7 +106,7 @@ final class ApiDocument {
         }
     }
 
-    /** The names that are in one of them only. */
+    /** Returns the field names that occur in only one of the two nodes. */
     private static Set<String> difference(JsonNode documented, JsonNode actual) {
         Set<String> all = new TreeSet<>(fields(documented));
         all.addAll(fields(actual));

@@ -48,7 +48,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import reactor.core.publisher.Mono;
 
-/** {@code docs/api.md} says what is: its examples go through the server, with a replica that answers as documented. */
+/**
+ * Checks {@code docs/api.md} by sending its examples through the server, with a replica that responds as documented.
+ */
 class ApiDocumentTest {
     private static final ApiCodec JSON = ApiCodec.of(ApiCodec.Format.JSON);
 
@@ -80,7 +82,7 @@ class ApiDocumentTest {
         onAFreshServer(client -> replay(client, example -> {}));
     }
 
-    /** Whoever sends requests that way gets the same replies. */
+    /** Requests sent through the compact pipeline must get the same replies. */
     @Test
     void everyReplyIsTheSameInTheCompactPipeline() throws Exception {
         onAFreshServer(client -> replay(
@@ -89,7 +91,7 @@ class ApiDocumentTest {
                 (example, learned) -> askCompactly(client, example, learned)));
     }
 
-    /** A client in whatever language goes on: what was documented is answered so, and at most with more fields. */
+    /** Existing clients must keep working: documented responses may gain fields, but must not change otherwise. */
     @ParameterizedTest
     @MethodSource("io.fluxkeeper.core.released.ReleasedData#commits")
     void everyExampleOfAReleasedVersionDoesWhatItSaid(String commit) throws Exception {
@@ -101,7 +103,7 @@ class ApiDocumentTest {
                 client -> replay(client, ApiDocument.examples(released), ApiDocument::matchEarlier, example -> {}));
     }
 
-    /** A new ensemble has the newest semantics version, whichever that is. */
+    /** Substitutes the current semantics version, which a new ensemble always has. */
     private static String withTodaysSemantics(String document) {
         return document.replaceAll(
                 "(\"semanticsVersion\"(?:, \"value\")?: \"|\"knows\": )\\d+", "$1" + SemanticsVersion.known());
@@ -127,7 +129,7 @@ class ApiDocumentTest {
             RSocket client = ApiServer.connector("application/json")
                     .connect(TcpClientTransport.create(address.host(), address.port()))
                     .block(ApiServer.SOON);
-            // A new ensemble takes today's rules a moment after it serves.
+            // A new ensemble raises its semantics version shortly after it starts serving.
             await().atMost(ApiServer.SOON)
                     .until(() -> ApiServer.ask(client, "settings.list", "{}").contains("enforceAcls"));
             replay.with(client);
@@ -217,7 +219,7 @@ class ApiDocumentTest {
                                 JSON.write(CompactCodec.INSTANCE.readReply(route.reply(), data, 0, length)), UTF_8));
     }
 
-    /** Entries as a list in JSON, both ways; answers by their numbers. */
+    /** Sends a JSON list of entries, and returns the responses as a JSON list ordered by entry number. */
     private static String pipeline(RSocket client, String json) throws Exception {
         ObjectMapper mapper = new ObjectMapper();
         List<byte[]> entries = new ArrayList<>();
@@ -241,7 +243,7 @@ class ApiDocumentTest {
         return answers.toString();
     }
 
-    /** Sends the documented answers through the codec, with something plausible for what varies. */
+    /** Sends the documented responses through the codec, with plausible values for the placeholders. */
     private static void answerAsDocumented(ScriptedMailbox mailbox, ApiDocument.Example example) {
         AtomicInteger asked = new AtomicInteger();
         mailbox.script((input, out) -> {
@@ -265,7 +267,7 @@ class ApiDocumentTest {
         });
     }
 
-    /** An answer of the pipeline as if it had come alone. */
+    /** Extracts one pipeline response as a standalone block. */
     private static ApiDocument.Block entry(ApiDocument.Block answers, int index) {
         try {
             JsonNode entry = new ObjectMapper().readTree(answers.json()).get(index);

@@ -37,11 +37,11 @@ import reactor.core.publisher.Mono;
 import reactor.netty.resources.LoopResources;
 import reactor.netty.tcp.TcpClient;
 
-/** A listener on a free port with a scripted replica behind it, and clients that speak plain RSocket. */
+/** A listener on a free port, backed by a scripted replica, with plain RSocket clients. */
 final class ApiServer implements AutoCloseable {
     static final Duration SOON = Duration.ofSeconds(10);
 
-    /** One event loop for the server: what blocks it would show in every test. */
+    /** The server has a single event loop, so that any blocking call shows up in every test. */
     private static final LoopResources LOOPS = LoopResources.create("server", 1, true);
 
     final ScriptedMailbox mailbox = new ScriptedMailbox();
@@ -64,7 +64,7 @@ final class ApiServer implements AutoCloseable {
         listening = listenAlso(AllowedOrigins.NONE);
     }
 
-    /** On ports of its own; the caller's to stop, but for the first. */
+    /** Listens on new ports. The caller must stop every listener except the first. */
     final ClientListener.Listening listenAlso(AllowedOrigins origins) {
         InetSocketAddress anyPort = new InetSocketAddress("127.0.0.1", 0);
         return listener.start(anyPort, anyPort, origins).block(SOON);
@@ -116,14 +116,14 @@ final class ApiServer implements AutoCloseable {
         return metadata;
     }
 
-    /** The reply's JSON. */
+    /** Returns the JSON of the reply. */
     static String ask(RSocket client, String route, String json) {
         return client.requestResponse(request(route, json))
                 .map(Payload::getDataUtf8)
                 .block(SOON);
     }
 
-    /** The refusal of a request that must be refused. */
+    /** Returns the error of a request that must be rejected. */
     static ServerReply.Refused refusal(Mono<Payload> reply) {
         try {
             Payload answer = reply.block(SOON);

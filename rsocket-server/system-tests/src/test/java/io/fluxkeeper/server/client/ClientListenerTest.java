@@ -43,7 +43,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.test.StepVerifier;
 
-/** The API as a plain RSocket client sees it, with a scripted replica behind it. */
+/** Tests the API from a plain RSocket client, backed by a scripted replica. */
 class ClientListenerTest {
     private static final Zxid ZXID = Zxid.of(3, 9);
 
@@ -97,7 +97,7 @@ class ClientListenerTest {
         assertThat(ask(server.connectWebSocket(), "znode.sync", "")).contains("zxid");
 
         RSocket plain = server.connect(c -> c.metadataMimeType("message/x.rsocket.routing.v0"));
-        byte[] tag = "\nznode.sync".getBytes(UTF_8); // a tag is behind its length, here 10
+        byte[] tag = "\nznode.sync".getBytes(UTF_8); // a tag is prefixed with its length, here 10
         assertThat(plain.requestResponse(DefaultPayload.create(new byte[0], tag))
                         .block(SOON)
                         .getDataUtf8())
@@ -106,7 +106,7 @@ class ClientListenerTest {
 
     @Test
     void anAnswerThatCannotBeWrittenEndsTheConnectionInsteadOfKeepingItsClientWaiting() {
-        String noText = "\ud800"; // half a character
+        String noText = "\ud800"; // an unpaired surrogate
         Stat stat = new Stat(ZXID, ZXID, 1, 1, 0, 0, 0, SessionId.NONE, 0, 1, ZXID);
         server.mailbox.answer(asked -> new ServerReply.ChildNames(ZXID, List.of(noText), false, stat));
         RSocket cbor = server.connect(ApiServer.connector("application/cbor"), server.tcp());
@@ -295,14 +295,14 @@ class ClientListenerTest {
                 .isEqualTo(2);
     }
 
-    /** Interval and lifetime, in milliseconds, that ordinary clients ask for unless they are told otherwise. */
+    /** The default keep-alive interval and lifetime of common clients, in milliseconds. */
     @ParameterizedTest
     @CsvSource({
         "60000, 300000", // rsocket-js
         "500, 600000", // rsocket-py
         "20000, 90000", // rsocket-java
-        "5000, 2147483647", // a client that waits for ever
-        "200, 1000", // this command line with a short timeout, up to version 0.1
+        "5000, 2147483647", // a client that waits forever
+        "200, 1000", // our command line with a short timeout, up to version 0.1
     })
     void clientsOfOtherLanguagesAreTakenAsTheyAre(int interval, int lifetime) {
         RSocket client = server.connect(c -> c.keepAlive(Duration.ofMillis(interval), Duration.ofMillis(lifetime)));
@@ -331,7 +331,7 @@ class ClientListenerTest {
         await().until(() -> server.mailbox.told(ReplicaInput.Requested.class).size() == 1);
         given.dispose();
         server.mailbox.answer(requested -> new ServerReply.Synced(ZXID));
-        ask(client, "znode.sync", "{}"); // the cancel has arrived before it
+        ask(client, "znode.sync", "{}"); // ensures that the cancel has arrived
         ReplicaInput.Requested first =
                 server.mailbox.told(ReplicaInput.Requested.class).get(0);
         server.mailbox.drain(out -> out.reply(first.handle(), new ServerReply.Synced(ZXID)));
@@ -351,7 +351,7 @@ class ClientListenerTest {
                 server.mailbox.told(ReplicaInput.Requested.class).get(0);
         given.dispose();
         server.mailbox.answer(requested -> new ServerReply.Synced(ZXID));
-        ask(client, "znode.sync", "{}"); // the cancel has arrived before it
+        ask(client, "znode.sync", "{}"); // ensures that the cancel has arrived
 
         server.mailbox.drain(
                 out -> out.reply(listing.handle(), new ServerReply.ChildNames(ZXID, List.of("a"), true, null, 77L)));

@@ -32,22 +32,22 @@ import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
 import reactor.netty.resources.LoopResources;
 
-/** Clients that send what they should not, or too much of it, or do not read: each meets its limit, alone. */
+/** Tests clients that send invalid data, send too much, or do not read. Each hits a limit without affecting others. */
 class HostileClientTest {
     private static final Zxid ZXID = Zxid.of(1, 1);
     private static final int UNFINISHED_BYTES_MAX = 4 << 20;
 
-    /** Of two watches and not of three. */
+    /** Enough for two watches, but not for three. */
     private static final int WATCH_BYTES_MAX = 3_500;
 
-    /** What both event loops may have read and not compared yet. */
+    /** Bytes that the two event loops may have read but not yet checked against the limit. */
     private static final int JUST_READ_BYTES_MAX = 2 * (128 << 10);
 
     private static final LoopResources TWO_LOOPS = LoopResources.create("hostile", 2, true);
 
     private ApiServer server = serve(limits());
 
-    /** Small ones, so that tests reach them. */
+    /** Returns limits small enough for tests to reach. */
     private static ClientLimits limits() {
         return limits(3, 2, 2, SOON, 8 << 20);
     }
@@ -94,7 +94,7 @@ class HostileClientTest {
     void garbageClosesItsOwnConnectionAndNoOther() throws Exception {
         server.close();
         server = serve(
-                limits(3, 2, 2, Duration.ofSeconds(2), 8 << 20)); // some of it looks like a frame that is to go on
+                limits(3, 2, 2, Duration.ofSeconds(2), 8 << 20)); // some garbage looks like an incomplete frame
         RSocket neighbour = server.connect();
         Random random = new Random(11);
         byte[] noise = new byte[200];
@@ -124,7 +124,7 @@ class HostileClientTest {
         await().until(() -> gauge("connections") == 1);
     }
 
-    /** An ERROR frame of the connection with that sentence is the last that comes. */
+    /** Asserts that the last frame received is a connection-level ERROR with the given message. */
     private void assertClosedWith(byte[] frame, String sentence) throws Exception {
         try (RawClient client = new RawClient(server.listening.tcpAddress())) {
             assertThat(client.setup().send(frame).readToTheEnd()).endsWith(sentence);
@@ -140,7 +140,7 @@ class HostileClientTest {
         return frame;
     }
 
-    /** RSocket would write an ERROR into the log for each. */
+    /** Otherwise RSocket would log an ERROR for each such request. */
     @Test
     void aRequestWithTheStreamIdOfAServerClosesItsConnectionInWords() throws Exception {
         assertClosedWith(frame(0, 0, 0, 2, 0x10, 0), "a client's REQUEST_RESPONSE must have a positive odd stream id, not 2");
@@ -286,7 +286,7 @@ class HostileClientTest {
     void whoDoesNotReadIsCongestedAndThenNoMore() throws Exception {
         server.close();
         server = serve(limits(3, 2, 2, SOON, 64 << 20));
-        int items = 2_500; // more than the system's socket buffers take
+        int items = 2_500; // more than the kernel's socket buffers hold
         try (RawClient client = new RawClient(server.listening.tcpAddress())) {
             client.setup().watch(Integer.MAX_VALUE);
             await().until(() -> server.mailbox.told(ReplicaInput.Demanded.class).size() == 1);
@@ -299,7 +299,7 @@ class HostileClientTest {
                             .tags("outcome", "TOO_BUSY")
                             .timer()
                     != null);
-            client.read(items * WIRE_BYTES - 32_000); // what is left fits the socket's buffers
+            client.read(items * WIRE_BYTES - 32_000); // the rest fits in the socket buffers
             await().until(() -> congestion().size() == 2);
             assertThat(congestion()).containsExactly(true, false);
             assertThat(client.keepAlive(300).readToTheEnd())
@@ -308,7 +308,9 @@ class HostileClientTest {
         }
     }
 
-    /** Left to itself the kernel takes megabytes, and who does not read would have cost them before its streams rest. */
+    /**
+     * By default the kernel buffers megabytes for a client that does not read, before back-pressure pauses its streams.
+     */
     @Test
     void theKernelTakesLittleForWhoDoesNotRead() throws Exception {
         RSocket neighbour = server.connect();
@@ -318,7 +320,7 @@ class HostileClientTest {
             int bytes = 0;
             for (; congestion().isEmpty(); bytes += ITEM_BYTES) {
                 emit(1);
-                ask(neighbour, "znode.sync", "{}"); // behind it on the one event loop
+                ask(neighbour, "znode.sync", "{}"); // runs after it on the single event loop
             }
             assertThat(bytes).isLessThan(4 * ClientListener.SEND_BUFFER_BYTES + (128 << 10));
         }
@@ -335,17 +337,17 @@ class HostileClientTest {
             await().until(() ->
                     !server.mailbox.told(ReplicaInput.ConnectionClosed.class).isEmpty());
         }
-        assertThat(counter("closed.unsent")).isEqualTo(1); // in no words: they would wait behind what is not read
+        assertThat(counter("closed.unsent")).isEqualTo(1); // no error frame: it would queue behind unread data
         await().until(() -> gauge("connections") == 0 && gauge("subscriptions") == 0);
     }
 
-    /** More than an item has in base64; JSON around it makes it a little more. */
+    /** The size of an item's data in base64. The enclosing JSON adds a little more. */
     private static final int ITEM_BYTES = 4_000;
 
     private static final WatchItem ITEM = new WatchItem.Changed(
             ZXID, 0, true, EventType.CREATED, ZnodePath.of("/a"), null, new byte[3 * ITEM_BYTES / 4]);
 
-    /** Its frame: length, stream, type and flags go before it. */
+    /** The size of an item's frame, including length, stream id, type and flags. */
     private static final long WIRE_BYTES =
             3L + 4 + 2 + ApiCodec.of(ApiCodec.Format.JSON).write(ITEM).length;
 
@@ -360,7 +362,7 @@ class HostileClientTest {
                 .toList();
     }
 
-    /** Each could have the server hold 16 MiB. */
+    /** Each client could otherwise make the server buffer 16 MiB. */
     @Test
     void whoBeginLargeFramesAndLeaveThemHoldNoMoreThanTheBoundAndOthersAreServed() throws Exception {
         server.close();
@@ -395,7 +397,7 @@ class HostileClientTest {
         try (RawClient client = new RawClient(server.listening.webSocketAddress()).upgrade()) {
             client.webSocketFrame(0x82, 1 << 20, new byte[200_000]);
             await().until(() -> gauge("unfinished.bytes") >= 200_000);
-            client.send(new byte[(1 << 20) - 200_000]); // no SETUP: RSocket closes
+            client.send(new byte[(1 << 20) - 200_000]); // not a SETUP frame, so RSocket closes the connection
             await().until(() -> gauge("unfinished.bytes") == 0);
             client.readToTheEnd();
         }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A write that is refused for good keeps its number, or the session could not go on. */
+/** Tests that a permanently rejected write still consumes its cxid. Otherwise the gap would block the session. */
 class InvalidWriteTest {
     private static FluxkeeperServer server;
     private static RSocket client;
@@ -54,7 +54,7 @@ class InvalidWriteTest {
 
         assertThat(refused.code()).isEqualTo(ErrorCode.BAD_ARGUMENTS);
         assertThat(refused.message()).contains("no-slash");
-        assertThat(refused.zxid()).isGreaterThan(Zxid.ZERO); // it has its place in the log
+        assertThat(refused.zxid()).isGreaterThan(Zxid.ZERO); // the rejection is in the log
         assertThat(ask(client, "znode.create", "{\"path\":\"/bad-path-" + session + "\"," + stamp(2) + "}"))
                 .contains("\"path\"");
         assertThat(refused("znode.create", bad)).isEqualTo(refused);

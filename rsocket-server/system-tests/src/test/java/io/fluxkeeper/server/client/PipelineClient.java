@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.publisher.Sinks;
 
-/** The pipeline as {@code docs/pipeline.md} describes it, written from there: what it sends and what came back. */
+/** A pipeline client written only from {@code docs/pipeline.md}. It records the responses that it receives. */
 final class PipelineClient {
     /** @param code 0 for a reply */
     record Answer(int number, int code, String json) {
@@ -29,7 +29,7 @@ final class PipelineClient {
         }
     }
 
-    /** The answers of each payload that came. */
+    /** The responses, grouped by received payload. */
     final List<List<Answer>> payloads = Collections.synchronizedList(new ArrayList<>());
 
     private final Sinks.Many<Payload> requests = Sinks.many().unicast().onBackpressureBuffer();
@@ -63,7 +63,7 @@ final class PipelineClient {
         return ByteBufUtil.getBytes(Unpooled.wrappedBuffer(entries));
     }
 
-    /** The first one names the route. */
+    /** The first payload of the channel carries the route. */
     PipelineClient sendTo(String route, byte[] data) {
         requests.tryEmitNext(
                         hasRoute
@@ -83,7 +83,7 @@ final class PipelineClient {
         channel.dispose();
     }
 
-    /** So many answers, in the order they came. */
+    /** Waits for the given number of responses, and returns them in arrival order. */
     List<Answer> await(int answers) {
         Awaitility.await().until(() -> all().size() >= answers || error != null);
         return all();
@@ -107,7 +107,7 @@ final class PipelineClient {
         Awaitility.await().until(() -> error != null);
     }
 
-    /** The channel's end, which must be a refusal. */
+    /** Waits for the channel to terminate, which must be with an error reply. */
     ServerReply.Refused awaitRefusal() {
         awaitError();
         return ApiCodec.readError(((RSocketErrorException) error).getMessage());

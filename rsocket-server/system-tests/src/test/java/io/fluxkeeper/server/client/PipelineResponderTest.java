@@ -51,7 +51,7 @@ import reactor.core.publisher.Hooks;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
-/** Many requests in a payload, many answers in a payload: as {@code docs/pipeline.md} has it, and what hostile clients do. */
+/** Tests batched requests and responses against {@code docs/pipeline.md}, and with hostile clients. */
 class PipelineResponderTest {
     private static final Zxid ZXID = Zxid.of(3, 9);
     private static final Stat STAT = new Stat(ZXID, ZXID, 1, 1, 0, 0, 0, SessionId.NONE, 0, 0, ZXID);
@@ -78,7 +78,7 @@ class PipelineResponderTest {
         server.close();
     }
 
-    /** What was asked and is not answered yet. */
+    /** Waits for the given number of requests, and leaves them unanswered. */
     private List<ReplicaInput.Requested> hold(int requests) {
         await().until(() -> server.mailbox.told(ReplicaInput.Requested.class).size() == requests);
         return server.mailbox.told(ReplicaInput.Requested.class);
@@ -212,7 +212,7 @@ class PipelineResponderTest {
         PipelineClient second = new PipelineClient(client).send(entry(1, "znode.sync", "{}"));
         second.await(1);
         second.cancel();
-        ask(client, "znode.sync", "{}"); // behind the cancel
+        ask(client, "znode.sync", "{}"); // ensures that the cancel has arrived
         assertThat(new PipelineClient(client).send(entry(1, "znode.sync", "{}")).await(1))
                 .hasSize(1);
     }
@@ -308,14 +308,14 @@ class PipelineResponderTest {
         server.mailbox.drain(out -> out.reply(asked.get(0).handle(), new ServerReply.Synced(ZXID)));
         pipeline.await(1);
         server.mailbox.answer(requested -> new ServerReply.Synced(ZXID));
-        ask(client, "znode.sync", "{}"); // it would have come before this answer
+        ask(client, "znode.sync", "{}"); // a stray frame would have arrived before this response
         assertThat(pipeline.isComplete()).isFalse();
         server.mailbox.drain(out -> out.reply(asked.get(1).handle(), new ServerReply.Synced(ZXID)));
         pipeline.awaitCompletion();
         assertThat(pipeline.await(2)).hasSize(2);
     }
 
-    /** Nobody asked for that: it counts among no requests and in no meter. */
+    /** The server releases the pin on its own, so the release must not count against request limits or in metrics. */
     @Test
     void aPinThatNobodyWaitsForIsGivenBack() {
         server.close();
@@ -327,13 +327,13 @@ class PipelineResponderTest {
                     .send(entry(1, "znode.children", "{\"path\":\"/\",\"limit\":1,\"pin\":0}"));
             ReplicaInput.Requested listing = hold(before + 1).get(before);
             pipeline.cancel();
-            // The server has read the cancel when it answers what came behind it.
+            // Once the server responds to a later request, it has processed the cancel.
             server.mailbox.answer(requested -> new ServerReply.Synced(ZXID));
             ask(client, "znode.sync", "{}");
             server.mailbox.drain(out ->
                     out.reply(listing.handle(), new ServerReply.ChildNames(ZXID, List.of("a"), true, STAT, 77L)));
             assertThat(hold(before + 3).get(before + 2).request()).isEqualTo(new ClientRequest.Unpin(77));
-            ask(client, "znode.sync", "{}"); // behind the answer to that
+            ask(client, "znode.sync", "{}"); // ordered after that response
         }
         holdAnswers();
         List<Answer> answers = new PipelineClient(client)
@@ -383,7 +383,7 @@ class PipelineResponderTest {
         assertThat(pipeline.await(2)).extracting(Answer::number).containsExactly(1, 2);
     }
 
-    /** Whoever waits for it would else wait until its time is over. */
+    /** Otherwise the client would wait for the response until it times out. */
     @Test
     void anAnswerThatCannotBeWrittenEndsTheConnectionBehindThoseThatCould() {
         holdAnswers();
@@ -426,7 +426,7 @@ class PipelineResponderTest {
         assertThat(pipeline.await(1)).hasSize(1);
     }
 
-    /** What is refused at once is answered without the replica, and its drains find nothing left to send. */
+    /** Immediate rejections bypass the replica, so its batches must find nothing left to flush. */
     @Test
     void nothingIsKeptOfRefusedPayloads() {
         PipelineClient pipeline = new PipelineClient(client);
@@ -496,7 +496,7 @@ class PipelineResponderTest {
         return new ServerReply.ChildNames(ZXID, List.of("a".repeat(letters)), false, STAT, null);
     }
 
-    /** Answers and items of a connection come in the order in which the replica made them. */
+    /** Responses and stream items on a connection arrive in the order in which the replica produced them. */
     @Test
     void itemsAndAnswersKeepTheirOrder() {
         holdAnswers();
@@ -580,7 +580,7 @@ class PipelineResponderTest {
                 Unpooled.wrappedBuffer(entry(1, "znode.sync", "{}")));
     }
 
-    /** All that the server says to these frames, whose last one makes it close the connection. */
+    /** Sends the frames and returns everything received. The last frame must make the server close the connection. */
     private String said(ByteBuf... frames) throws Exception {
         try (RawClient raw = new RawClient(server.listening.tcpAddress())) {
             raw.setup();
@@ -624,7 +624,7 @@ class PipelineResponderTest {
     void aChannelThatIsRefusedAtTheGateLeavesRoomForAnother() throws Exception {
         holdAnswers();
         try (RawClient raw = new RawClient(server.listening.tcpAddress())) {
-            raw.setup().watch(1).frame(open(1, false, false)); // the watch has that stream id
+            raw.setup().watch(1).frame(open(1, false, false)); // the watch already uses this stream id
             raw.frame(open(3, true, false)).frame(open(5, false, false));
             ReplicaInput.Requested asked = hold(1).get(0);
             server.mailbox.drain(out -> {
@@ -636,7 +636,7 @@ class PipelineResponderTest {
         }
     }
 
-    /** RSocket would log each. */
+    /** Otherwise RSocket would log each such error. */
     @Test
     void anErrorBehindTheEndOfTheRequestsIsPassedOver() throws Exception {
         holdAnswers();

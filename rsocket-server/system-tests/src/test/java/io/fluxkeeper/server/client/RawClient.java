@@ -22,14 +22,14 @@ import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** A client that writes bytes to a socket and reads only when told: for what no RSocket library would do. */
+/** A socket-level client that reads only on demand, for behaviour that no RSocket library would produce. */
 final class RawClient implements AutoCloseable {
     private static final ByteBufAllocator HEAP = UnpooledByteBufAllocator.DEFAULT;
     private final Socket socket = new Socket();
     private boolean webSocket;
 
     RawClient(InetSocketAddress server) throws IOException {
-        socket.setReceiveBufferSize(4_096); // what it does not read must stay with the server
+        socket.setReceiveBufferSize(4_096); // unread data must queue up in the server
         socket.setSoTimeout((int) ApiServer.SOON.toMillis());
         socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), server.getPort()));
     }
@@ -50,7 +50,7 @@ final class RawClient implements AutoCloseable {
                 DefaultPayload.create(new byte[0])));
     }
 
-    /** From HTTP to WebSocket, in whose frames everything is from now on. */
+    /** Upgrades from HTTP to WebSocket. All later data is sent in WebSocket frames. */
     RawClient upgrade() throws IOException {
         send(
                 ("GET / HTTP/1.1\r\nHost: here\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\n"
@@ -64,7 +64,11 @@ final class RawClient implements AutoCloseable {
         return this;
     }
 
-    /** A frame of WebSocket, or its beginning. @param payloadBytes how many are announced, up to 125 or from 65,536 */
+    /**
+     * Sends a WebSocket frame, or the start of one.
+     *
+     * @param payloadBytes the declared length: at most 125, or at least 65,536
+     */
     RawClient webSocketFrame(int flagsAndKind, int payloadBytes, byte[] payload) throws IOException {
         ByteBuffer frame = ByteBuffer.allocate(14 + payload.length).put((byte) flagsAndKind);
         if (payloadBytes <= 125) {
@@ -72,11 +76,11 @@ final class RawClient implements AutoCloseable {
         } else {
             frame.put((byte) (0x80 | 127)).putLong(payloadBytes);
         }
-        frame.putInt(0).put(payload); // a mask that changes nothing
+        frame.putInt(0).put(payload); // an all-zero mask
         return send(Arrays.copyOf(frame.array(), frame.position()));
     }
 
-    /** A message in frames of one byte and less, with a ping between them. */
+    /** Sends a message in fragments of at most one byte, with a ping in between. */
     private RawClient inPieces(byte[] message) throws IOException {
         webSocketFrame(0x02, 0, new byte[0]);
         for (byte piece : message) {
@@ -107,7 +111,7 @@ final class RawClient implements AutoCloseable {
         return webSocket ? inPieces(bytes) : send(bytes);
     }
 
-    /** Reads on until so many bytes have come. */
+    /** Reads until the given number of bytes has arrived. */
     void read(long bytes) throws IOException {
         byte[] buffer = new byte[64 << 10];
         for (long left = bytes; left > 0; ) {
@@ -119,7 +123,7 @@ final class RawClient implements AutoCloseable {
         }
     }
 
-    /** Reads a line of HTTP, and no further. */
+    /** Reads exactly one HTTP line. */
     String readLine() throws IOException {
         StringBuilder line = new StringBuilder();
         while (line.indexOf("\r\n") < 0) {
@@ -132,12 +136,16 @@ final class RawClient implements AutoCloseable {
         return line.substring(0, line.length() - 2);
     }
 
-    /** Reads until the server closes. @return what came before */
+    /**
+     * Reads until the server closes the connection.
+     *
+     * @return the data received
+     */
     String readToTheEnd() throws IOException {
         try {
             return new String(socket.getInputStream().readAllBytes(), UTF_8);
         } catch (SocketException reset) {
-            return ""; // closed with something of ours unread
+            return ""; // the server closed with our data unread
         }
     }
 

@@ -14,7 +14,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** A replica by script: a thread of its own that answers as the test says and remembers what it was told. */
+/** A scripted replica. It runs on its own thread, responds as the test specifies, and records its inputs. */
 final class ScriptedMailbox implements Mailbox, AutoCloseable {
     final FrontPort port = new FrontPort();
     final ConcurrentLinkedQueue<ReplicaInput> told = new ConcurrentLinkedQueue<>();
@@ -23,7 +23,7 @@ final class ScriptedMailbox implements Mailbox, AutoCloseable {
     private volatile BiConsumer<ReplicaInput, Drain> script = (input, out) -> {};
     private volatile boolean full;
 
-    /** What a replica's effects would do in one drain. */
+    /** Performs the effects that a replica would produce in one batch. */
     record Drain(FrontPort port) {
         void reply(ReplyHandle handle, ServerReply reply) {
             handle.deliver(reply, reply.zxid());
@@ -42,12 +42,12 @@ final class ScriptedMailbox implements Mailbox, AutoCloseable {
         }
     }
 
-    /** What happens, on the replica's thread, on each input; each input is a drain of its own. */
+    /** Sets the handler that runs on the replica thread for each input. Each input is a separate batch. */
     void script(BiConsumer<ReplicaInput, Drain> script) {
         this.script = script;
     }
 
-    /** Answers every request so. */
+    /** Responds to every request with the given function. */
     void answer(Function<ReplicaInput.Requested, ServerReply> answers) {
         script((input, out) -> {
             if (input instanceof ReplicaInput.Requested requested) {
@@ -56,12 +56,12 @@ final class ScriptedMailbox implements Mailbox, AutoCloseable {
         });
     }
 
-    /** Whether the client lane is full. */
+    /** Sets whether the client lane is full. */
     void full(boolean full) {
         this.full = full;
     }
 
-    /** Runs it on the replica's thread, as one drain. */
+    /** Runs the effects on the replica thread, as one batch. */
     void drain(Consumer<Drain> effects) {
         replica.execute(() -> {
             effects.accept(new Drain(port));

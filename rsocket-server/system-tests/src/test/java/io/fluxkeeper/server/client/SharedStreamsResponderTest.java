@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Watches that share the pipeline: each is one as any other, whatever the others do. */
+/** Tests that watches multiplexed over the pipeline behave like ordinary watches and do not affect each other. */
 class SharedStreamsResponderTest {
     private static final Zxid ZXID = Zxid.of(3, 9);
     private static final String STARTED = "{\"item\":\"started\",\"zxid\":\"" + ZXID.value() + "\"}";
@@ -59,7 +59,7 @@ class SharedStreamsResponderTest {
         return entry(number, "stream.request", ByteBufUtil.getBytes(Unpooled.copyInt(items)));
     }
 
-    /** Of what was told in one payload, or in several. */
+    /** Waits for the given number of subscriptions, which may arrive in one payload or several. */
     private List<ReplicaInput.Subscribed> subscribed(int count) {
         await().until(() -> allSubscribed().size() == count);
         return allSubscribed();
@@ -150,7 +150,7 @@ class SharedStreamsResponderTest {
                 server.meters.get("fluxkeeper.client.subscriptions").gauge().value() == 1);
     }
 
-    /** A client that comes back with all it has does not hear that the peer is busy. */
+    /** A client that reconnects and resubscribes all its watches must not be rejected as busy. */
     @Test
     void aFullMailboxDelaysThem() {
         server.mailbox.full(true);

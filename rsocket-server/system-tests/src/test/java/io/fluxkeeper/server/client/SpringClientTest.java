@@ -19,7 +19,7 @@ import org.springframework.util.MimeTypeUtils;
 import reactor.core.publisher.Mono;
 import reactor.test.StepVerifier;
 
-/** A whole ensemble without our client library: Spring's requester, JSON as text, a connection to each peer. */
+/** Uses a whole ensemble without our client library: Spring's requester, JSON text, and one connection per peer. */
 class SpringClientTest {
     private static final Duration SOON = Duration.ofSeconds(30);
     private static final ObjectMapper MAPPER = new ObjectMapper();

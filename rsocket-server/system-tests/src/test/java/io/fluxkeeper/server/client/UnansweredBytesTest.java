@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 
-/** What the requests that are not answered yet may hold of memory, over all connections. */
+/** Tests the memory budget for pending requests across all connections. */
 class UnansweredBytesTest {
     private static final Zxid ZXID = Zxid.of(1, 1);
     private static final int BYTES_MAX = 100_000;
@@ -88,7 +88,7 @@ class UnansweredBytesTest {
         assertThat(counted()).isZero();
     }
 
-    /** The replica need not answer them; when it does, they are not given back twice. */
+    /** The replica may never answer these requests. If it does, their bytes must not be released twice. */
     @Test
     void thoseOfAClosedConnectionAreGivenBackOnce() {
         client.requestResponse(write(60_000))
@@ -106,7 +106,9 @@ class UnansweredBytesTest {
         assertThat(counted()).isEqualTo(counted);
     }
 
-    /** The replica carries them on: else clients that write and leave would fill its heap. */
+    /**
+     * The replica keeps processing these writes. If uncounted, clients that write and disconnect could fill its heap.
+     */
     @Test
     void numberedWritesOfAClosedConnectionCountUntilTheyAreAnswered() {
         client.requestResponse(request(

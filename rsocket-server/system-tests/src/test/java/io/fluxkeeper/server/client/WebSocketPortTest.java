@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
-/** What comes to the port for WebSocket beside whole messages of a client. */
+/** Tests the WebSocket port with input other than complete client messages. */
 class WebSocketPortTest {
     private final Logger root = (Logger) LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
@@ -61,7 +61,7 @@ class WebSocketPortTest {
             assertThat(answer.body())
                     .isEqualTo("This is Fluxkeeper's port for clients: it speaks RSocket over WebSocket.\n");
         }
-        await().until(() -> handshakes() == 0); // closed, and not kept until the deadline
+        await().until(() -> handshakes() == 0); // closed before the deadline
         assertThat(log.list).isEmpty();
     }
 
@@ -79,7 +79,7 @@ class WebSocketPortTest {
         assertThat(log.list).isEmpty();
     }
 
-    /** The second one has given this machine its own name. */
+    /** The second case is DNS rebinding: the page's host name resolves to this machine. */
     @ParameterizedTest
     @CsvSource({"http://elsewhere.example, 127.0.0.1", "http://rebound.example, rebound.example", "null, 127.0.0.1"})
     void aWebPageIsRefusedAndToldHowItGetsIn(String origin, String host) throws Exception {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A client that is given another port of a peer than the one for clients says so. */
+/** Tests that a client reports when it is pointed at a peer's port other than the client port. */
 @Timeout(120)
 class WrongPortTest {
     private static final Duration SOON = Duration.ofSeconds(60);
