@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who is connected, and who of them holds what: clients of both protocols, with the recipes of both. */
+/** Tests listing connected clients and lock holders, for both protocols and their recipes. */
 @Timeout(180)
 class ClientsCommandTest {
     private static final Duration SOON = Duration.ofSeconds(60);
@@ -92,7 +92,7 @@ class ClientsCommandTest {
         return lines;
     }
 
-    /** As {@code STATE ADDRESS-KNOWN NAME}. */
+    /** Returns each holder as {@code STATE ADDRESS-KNOWN NAME}. */
     private List<String> holders(String path) throws Exception {
         return json(commands.run("--json", "holders", path)).stream()
                 .map(line -> (line.get("holds").asBoolean() ? "holds" : "waits")
@@ -192,7 +192,7 @@ class ClientsCommandTest {
         assertThat(holders("/controller")).containsExactly("holds broker 1");
     }
 
-    /** Curator writes the address of a holder where nobody has given a name. */
+    /** Omits names, because Curator stores the holder's address when no name is given. */
     private List<String> states(String path) throws Exception {
         return holders(path).stream().map(line -> line.substring(0, 5)).toList();
     }

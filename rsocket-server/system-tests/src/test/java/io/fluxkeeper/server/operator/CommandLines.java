@@ -14,13 +14,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Runs commands as people type them, for peers at that address. */
+/** Runs CLI commands against the peers at the given address. */
 public record CommandLines(String address) {
     CommandLines(List<HostPort> addresses) {
         this(addresses.stream().map(HostPort::toString).collect(Collectors.joining(",")));
     }
 
-    /** What a command printed, and how it ended. */
+    /** The exit code and output of a command. */
     public record Run(int code, String out, String err) {
         List<String> lines() {
             return out.lines().toList();
@@ -31,7 +31,7 @@ public record CommandLines(String address) {
         return withInput("", words);
     }
 
-    /** A new ensemble raises its version, and then enforces access control lists, a moment after its start. */
+    /** Waits until a new ensemble has raised its semantics version and enforces ACLs, shortly after startup. */
     void awaitSettings() {
         await().atMost(Duration.ofSeconds(60))
                 .until(() -> run("--json", "settings").out().contains("{\"name\":\"enforceAcls\",\"value\":1,"));

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Contexts as people use them: in processes with an environment of their own. */
+/** Tests CLI contexts in separate processes, each with its own environment. */
 @Timeout(300)
 class ContextCommandTest {
     @RegisterExtension
@@ -64,7 +64,7 @@ class ContextCommandTest {
         return new Run(process.waitFor(), out, Files.readString(err));
     }
 
-    /** An option decides, then --context, then a variable, then the context in use. */
+    /** Precedence: an explicit option, then --context, then an environment variable, then the current context. */
     @Test
     void whatIsCloserDecides() throws Exception {
         Map<String, String> toSecond = Map.of("FLUXKEEPER_CONNECT", second);
@@ -96,7 +96,7 @@ class ContextCommandTest {
                         .code())
                 .isZero();
         assertThat(run(Map.of(), "--context", "mine", "whoami").out()).contains("digest:anna:x");
-        // It is not for other peers, unless one says so.
+        // A context's credentials are not sent to other peers unless explicitly requested.
         run(Map.of(), "context", "use", "mine");
         assertThat(run(Map.of(), "-c", second, "whoami").out()).doesNotContain("anna");
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Copies of subtrees, in one ensemble and to another. */
+/** Tests copying subtrees within an ensemble and to another ensemble. */
 @Timeout(180)
 class CopyCommandTest {
     private static final Duration SOON = Duration.ofSeconds(60);
@@ -48,7 +48,7 @@ class CopyCommandTest {
         there.awaitSettings();
     }
 
-    /** Paths below the top, with what they have. */
+    /** Returns the paths below {@code top} with their contents. */
     private static TreeMap<String, String> tree(FluxkeeperClient client, String top) {
         TreeMap<String, String> tree = new TreeMap<>();
         client.observe(ObserveSpec.subtree(top).includingData())
@@ -121,7 +121,7 @@ class CopyCommandTest {
         assertThat(here.run("cp", "-R", "/in", "/no/parent").err()).contains("NO_NODE: /no/parent has no parent");
     }
 
-    /** While others write, the copy is what the source was at the transaction that the command names. */
+    /** Despite concurrent writes, the copy equals the source at the transaction that the command reports. */
     @Test
     void aCopyToAnotherEnsembleIsOfOneMoment() throws Exception {
         FluxkeeperClient client = HERE.client();
@@ -164,7 +164,7 @@ class CopyCommandTest {
         return ZnodePath.of(path);
     }
 
-    /** Somebody has put a znode where the copy needs one: it cannot go on, and says so here and there. */
+    /** A conflicting znode blocks the copy. The command reports the failure and marks the target as incomplete. */
     @Test
     void aCopyThatCannotBeCompletedIsMarked() {
         FluxkeeperClient client = HERE.client();

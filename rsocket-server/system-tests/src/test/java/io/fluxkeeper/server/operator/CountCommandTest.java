@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Where a tree has its znodes and bytes. */
+/** Tests the counts of znodes and bytes per subtree. */
 class CountCommandTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What {@code fluxkeeper ensemble} prints, changes and refuses. */
+/** Tests the output, changes and errors of {@code fluxkeeper ensemble}. */
 @Timeout(120)
 class EnsembleCommandTest {
     private static final Duration SOON = Duration.ofSeconds(60);

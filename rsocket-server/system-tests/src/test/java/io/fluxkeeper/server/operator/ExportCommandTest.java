@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 
-/** A subtree becomes lines of text, and the lines a subtree again. */
+/** Tests exporting a subtree to lines of text and importing it again. */
 @Timeout(120)
 class ExportCommandTest {
     private static final Duration SOON = Duration.ofSeconds(60);

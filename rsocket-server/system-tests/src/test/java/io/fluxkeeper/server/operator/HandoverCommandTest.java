@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Leadership goes to another peer while clients write. */
+/** Tests leader transfer while clients write. */
 @Timeout(300)
 class HandoverCommandTest {
     private static final Duration SOON = Duration.ofSeconds(60);

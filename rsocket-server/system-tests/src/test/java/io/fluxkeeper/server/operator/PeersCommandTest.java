@@ -19,10 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Which peer is slow. */
+/** Tests that the command identifies a slow peer. */
 @Timeout(180)
 class PeersCommandTest {
-    /** Longer than a busy machine makes all of them, and than what is never slow. */
+    /** Above both the latency of a busy machine and the minimum latency that can count as slow. */
     private static final long DELAY_MILLIS = 700;
 
     @RegisterExtension
@@ -65,7 +65,7 @@ class PeersCommandTest {
         assertThat(run.lines().get(2)).matches("127.0.0.1:1 +(- +){6}.*connection refused");
     }
 
-    /** Everything that the peer sends takes a while. */
+    /** Forwards connections, and delays everything that the peer sends. */
     private static void forward(ServerSocket from, HostPort to) {
         inBackground(() -> {
             while (true) {
@@ -99,7 +99,7 @@ class PeersCommandTest {
             try {
                 work.run();
             } catch (IOException over) {
-                // The other end has closed it.
+                // The other end has closed the connection.
             } catch (Exception unexpected) {
                 throw new IllegalStateException(unexpected);
             }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The positions that {@code watch} prints, and {@code --from} takes. */
+/** Tests the positions that {@code watch} prints and {@code --from} accepts. */
 @Timeout(120)
 class WatchPositionTest {
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code watch … -- COMMAND}, with programs in processes of their own. */
+/** Tests {@code watch … -- COMMAND} with real child processes. */
 @Timeout(120)
 class WatchProgramTest {
     private static final Duration SOON = Duration.ofSeconds(60);
@@ -108,7 +108,7 @@ class WatchProgramTest {
                         assertThat(wrong.err()).startsWith("fluxkeeper: Cannot run program \"no-such-program\""));
     }
 
-    /** The service ends a stream whose subscriber takes nothing; here the program takes longer than that. */
+    /** The service terminates a stream whose subscriber stalls for too long. Here the program exceeds that timeout. */
     @Test
     void aSlowProgramMissesNothing() throws Exception {
         Zxid before = client.sync().block(SOON).zxid();
