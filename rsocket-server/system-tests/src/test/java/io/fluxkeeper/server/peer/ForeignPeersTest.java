@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import reactor.netty.resources.LoopResources;
 
-/** Whose data directory is of another ensemble: a majority says so, and never a single stray. */
+/** Tests that only a majority, never one stray peer, can declare a data directory to belong to another ensemble. */
 class ForeignPeersTest {
     private static final long OTHER = 0xabc;
 
@@ -81,7 +81,7 @@ class ForeignPeersTest {
         assertThat(outvoted).isEmpty();
     }
 
-    /** Peer 3 hears it as the one that dials, peer 1 as the one that is dialled. */
+    /** Peer 3 learns it on outgoing connections, peer 1 on incoming ones. */
     @Test
     void theStrayAmongThreePeersLearnsItAndTheOthersStayLinked() {
         for (int strayId : new int[] {1, 3}) {
@@ -108,7 +108,7 @@ class ForeignPeersTest {
         }
     }
 
-    /** As when the configuration of one ensemble is copied to another: the first one must not notice. */
+    /** Simulates copying one ensemble's configuration to another. The original ensemble must be unaffected. */
     @Test
     void whatSecondProcessesOfLinkedPeersSayDoesNotCount() {
         TestPeer.Options ours = new TestPeer.Options();

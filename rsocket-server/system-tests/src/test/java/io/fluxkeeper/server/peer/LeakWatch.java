@@ -8,7 +8,7 @@ import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Collects what Netty's leak detector finds; the build runs it at its paranoid level. */
+/** Collects the reports of Netty's leak detector, which the build runs at the paranoid level. */
 public final class LeakWatch {
     private static final List<String> LEAKS = new CopyOnWriteArrayList<>();
 
@@ -18,14 +18,16 @@ public final class LeakWatch {
 
     private LeakWatch() {}
 
-    /** Call it once at the beginning, so that it listens, and at the end. A leak shows after a collection. */
+    /**
+     * Call once before the test to start listening, and once after it. Leaks appear only after a garbage collection.
+     */
     public static void requireNoLeak() {
         WeakReference<Object> collected = new WeakReference<>(new Object());
         TestPeer.await().until(() -> {
             System.gc();
             return collected.get() == null;
         });
-        // The detector looks at its finds when the next buffer is made.
+        // The detector reports leaks when the next buffer is allocated.
         for (int i = 0; i < 10; i++) {
             ByteBufAllocator.DEFAULT.buffer(16).release();
         }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.netty.resources.LoopResources;
 
-/** How a peer finds another one by its name, and what it takes for its end. */
+/** Tests how a peer resolves another peer's host name, and when it considers that peer dead. */
 class LifeSignsTest {
     private static final Duration INTERVAL = Duration.ofMillis(50);
     private static LoopResources loops;
@@ -64,7 +64,7 @@ class LifeSignsTest {
             startTwo();
             await().until(() -> two.mailbox.upLink(1) != 0);
             clock.step(Duration.ofHours(1));
-            Thread.sleep(INTERVAL.multipliedBy(6).toMillis()); // long enough for each side to have looked
+            Thread.sleep(INTERVAL.multipliedBy(6).toMillis()); // long enough for a liveness check on each side
             clock.step(Duration.ofHours(-2));
             Thread.sleep(INTERVAL.multipliedBy(6).toMillis());
             assertThat(two.mailbox.links(1)).isEqualTo("+1");

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import reactor.netty.resources.LoopResources;
 
-/** Two or three peers in one JVM, over TCP on the loopback. */
+/** Tests the links of two or three peers in one JVM, over loopback TCP. */
 class PeerLinksTest {
     private static LoopResources loops;
 
@@ -315,7 +315,7 @@ class PeerLinksTest {
         try (Socket first = new Socket("127.0.0.1", port);
                 Socket second = new Socket("127.0.0.1", port);
                 Socket third = new Socket("127.0.0.1", port)) {
-            // Which of them comes last is the event loops' affair.
+            // Which connection arrives last depends on event loop scheduling.
             await().atMost(Duration.ofSeconds(10)).until(() -> isClosed(first) || isClosed(second) || isClosed(third));
         }
     }

@@ -29,7 +29,7 @@ import reactor.core.publisher.Flux;
 import reactor.netty.resources.LoopResources;
 import reactor.netty.tcp.TcpClient;
 
-/** A caller that is not the peer it should be, or does not keep to the protocol, at the port of peer 2. */
+/** Tests that peer 2 rejects callers that have the wrong identity or violate the protocol. */
 class PeerRefusalTest {
     private static LoopResources loops;
 
@@ -201,7 +201,7 @@ class PeerRefusalTest {
     @Test
     void aPeerThatAsksForAnythingAtOnceLosesItsLink() {
         RSocket caller = welcomeCaller();
-        // The default subscriber asks for all there is.
+        // The default subscriber requests unbounded demand.
         caller.requestChannel(Flux.just(hello(0)).concatWith(Flux.never())).subscribe(Payload::release, error -> {});
         caller.onClose().onErrorComplete().block(TestPeer.WAIT);
     }

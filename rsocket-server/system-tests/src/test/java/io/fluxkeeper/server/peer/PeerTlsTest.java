@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import reactor.netty.resources.LoopResources;
 import reactor.netty.tcp.TcpClient;
 
-/** Links between peers that speak TLS, or do not yet. */
+/** Tests links between peers with TLS, and during the migration to TLS. */
 class PeerTlsTest {
     @TempDir
     static Path directory;
@@ -61,26 +61,26 @@ class PeerTlsTest {
         return options;
     }
 
-    /** Two dials one. */
+    /** Peer 2 dials peer 1. */
     @ParameterizedTest
     @CsvSource({"required, required", "both, required", "required, both", "both, off", "off, both"})
     void peersLinkWhileTheyChangeOver(String one, String two) {
-        addresses.put(2, new InetSocketAddress("127.0.0.1", 1)); // the port does not matter to who is dialled
+        addresses.put(2, new InetSocketAddress("127.0.0.1", 1)); // peer 1 never dials this port
         try (TestPeer first = new TestPeer(1, loops, options(one)).start(addresses)) {
-            addresses.remove(2); // and so it takes a free one
+            addresses.remove(2); // so that peer 2 binds a free port
             try (TestPeer second = new TestPeer(2, loops, options(two)).start(addresses)) {
                 await().until(() -> first.mailbox.upLink(2) > 0 && second.mailbox.upLink(1) > 0);
             }
         }
     }
 
-    /** Or links would be plain by chance, and nobody could see whether TLS works before it is required. */
+    /** Otherwise some links would fall back to plaintext, and operators could not verify TLS before requiring it. */
     @Test
     void aPeerThatWasDownIsDialledByTls() {
         List<Integer> ports = TestPorts.take(1);
         addresses.put(1, new InetSocketAddress("127.0.0.1", ports.get(0)));
         TestPeer.Options dialling = options("both");
-        Duration pause = Duration.ofMillis(400); // mostly enough for the other to start before the second attempt
+        Duration pause = Duration.ofMillis(400); // usually lets the other peer start before the retry
         dialling.timing = new PeerLinksConfig.Timing(WAIT, pause, pause, pause, Duration.ofSeconds(1), WAIT, WAIT);
         TestPeer first = new TestPeer(1, loops, options("both"));
         first.options.tls.tellPlain(new PeerMeters(first.registry, 1));

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import reactor.netty.resources.LoopResources;
 
-/** Peer 1 leads and gives, peer 2 takes; and the other way round, since both dial and serve by the same connection. */
+/** Tests snapshot transfer from peer 1 to peer 2 and in reverse, since both directions share one connection. */
 class StateTransferTest {
     private static final Zxid APPLIED = Zxid.of(3, 20_000);
 
@@ -82,7 +82,9 @@ class StateTransferTest {
         transferSucceeds(two, one);
     }
 
-    /** Rows beyond a frame's 2 MiB: the first just below it, with small ones before it in its chunk; then two larger. */
+    /**
+     * Tests rows around the 2 MiB frame limit: one just below it, preceded by small rows in its chunk, then two above.
+     */
     @Test
     void rowsLargerThanAnyFrameArriveWhole() {
         SortedMap<String, byte[]> rows = new TreeMap<>();
@@ -240,7 +242,7 @@ class StateTransferTest {
         assertThat(two.stores.files).isEmpty();
     }
 
-    /** Each of one row. */
+    /** Each chunk has one row. */
     private StateMeta fillWithChunks(int count) {
         byte[] value = value(StateGiver.CHUNK_BYTES);
         SortedMap<String, byte[]> rows = new TreeMap<>();
@@ -250,7 +252,7 @@ class StateTransferTest {
         return one.stores.fill(rows, APPLIED);
     }
 
-    /** The first chunks are on their way, and peer 2 does not take them until the latch is opened. */
+    /** Starts a transfer. Peer 2 does not consume the first chunks until the latch is released. */
     private CountDownLatch beginAndHoldTransfer() {
         StateMeta meta = fillWithChunks(2 * FetchPace.PARTS_FIRST);
         offer(one, two, 5);

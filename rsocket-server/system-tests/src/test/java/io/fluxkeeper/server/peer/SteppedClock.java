@@ -9,8 +9,8 @@ import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * A wall clock that somebody sets, as Reactor and RSocket read it: the clock of {@link Schedulers#parallel}. While this is
- * open it is that of the whole JVM; time itself passes as ever.
+ * Lets a test step the wall clock that Reactor and RSocket read, which is that of {@link Schedulers#parallel}. It
+ * affects the whole JVM until closed. Elapsed time is unaffected.
  */
 public final class SteppedClock implements AutoCloseable {
     private final AtomicLong offsetMillis = new AtomicLong();
@@ -24,7 +24,7 @@ public final class SteppedClock implements AutoCloseable {
         });
     }
 
-    /** Forward, or back. */
+    /** Steps the clock forward or back. */
     public void step(Duration by) {
         offsetMillis.addAndGet(by.toMillis());
     }

@@ -10,14 +10,14 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
-/** Writes down what came, in order, and stands in for a replica that is fast, slow or stuck. */
+/** Records inputs in order, and simulates a replica that is fast, slow or stuck. */
 final class TestMailbox implements Mailbox {
     private final List<ReplicaInput> inputs = new ArrayList<>();
     private final Deque<Runnable> unhandled = new ArrayDeque<>();
     private boolean stuck;
     private boolean liveLaneFull;
 
-    /** From now on log frames are left lying until {@link #handleOne}. */
+    /** From now on, log frames stay queued until {@link #handleOne}. */
     synchronized TestMailbox stuck() {
         stuck = true;
         return this;
@@ -28,7 +28,7 @@ final class TestMailbox implements Mailbox {
         return this;
     }
 
-    /** Handles the oldest frame of the log lane; false when none waits. */
+    /** Handles the oldest frame of the log lane. Returns false if there is none. */
     boolean handleOne() {
         Runnable handled;
         synchronized (this) {
@@ -79,7 +79,7 @@ final class TestMailbox implements Mailbox {
         return List.copyOf(inputs);
     }
 
-    /** All inputs for the broadcast, in order. */
+    /** Returns all consensus inputs, in order. */
     List<Input> consensus() {
         List<Input> consensus = new ArrayList<>();
         for (ReplicaInput input : all()) {
@@ -90,12 +90,12 @@ final class TestMailbox implements Mailbox {
         return consensus;
     }
 
-    /** Of one type, in order. */
+    /** Returns the inputs of one type, in order. */
     <T extends Input> List<T> of(Class<T> type) {
         return consensus().stream().filter(type::isInstance).map(type::cast).toList();
     }
 
-    /** Links going up and down, in order, as in {@code "+1 -1"}; with the peer, its links alone. */
+    /** Returns the up and down events of the link to the given peer, in order, as in {@code "+1 -1"}. */
     String links(int peer) {
         StringBuilder story = new StringBuilder();
         for (Input input : consensus()) {
@@ -108,7 +108,7 @@ final class TestMailbox implements Mailbox {
         return story.toString().trim();
     }
 
-    /** The link with that peer that is up; 0 for none. */
+    /** Returns the id of the active link to the peer, or 0 if there is none. */
     long upLink(int peer) {
         long link = 0;
         for (Input input : consensus()) {

@@ -7,7 +7,7 @@ import io.fluxkeeper.core.consensus.PeerMessageCodec;
 import io.fluxkeeper.core.replica.contract.PeerFrameCodec;
 import java.util.List;
 
-/** What test peers tell each other: a number, and padding to make it as heavy as a test wants. */
+/** A message between test peers: a number, and padding to reach the size that a test needs. */
 record TestMessage(Lane lane, long number, int padding) implements PeerMessage {
     static final int TAG = 200;
 
@@ -23,7 +23,7 @@ record TestMessage(Lane lane, long number, int padding) implements PeerMessage {
         return new PeerFrameCodec(List.of(new Codec()));
     }
 
-    /** The family of test messages. */
+    /** The codec for test messages. */
     static final class Codec implements PeerMessageCodec {
         @Override
         public boolean owns(int tag) {

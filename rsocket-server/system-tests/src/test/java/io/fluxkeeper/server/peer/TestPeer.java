@@ -32,11 +32,11 @@ import org.awaitility.core.ConditionFactory;
 import reactor.core.publisher.Mono;
 import reactor.netty.resources.LoopResources;
 
-/** One peer's links, with a mailbox and a store that can be looked into. */
+/** One peer's links, with a mailbox and a store that tests can inspect. */
 final class TestPeer implements AutoCloseable {
     static final Duration WAIT = Duration.ofSeconds(20);
 
-    /** Fast retries; deadlines that no loaded machine misses. */
+    /** Fast retries, and timeouts that are generous enough for a loaded machine. */
     static final PeerLinksConfig.Timing TIMING = timing(Duration.ofSeconds(15), Duration.ofMinutes(1));
 
     static PeerLinksConfig.Timing timing(Duration connectTimeout, Duration stateTransferMax) {
@@ -59,13 +59,13 @@ final class TestPeer implements AutoCloseable {
     final TestStores stores = new TestStores();
     final SimpleMeterRegistry registry = new SimpleMeterRegistry();
     final Options options;
-    /** Why it cannot be one of these peers. */
+    /** The reasons given when a majority rejected this peer as a member. */
     final Queue<String> outvoted = new ConcurrentLinkedQueue<>();
 
     private final LoopResources loops;
     private PeerLinks links;
 
-    /** What a test may want otherwise. */
+    /** Settings that a test can override. */
     static final class Options {
         long incarnation = 1;
         long ensembleId = 7;
@@ -83,7 +83,7 @@ final class TestPeer implements AutoCloseable {
         this.options = options;
     }
 
-    /** Starts; peers with smaller ids are found, and this one noted, in {@code addresses}. */
+    /** Starts the peer. It looks up peers with lower ids in {@code addresses}, and adds its own address. */
     TestPeer start(Map<Integer, InetSocketAddress> addresses) {
         TreeMap<PeerId, InetSocketAddress> known = new TreeMap<>();
         addresses.forEach((peer, address) -> known.put(new PeerId(peer), address));
@@ -122,7 +122,7 @@ final class TestPeer implements AutoCloseable {
         return links;
     }
 
-    /** How often it has dialled that peer. */
+    /** Returns how often this peer has dialled the given peer. */
     double dials(int to) {
         return registry.get("fluxkeeper.peer.dials")
                 .tag("remote", Integer.toString(to))

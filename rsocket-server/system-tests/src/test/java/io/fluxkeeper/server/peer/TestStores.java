@@ -26,7 +26,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.zip.CRC32C;
 
-/** A store thread over files that are maps in memory; counts what is open, and fails what leaves its thread. */
+/** A store thread backed by in-memory maps. It counts open resources, and fails on access from other threads. */
 final class TestStores implements StoreTasks, StateStores, AutoCloseable {
     final SortedMap<String, SortedMap<String, byte[]>> files = new ConcurrentSkipListMap<>();
     final AtomicInteger openPins = new AtomicInteger();
@@ -41,7 +41,7 @@ final class TestStores implements StoreTasks, StateStores, AutoCloseable {
     private final TestStore inUse = new TestStore();
     private StateMeta meta = new StateMeta(Zxid.ZERO, 0, 0);
 
-    /** Fills the store in use with rows of about a hundred bytes. */
+    /** Fills the active store with rows of about 100 bytes. */
     StateMeta fill(int rows, Zxid applied) {
         SortedMap<String, byte[]> state = new TreeMap<>();
         for (int row = 0; row < rows; row++) {
@@ -52,7 +52,7 @@ final class TestStores implements StoreTasks, StateStores, AutoCloseable {
         return fill(state, applied);
     }
 
-    /** Makes those rows the store in use. */
+    /** Replaces the active store's contents with the given rows. */
     StateMeta fill(SortedMap<String, byte[]> state, Zxid applied) {
         files.put("in-use", state);
         meta = new StateMeta(applied, 17, digest(state));
@@ -77,7 +77,7 @@ final class TestStores implements StoreTasks, StateStores, AutoCloseable {
         return (int) crc.getValue();
     }
 
-    /** Waits until everything handed over so far has been done. */
+    /** Waits until all submitted tasks have completed. */
     void settle() {
         CountDownLatch done = new CountDownLatch(1);
         execute((store, all) -> done.countDown());
@@ -103,7 +103,7 @@ final class TestStores implements StoreTasks, StateStores, AutoCloseable {
                 }
             });
         } catch (RejectedExecutionException ended) {
-            // Dropped in silence, as the contract says.
+            // Silently dropped, as the contract specifies.
         }
     }
 
@@ -230,7 +230,7 @@ final class TestStores implements StoreTasks, StateStores, AutoCloseable {
 
         @Override
         public void commit() {
-            // Nothing is ever folded into it.
+            // No rows are ever flushed to this store.
         }
 
         @Override
