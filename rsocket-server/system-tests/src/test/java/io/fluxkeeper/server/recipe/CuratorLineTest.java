@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import reactor.core.publisher.Mono;
 
-/** Our locks, Curator's recipes and the locks of earlier clients stand in one line. */
+/** Tests that our locks, Curator's recipes and the locks of earlier clients share one wait queue. */
 @Timeout(120)
 class CuratorLineTest {
     private static RecipeScene scene;
@@ -41,7 +41,7 @@ class CuratorLineTest {
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
 
-    /** Who has got the lock, in that order. */
+    /** The lock holders, in order of acquisition. */
     private final List<String> holders = new CopyOnWriteArrayList<>();
 
     @BeforeAll
@@ -122,7 +122,7 @@ class CuratorLineTest {
         }
     }
 
-    /** Clients of 5cbbbc4 read the end of a name, and take the lock if their own name is the first of all. */
+    /** Clients of 5cbbbc4 sort by the name's suffix, and acquire the lock if their own node comes first. */
     @Test
     void earlierClientsKeepTheirPlaceAndRespectOurs() throws Exception {
         String start = "/earlier/in"

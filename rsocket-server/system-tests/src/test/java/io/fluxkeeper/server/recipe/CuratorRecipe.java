@@ -9,7 +9,7 @@ import org.apache.curator.framework.recipes.locks.InterProcessLock;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 import org.apache.curator.framework.recipes.locks.InterProcessReadWriteLock;
 
-/** Curator's recipes that share a line with ours, behind one way to use them. */
+/** A common interface to the Curator recipes that share a wait queue with ours. */
 public enum CuratorRecipe {
     LATCH,
     SELECTOR,
@@ -17,7 +17,7 @@ public enum CuratorRecipe {
     WRITE,
     READ;
 
-    /** Waits for its turn at that path, does the work, and leaves. */
+    /** Acquires the lock or leadership at the path, runs the work, and releases it. */
     public void hold(CuratorFramework curator, String path, Runnable work) throws Exception {
         switch (this) {
             case LATCH -> latch(curator, path, work);
@@ -48,7 +48,7 @@ public enum CuratorRecipe {
             }
         };
         try (LeaderSelector selector = new LeaderSelector(curator, path, listener)) {
-            selector.autoRequeue(); // it leaves the line when its connection is lost
+            selector.autoRequeue(); // the selector leaves the queue on connection loss
             selector.start();
             done.await();
         }

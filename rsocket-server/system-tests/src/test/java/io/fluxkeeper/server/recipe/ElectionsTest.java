@@ -156,11 +156,11 @@ class ElectionsTest {
 
     private static void spinUntil(AtomicBoolean end) {
         while (!end.get()) {
-            // these tests do not let anybody wait on an event loop
+            // Busy-wait, because these tests forbid blocking calls on an event loop.
         }
     }
 
-    /** It cannot be stopped, but it is noticed, with the place where it blocks. */
+    /** Blocking work cannot be interrupted, but it is logged with the location where it blocks. */
     @Test
     void workThatBlocksIsNoticed() throws InterruptedException {
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
@@ -176,7 +176,7 @@ class ElectionsTest {
                         term -> Mono.fromRunnable(() -> {
                             begun.countDown();
                             while (!end.get()) {
-                                rounds.incrementAndGet(); // these tests do not let anybody wait on an event loop
+                                rounds.incrementAndGet(); // spins: blocking calls are forbidden on an event loop
                             }
                         }))
                 .subscribe();

@@ -25,10 +25,10 @@ import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
-/** How long the ensemble of a test class and its clients live. */
+/** Tests the lifecycle of a test class's ensemble and its clients. */
 @Timeout(120)
 class ExtensionLifeTest {
-    /** Runs the tests of one of the classes below, which are no tests by themselves. */
+    /** Runs one of the nested classes below, which are not run as tests on their own. */
     private static void run(Class<?> users, int tests, boolean parallel) {
         SummaryGeneratingListener listener = new SummaryGeneratingListener();
         LauncherFactory.create(LauncherConfig.builder()
@@ -113,7 +113,7 @@ class ExtensionLifeTest {
         static final CyclicBarrier bothHaveClients = new CyclicBarrier(2);
         static final Set<FluxkeeperClient> clients = ConcurrentHashMap.newKeySet();
 
-        /** The first one that is over closes its own. */
+        /** The test that finishes first must close only its own client. */
         private static void use(boolean last) throws Exception {
             FluxkeeperClient client = fluxkeeper.client();
             clients.add(client);

@@ -56,7 +56,7 @@ class FluxkeeperExtensionTest {
         FluxkeeperClient later = fluxkeeper.client();
         later.create("/of-a-later-client", null, CreateMode.EPHEMERAL).block(SOON);
         fluxkeeper.expireSession(later);
-        fluxkeeper.expireSession(client); // by now it could have learned the peers' own addresses
+        fluxkeeper.expireSession(client); // the client may have discovered the real addresses by now
         assertThat(client.exists("/with-other-peers").block(SOON)).isNull();
     }
 

@@ -24,18 +24,18 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Many clients wait for one lock. What handing it over costs is counted by the peer's own meters, and must not grow with
- * those who wait. {@code -Dqueue.clients=1000} gives the figures of reactive-client/docs/recipes.md.
+ * Many clients wait for one lock. The cost of a handover, measured by the peer's metrics, must not grow with the number
+ * of waiters. {@code -Dqueue.clients=1000} gives the figures of reactive-client/docs/recipes.md.
  */
 @Timeout(600)
 class HandoverTest {
     private static final int CLIENTS = Integer.getInteger("queue.clients", 30);
     private static final int HANDOVERS = 10;
 
-    /** Of one kind of request, or of events, a handover; a herd would cost one for each client in line. */
+    /** The most requests of one kind, or events, per handover. A thundering herd would cost one per waiter. */
     private static final int EACH_MAX = 5;
 
-    /** A short line, whose end is not reached. */
+    /** A short queue that still outlasts all handovers. */
     private static final int FEW = HANDOVERS + 5;
 
     private static final Duration SOON = Duration.ofSeconds(300);
@@ -45,14 +45,14 @@ class HandoverTest {
 
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
 
-    /** In the order in which they got the lock. */
+    /** The leases, in order of acquisition. */
     private final List<Lease> leases = new CopyOnWriteArrayList<>();
 
     @Test
     void costsLittleHoweverManyWait() {
         FluxkeeperServer server = FluxkeeperServer.builder()
                 .meterRegistry(meters)
-                .set(ConfigKey.BOOKMARK_INTERVAL, "10m") // which count as events
+                .set(ConfigKey.BOOKMARK_INTERVAL, "10m") // bookmarks count as events
                 .start()
                 .block(SOON);
         server.ready().block(SOON);
@@ -94,7 +94,10 @@ class HandoverTest {
         System.out.printf("requests and events of %d handovers%n%s%n", HANDOVERS, String.join("\n", rows));
     }
 
-    /** Until so many are in line, and each has one watch: the first of its own place, all others of what they wait for. */
+    /**
+     * Waits until the given number of clients is queued with one watch each. The holder watches its own lock node, and
+     * each waiter watches the node that it waits for.
+     */
     private static void awaitLine(FluxkeeperClient client, LockSpec spec, int places) {
         await().atMost(SOON)
                 .until(() ->
@@ -102,7 +105,7 @@ class HandoverTest {
                                 && client.status().block(SOON).watches() == places);
     }
 
-    /** What the peer was asked and told while the lock was handed over. */
+    /** Returns the counts of requests and events during the handovers. */
     private Map<String, Long> handOver() {
         Map<String, Long> before = counts();
         releaseUntil(leases.size() + HANDOVERS);
@@ -112,7 +115,7 @@ class HandoverTest {
         return cost;
     }
 
-    /** @param held how many have had the lock when the last of them has it */
+    /** @param held the total number of acquisitions at which to stop */
     private void releaseUntil(int held) {
         for (int had = leases.size(); had < held; had++) {
             int before = had;
@@ -121,7 +124,7 @@ class HandoverTest {
         }
     }
 
-    /** Once nothing changes any more. */
+    /** Returns the counts once they are stable. */
     private Map<String, Long> counts() {
         Map<String, Long> now = read();
         Map<String, Long> before = Map.of();

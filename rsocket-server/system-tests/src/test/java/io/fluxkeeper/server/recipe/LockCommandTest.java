@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands lock and lead, with programs in processes of their own. */
+/** Tests the {@code lock} and {@code lead} commands with real child processes. */
 @Timeout(120)
 class LockCommandTest {
     @TempDir
@@ -48,9 +48,9 @@ class LockCommandTest {
         server.stop().block(SOON);
     }
 
-    /** So that they end soon; on a busy machine they may end too soon for a test that wants to keep its lock. */
+    /** Makes sessions expire quickly. On a busy machine this is too short for tests that must keep their lock. */
     private void haveSessionsOfASecond() {
-        // A new service takes changes of its settings once it has raised its version, a moment after its start.
+        // A new ensemble accepts setting changes only after it raises its semantics version, shortly after startup.
         await().atMost(SOON).until(() -> run("settings", "sessionTimeoutMillisMax=1000") == 0);
         said.reset();
     }
@@ -66,7 +66,7 @@ class LockCommandTest {
         return directory.resolve("log");
     }
 
-    /** Says when it begins, and when it is asked to stop. */
+    /** Returns a program that reports when it starts and when it is asked to stop. */
     private String program() {
         return "trap 'echo stopped >> " + log() + "; exit 0' TERM; echo started >> " + log()
                 + "; while :; do sleep 0.02; done";

@@ -194,7 +194,7 @@ class LocksTest {
         String place = scene.children("/guard").get(0);
         client.delete("/guard/" + place).block(SOON);
         client.delete("/guard").block(SOON);
-        Lease next = locks.acquire(LockSpec.exclusive("/guard")).block(SOON); // its number begins anew
+        Lease next = locks.acquire(LockSpec.exclusive("/guard")).block(SOON); // sequence numbers restart at 0
 
         assertThat(scene.children("/guard").get(0)).endsWith("-0000000000").isNotEqualTo(place);
         assertThatThrownBy(() -> stale.fence()

@@ -60,7 +60,7 @@ class MembersTest {
         FluxkeeperClient other = scene.client();
         Groups.of(other).join("/workers", "b", null).block(SOON);
         a.update("2".getBytes(UTF_8)).block(SOON);
-        client.delete("/workers/a").block(SOON); // by somebody who should not have: it comes back
+        client.delete("/workers/a").block(SOON); // the member recreates its znode after this deletion
         await().atMost(SOON).until(() -> seen.size() == 6);
         other.close().block(SOON);
         a.leave().block(SOON);
@@ -135,7 +135,7 @@ class MembersTest {
         assertThatThrownBy(() -> a.over().block(SOON)).isInstanceOf(ClientClosedException.class);
     }
 
-    /** Who reads the payloads of a service with Curator knows one class of them. */
+    /** Curator deserializes all payloads of a service into a single class. */
     public static final class Details {
         public String zone = "";
     }

@@ -35,13 +35,13 @@ import org.junit.jupiter.api.Timeout;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Every recipe goes on for as long as it is subscribed to, whatever happens to the service. */
+/** Tests that every recipe keeps working while it is subscribed to, whatever happens to the service. */
 @Timeout(120)
 class OutlastingTest {
     private static final PeerId PEER = new PeerId(1);
     private static final Duration SESSION = Duration.ofSeconds(1);
 
-    /** Shorter than what happens. */
+    /** Shorter than the outages in these tests. */
     private static final Duration REQUEST = Duration.ofSeconds(1);
 
     private static final Duration OUTAGE = Duration.ofMillis(2_500);
@@ -129,7 +129,7 @@ class OutlastingTest {
         expectAllToWork();
     }
 
-    /** What is below comes first. */
+    /** Returns the paths with children before their parents. */
     private List<String> znodes() {
         return user
                 .observe(ObserveSpec.subtree(root))
@@ -163,7 +163,7 @@ class OutlastingTest {
         }
     }
 
-    /** The copy has sessions and znodes of an earlier moment. */
+    /** The restored copy has the sessions and znodes of an earlier point in time. */
     @Test
     void aRestoredService() throws IOException {
         Path directory = ensemble.dataDirectory(PEER);
@@ -196,7 +196,7 @@ class OutlastingTest {
         }
     }
 
-    /** Their znodes are deleted by the service while they are away. */
+    /** The service deletes the recipes' ephemeral znodes while the clients are disconnected. */
     @Test
     void theEndOfTheSessions() {
         ways.forEach(FaultyProxy::cut);

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 
-/** Who works on what, told by the work itself. */
+/** Tracks which worker owns which piece of work, as reported by the work itself. */
 final class Owners {
     private final AtomicReferenceArray<@Nullable Holding> owner;
     private final AtomicInteger gains = new AtomicInteger();

@@ -20,8 +20,8 @@ import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 
 /**
- * Workers join, die and are cut off for twice their session, at random; the one that assigns as well as any other. A seed gives
- * the same sequence of these.
+ * Workers, including the assigner, randomly join, die, or are cut off for twice their session timeout. The seed
+ * determines the sequence of these events.
  */
 class PartitionRoundsIT {
     private static final int ROUNDS = Integer.getInteger("partition.rounds", 3);
@@ -83,7 +83,7 @@ class PartitionRoundsIT {
         mustMove += PARTITIONS / members.size();
     }
 
-    /** What a death looks like from outside: nothing is heard any more. */
+    /** Simulates a crash by making the worker go silent. */
     private void die() {
         Member victim = members.remove(random.nextInt(members.size()));
         int had = (PARTITIONS + members.size()) / (members.size() + 1);
@@ -111,7 +111,7 @@ class PartitionRoundsIT {
         fluxkeeper.reconnect(paused.client());
     }
 
-    /** Until everybody has a fair part, and works on it. */
+    /** Waits until every worker is processing a fair share of the partitions. */
     private void settle() {
         FluxkeeperClient observer = members.get(0).client();
         await().atMost(SOON).untilAsserted(() -> {

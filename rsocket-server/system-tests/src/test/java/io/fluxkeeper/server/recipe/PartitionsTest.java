@@ -99,7 +99,7 @@ class PartitionsTest {
         await().atMost(SOON).until(() -> owners.owned() == 50);
         awaitSizes(client, partitions, 25, 25);
 
-        for (FluxkeeperClient expired : List.of(lost, client, lost)) { // the one that assigns is always among those
+        for (FluxkeeperClient expired : List.of(lost, client, lost)) { // one of these is always the assigner
             fluxkeeper.expireSession(expired);
             awaitSizes(client, partitions, 25, 25);
         }

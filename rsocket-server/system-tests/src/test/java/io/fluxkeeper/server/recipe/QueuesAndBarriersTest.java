@@ -98,7 +98,7 @@ class QueuesAndBarriersTest {
         assertThat(queue.consume(client, 1, Mono::just).blockFirst(SOON)).isEqualTo("four");
     }
 
-    /** Whatever is wrong with an element, it does not keep others from being taken. */
+    /** A bad element must not block the consumption of other elements. */
     @Test
     void whatFailsWaitsAndIsPutAsideInTheEnd() {
         FluxkeeperClient client = fluxkeeper.client();

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** A peer and clients of it. */
+/** A test fixture with one peer and its clients. */
 final class RecipeScene implements AutoCloseable {
     static final Duration SOON = Duration.ofSeconds(60);
 
@@ -52,7 +52,7 @@ final class RecipeScene implements AutoCloseable {
                 .names();
     }
 
-    /** Places are left behind a caller's back. */
+    /** Polls, because lock nodes are deleted asynchronously. */
     void expectNothingLeftAt(String path) {
         await().atMost(SOON).untilAsserted(() -> assertThat(children(path)).isEmpty());
     }

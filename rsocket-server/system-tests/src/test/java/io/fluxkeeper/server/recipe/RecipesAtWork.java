@@ -35,8 +35,8 @@ import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
 /**
- * Every recipe at work below one path, each subscribed to once, and whether it still does what it is for. What would be needed
- * after an interruption is not done by hand here: no recipe is subscribed to again.
+ * Runs every recipe below one path, and checks that each still works. Each recipe is subscribed to only once, so it
+ * must recover from an outage on its own.
  */
 final class RecipesAtWork implements AutoCloseable {
     private static final int MEMBERS = 20;
@@ -44,7 +44,7 @@ final class RecipesAtWork implements AutoCloseable {
     private static final Duration ASK = Duration.ofSeconds(5);
     private static final Duration PAUSE = Duration.ofMillis(50);
 
-    /** Does what the recipe is for once more; completes when that has succeeded. */
+    /** For each recipe, a check that exercises it once more and completes on success. */
     private final Map<String, Mono<?>> proofs = new LinkedHashMap<>();
 
     private final Map<String, String> ended = new ConcurrentHashMap<>();
@@ -53,7 +53,7 @@ final class RecipesAtWork implements AutoCloseable {
     private final FluxkeeperClient one;
     private final FluxkeeperClient two;
 
-    /** Another client than those whose recipes are tested. */
+    /** A separate client from those that run the recipes under test. */
     private final FluxkeeperClient user;
 
     RecipesAtWork(String root, FluxkeeperClient one, FluxkeeperClient two, FluxkeeperClient user) {
@@ -117,7 +117,7 @@ final class RecipesAtWork implements AutoCloseable {
         return contenders.stream().map(Contender::name).toList();
     }
 
-    /** One holds a lock until it is asked to be done; the other waits. */
+    /** One client holds a lock until it is told to finish, while the other waits. */
     private void locks() {
         AtomicInteger had = new AtomicInteger();
         Disposable holder =
@@ -240,7 +240,7 @@ final class RecipesAtWork implements AutoCloseable {
         }));
     }
 
-    /** Waits until each recipe that goes on is where it should be, before something happens to the service. */
+    /** Waits until every long-running recipe has reached its steady state, before a fault is injected. */
     void awaitBegun() {
         for (String recipe :
                 List.of("elections", "candidates", "members", "members seen", "partitions", "queue", "setting")) {
@@ -248,7 +248,7 @@ final class RecipesAtWork implements AutoCloseable {
         }
     }
 
-    /** What does not work any more, with the reason; empty if all do. */
+    /** Returns the recipes that no longer work, each with the reason. */
     Map<String, String> broken(Duration patience) {
         Map<String, String> broken = new TreeMap<>(ended);
         Flux.fromIterable(proofs.keySet())
@@ -265,7 +265,7 @@ final class RecipesAtWork implements AutoCloseable {
         return broken;
     }
 
-    /** A single question that gets no answer is asked again. */
+    /** Returns the recipe's check, which retries a one-off request that gets no response. */
     private Mono<?> proof(String recipe, Duration patience) {
         Mono<?> proof = proofs.get(recipe);
         return proof.retryWhen(Retry.fixedDelay(Long.MAX_VALUE, PAUSE)).timeout(patience);

@@ -24,7 +24,10 @@ import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** The examples of reactive-client/docs/recipes.md are compiled in the package {@code example}, and do what they say. */
+/**
+ * Checks that the examples of reactive-client/docs/recipes.md are compiled in the package {@code example}, and work as
+ * described.
+ */
 @Timeout(120)
 class RecipesPageTest {
     private static final Path ROOT = Files.exists(Path.of("reactive-client")) ? Path.of("") : Path.of("..");

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Clients and commands with a root, checked by a client without one. */
+/** Tests clients and commands with a root path (chroot), verified by a client without one. */
 @Timeout(120)
 class RootPathTest {
     private static final byte[] ONE = {'1'};

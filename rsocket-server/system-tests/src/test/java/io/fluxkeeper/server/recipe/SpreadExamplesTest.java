@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** What reactive-client/docs/recipes.md shows from partitions on does what it says. */
+/** Runs the examples of reactive-client/docs/recipes.md from the section on partitions onward. */
 @Timeout(120)
 class SpreadExamplesTest {
     @RegisterExtension

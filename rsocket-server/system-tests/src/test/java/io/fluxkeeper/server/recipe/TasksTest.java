@@ -110,7 +110,7 @@ class TasksTest {
         Tasks<Integer, String> tasks = Tasks.of("/runs/limited", Integer.class, String.class);
         tasks.submit(client, List.of(1_000)).block(SOON);
         QuotaLimits full = new QuotaLimits(null, null, null, 0L);
-        await().atMost(SOON) // until the new ensemble has quotas
+        await().atMost(SOON) // until the new ensemble supports quotas
                 .until(() -> client.setQuota("/runs/limited", QuotaLimits.NONE)
                         .thenReturn(true)
                         .onErrorReturn(BadRequestException.class, false)

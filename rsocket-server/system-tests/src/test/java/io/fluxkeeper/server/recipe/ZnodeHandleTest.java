@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import reactor.core.publisher.Flux;
 import reactor.test.StepVerifier;
 
-/** Text, JSON and the present state, without replies and bytes. */
+/** Tests the znode handle, which offers text, JSON and current state instead of raw replies and bytes. */
 @Timeout(120)
 class ZnodeHandleTest {
     record Limits(int requests) {}
@@ -45,7 +45,7 @@ class ZnodeHandleTest {
 
     private final FluxkeeperClient client = SCENE.client();
 
-    /** A new ensemble serves a moment before it knows ACLs and conditions. */
+    /** A new ensemble starts serving shortly before it supports ACLs and conditions. */
     @BeforeAll
     static void awaitTheNewestVersion() {
         FluxkeeperClient client = SCENE.client();

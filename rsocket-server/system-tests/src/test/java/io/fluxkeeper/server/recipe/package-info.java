@@ -1,4 +1,4 @@
-/** The client's recipes with real peers. */
+/** Tests of the client's recipes against real peers. */
 @NullMarked
 package io.fluxkeeper.server.recipe;
 
