@@ -16,12 +16,13 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Commands of the command line, one after another at a fresh peer, each with what it printed and its exit code. A line
- * that begins with {@code $} is a command; below it come its output, what it complained of behind {@code !}, and {@code =}
- * with the exit code. What differs from run to run is {@code ZXID}, {@code TIME}, {@code ADDRESS} or {@code VERSION}.
+ * A transcript of CLI commands run in sequence against a fresh peer. A line that starts with {@code $} is a command. It
+ * is followed by its standard output, its standard error prefixed with {@code !}, and its exit code prefixed with
+ * {@code =}. Values that vary between runs are replaced by {@code ZXID}, {@code TIME}, {@code ADDRESS} or
+ * {@code VERSION}.
  *
- * <p>What a command reads follows it behind {@code <}, escaped as in Java. The argument {@code TOKEN} is the file with
- * the operator token.
+ * <p>A command's standard input follows it after {@code <}, with Java escapes. The argument {@code TOKEN} stands for
+ * the operator token file.
  */
 final class CliTranscript {
     private static final Duration SOON = Duration.ofSeconds(30);
@@ -41,7 +42,11 @@ final class CliTranscript {
 
     private CliTranscript() {}
 
-    /** Runs the commands of a transcript and writes down what came of them. @param args the file */
+    /**
+     * Runs the commands of a transcript and records their results.
+     *
+     * @param args the transcript file
+     */
     public static void main(String[] args) throws IOException {
         Path file = Path.of(args[0]);
         List<String> lines = new ArrayList<>();
@@ -49,7 +54,7 @@ final class CliTranscript {
             lines.addAll(ran.lines());
         }
         Files.write(file, lines);
-        System.exit(0); // the event loops
+        System.exit(0); // the event loops would keep the JVM alive
     }
 
     static List<String> commands(List<String> transcript) {
@@ -96,7 +101,7 @@ final class CliTranscript {
         }
     }
 
-    /** A new service raises its semantics version a moment after its start, and takes changes of settings from then on. */
+    /** A new ensemble accepts setting changes only after it raises its semantics version, shortly after startup. */
     private static void awaitNewestSettings(String address) {
         long end = System.nanoTime() + SOON.toNanos();
         while (run("settings sessionsMax=100000", address, Path.of("")).code() != 0) {
@@ -132,7 +137,7 @@ final class CliTranscript {
                 .replaceAll("(?<=\"[cm]time\":)\\d+", "\"TIME\"")
                 .replaceAll(
                         "(?m)^\\d+:\\d+(\\+\\d+)?@[0-9a-f]{8}(?= )",
-                        "ZXID") // a position, where watch printed a bare zxid
+                        "ZXID") // watch prints a position where it once printed a zxid
                 .replaceAll("\\b\\d+:\\d+\\b", "ZXID")
                 .replaceAll("(?<=\"version\":)\"[^\"]+\"", "\"VERSION\"")
                 .replaceAll("(?<=^fluxkeeper )(\\d\\S+|\\(built from source\\))", "VERSION")

@@ -8,13 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Today's JSON as a program sees it that was written for an earlier version: it passes over fields it does not know, and in a
- * list of things with names over those whose name it does not know.
+ * Views current JSON as a program written for an earlier version would. Such a program ignores unknown fields, and list
+ * elements with unknown names.
  */
 public final class EarlierJson {
     private EarlierJson() {}
 
-    /** The fields that there were and are no more, wherever they stood. */
+    /** Returns the fields, at any depth, that the earlier version had and this one lacks. */
     static List<String> gone(JsonNode actual, JsonNode earlier) {
         List<String> gone = new ArrayList<>();
         earlier.properties().forEach(field -> {
@@ -28,7 +28,7 @@ public final class EarlierJson {
         return gone;
     }
 
-    /** @param earlier what the earlier version wrote in that place */
+    /** @param earlier the earlier version's JSON at the same position */
     public static JsonNode seenIn(JsonNode actual, JsonNode earlier) {
         if (earlier.isObject() && actual.isObject()) {
             ObjectNode seen = JsonNodeFactory.instance.objectNode();

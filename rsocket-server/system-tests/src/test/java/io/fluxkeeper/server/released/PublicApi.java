@@ -42,14 +42,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a program may use of this version, a line for each thing that it could miss: the public types of the client, its
- * recipes, the embedded server and the JUnit extension, what their signatures show of core, and the members of all of these. What only a signature with
- * an internal type in it would give is none of it.
+ * Lists this version's public API, one line per element. It covers the public types of the client, its recipes, the
+ * embedded server and the JUnit extension, the core types in their signatures, and the members of all of these.
+ * Anything reachable only through a signature with an internal type is excluded.
  *
  * <p>{@code write-programs} in the resources runs {@link #main} with the classes of a released version.
  */
 final class PublicApi {
-    /** A type of each package whose public types are for users. */
+    /** One type from each package whose public types are API. */
     private static final List<Class<?>> ROOTS = List.of(
             FluxkeeperClient.class,
             Barrier.class,
@@ -64,7 +64,7 @@ final class PublicApi {
             ConfigKey.class,
             FluxkeeperExtension.class);
 
-    /** Where values may come from that the signatures of those show. */
+    /** The packages whose value types may appear in API signatures. */
     private static final Set<String> VALUES = Set.of(
             "io.fluxkeeper.core",
             "io.fluxkeeper.core.protocol",
@@ -94,7 +94,7 @@ final class PublicApi {
         return new PublicApi().allLines();
     }
 
-    // ---- which types
+    // ---- selecting types
 
     private static boolean isOurs(Class<?> type) {
         return VALUES.contains(type.getPackageName())
@@ -171,9 +171,9 @@ final class PublicApi {
         }
     }
 
-    // ---- what they have
+    // ---- listing members
 
-    /** Also inherited ones: for a caller a method is where he finds it. */
+    /** Includes inherited members, because callers do not care where a method is declared. */
     private static List<Executable> members(Class<?> type) {
         List<Executable> members = new ArrayList<>();
         for (Method method : type.getMethods()) {
@@ -209,7 +209,7 @@ final class PublicApi {
                 .toList();
     }
 
-    /** Also those of a parent that has come in between. */
+    /** Includes indirect supertypes, so that inserting an intermediate class is not a change. */
     private static List<Type> supertypes(Class<?> type) {
         List<Type> all = new ArrayList<>(Arrays.asList(type.getGenericInterfaces()));
         Type parent = type.getGenericSuperclass();
@@ -250,7 +250,7 @@ final class PublicApi {
         return lines;
     }
 
-    /** The compiler copies it into programs. */
+    /** A constant's value is API, because the compiler inlines it into programs. */
     private static String value(Field field) {
         boolean copied = Modifier.isStatic(field.getModifiers())
                 && (field.getType().isPrimitive() || field.getType() == String.class);
@@ -266,7 +266,7 @@ final class PublicApi {
                 && (!(member instanceof Method method) || isKnown(method.getGenericReturnType()));
     }
 
-    /** No part of it is internal. */
+    /** Whether the type refers to no internal type. */
     private boolean isKnown(Type type) {
         Set<Class<?>> parts = new LinkedHashSet<>();
         collect(type, parts);

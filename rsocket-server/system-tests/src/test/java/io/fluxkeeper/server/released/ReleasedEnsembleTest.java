@@ -38,17 +38,17 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Three peers start on the data of a released version: a client sees what it saw there, goes on where that version would
- * have gone on, and sees all of it again after a crash. What programs left {@link Unfinished}, others finish.
+ * Starts three peers on a released version's data. A client must see the same state, continue as it would have on that
+ * version, and see everything again after a crash. Other clients must be able to complete the {@link Unfinished} work.
  */
 class ReleasedEnsembleTest {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final String UNFINISHED = "unfinished ";
 
-    /** Everybody may read it, and no more; the first release has none such. */
+    /** A znode that is read-only for everyone. The first release's data has none. */
     private static final String GUARDED = "/config/acl";
 
-    /** As which {@code WriteData} reads everything. */
+    /** The credential with which {@code WriteData} reads everything. */
     private static final String OPERATOR = "root:secret";
 
     private static final String OPERATOR_IN_LISTS = "digest:root:J1scEM42CKaLPP5+ElgpgGsuONg=";
@@ -96,7 +96,11 @@ class ReleasedEnsembleTest {
         }
     }
 
-    /** Before semantics version 4 there are no conditions, by which a czxid is checked otherwise. @return the status */
+    /**
+     * Saves a znode as the console does. Before semantics version 4, the czxid check cannot use a condition.
+     *
+     * @return the HTTP status
+     */
     private int savedByTheConsole(String path, Zxid czxid) throws IOException, InterruptedException {
         FluxkeeperServer peer = peers.get(0);
         String token = Files.readString(peer.dataDirectory().resolve("operator.token"));
@@ -110,12 +114,12 @@ class ReleasedEnsembleTest {
                 .statusCode();
     }
 
-    /** Somebody who has proved nothing reads and writes as before, but for what a stored list forbids. */
+    /** An unauthenticated client can read and write as before, except where a stored ACL forbids it. */
     private void goesOnWithAclsEnforced(FluxkeeperClient operator, ReleasedData released) throws IOException {
         assertThat(refusedToStranger()).as("on trial").isEmpty();
 
         Map<String, Long> newest = Map.of(SemanticsVersion.SETTING, (long) SemanticsVersion.known());
-        await().atMost(SOON) // until the leader is linked with all
+        await().atMost(SOON) // until the leader is connected to all peers
                 .ignoreExceptionsInstanceOf(BadRequestException.class)
                 .until(() -> operator.changeSettings(newest).block(SOON) != null);
         assertThat(refusedToStranger()).as("in the newest version").isEmpty();
@@ -161,7 +165,7 @@ class ReleasedEnsembleTest {
         return refused;
     }
 
-    /** All of them, and waits until they serve. */
+    /** Starts all peers and waits until they serve. */
     private void start(ReleasedData released, Path directory) {
         StringBuilder ensemble = new StringBuilder();
         for (int id = 1; id <= ReleasedData.PEERS; id++) {
@@ -206,7 +210,7 @@ class ReleasedEnsembleTest {
                 path -> client.children(path).block(SOON));
     }
 
-    /** Creates the sequential znodes that the released version created next, and says it as that version did. */
+    /** Creates the sequential znodes that the released version created next, and reports them in the same format. */
     private static List<String> created(FluxkeeperClient client, ReleasedData released) throws IOException {
         List<String> lines = new ArrayList<>();
         for (String line : released.ensemble()) {
@@ -221,14 +225,14 @@ class ReleasedEnsembleTest {
         return lines;
     }
 
-    /** The lines of the released version on what was unfinished, or all others. */
+    /** Returns the released version's recorded lines: either those about unfinished work, or all the others. */
     private static List<String> said(ReleasedData released, boolean unfinished) throws IOException {
         return released.ensemble().stream()
                 .filter(line -> line.startsWith(UNFINISHED) == unfinished)
                 .toList();
     }
 
-    /** Finishes what the released version found unfinished, and says it as that version did. */
+    /** Completes the unfinished work, and reports the results in the released version's format. */
     private List<String> finished(ReleasedData released) throws IOException {
         FluxkeeperClient client = addressed().connect().block(SOON);
         List<String> lines = new ArrayList<>();

@@ -21,14 +21,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A program that was written for a released version finds everything where it was: classes and their members, the
- * commands, flags, output and exit codes of the command line, and what ZooKeeper's four-letter words say. More may have come. What a failure names was promised: it
- * stays, beside what takes its place.
+ * Checks compatibility with programs written for a released version: classes and their members; the commands, flags,
+ * output and exit codes of the command line; and the output of ZooKeeper's four-letter words. Additions are allowed. If
+ * this test fails, keep the item that it names, alongside any replacement.
  */
 class ReleasedProgramsTest {
     private static final String COMMITS = "io.fluxkeeper.core.released.ReleasedData#commits";
     private static final Pattern FLAG = Pattern.compile("(?<![\\w-])(--[a-zA-Z][\\w-]*|-[a-zA-Z](?![\\w-]))");
-    /** Of the service, and then the complaint names its error code; how others are worded is nobody's to rely on. */
+    /** The exit code for an error from the service, whose message names the error code. Other wording may change. */
     private static final int REFUSED = 1;
 
     private static final Pattern REFUSAL = Pattern.compile("^fluxkeeper: [A-Z_]+:");
@@ -53,7 +53,7 @@ class ReleasedProgramsTest {
         assertThat(gone).as("removed from the four-letter words, or changed").isEmpty();
     }
 
-    /** All but the first. */
+    /** Returns all releases except the first. */
     static Stream<String> commitsWithZooKeepersPort() {
         return ReleasedData.commits().skip(1);
     }
@@ -98,7 +98,7 @@ class ReleasedProgramsTest {
         }
     }
 
-    /** Of the settings, those that there were; the width of the columns depends on all. */
+    /** Keeps only the settings that the release had, and ignores column widths, which depend on all rows. */
     private static List<String> rows(List<String> output, List<String> before) {
         Set<String> names = before.stream().map(ReleasedProgramsTest::name).collect(Collectors.toSet());
         return output.stream()
@@ -112,7 +112,7 @@ class ReleasedProgramsTest {
         return row.split("[ ,]", 2)[0];
     }
 
-    /** Of lines of JSON, the fields that there were. */
+    /** Reduces JSON lines to the fields that the release had. */
     private static List<String> seen(List<String> today, List<String> before, String command, List<String> broken)
             throws JsonProcessingException {
         List<String> seen = new ArrayList<>(today);

@@ -24,12 +24,13 @@ import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 
 /**
- * What programs leave in an ensemble for others to go on with: changed settings, containers, and the znodes of recipes.
- * {@code write-data} in core's resources leaves it with the classes of a released version, and writes down how that version
- * goes on; this one has to go on likewise. So nothing is used here but the client's public API.
+ * State that programs leave in an ensemble for others to continue with: changed settings, containers, and recipe
+ * znodes. {@code write-data} in core's resources creates it with a released version's classes, and records how that
+ * version continues. This version must continue in the same way. Because it runs against both, this class may use only
+ * the client's public API.
  */
 public final class Unfinished {
-    /** What there is, in the order in which to go on with it. */
+    /** The kinds of unfinished work, in the order in which to resume them. */
     public static final List<String> ALL =
             List.of("settings", "containers", "counter", "value", "latch", "permits", "service", "queue", "tasks");
 
@@ -49,7 +50,7 @@ public final class Unfinished {
 
     private Unfinished() {}
 
-    /** @param client one with a session, which may end afterwards */
+    /** @param client a client with a session, which may end afterwards */
     public static void leave(FluxkeeperClient client) {
         client.changeSettings(Map.of("ephemeralsMax", 20_000L, "containerCheckMillis", 100L))
                 .block(SOON);
@@ -76,9 +77,9 @@ public final class Unfinished {
     }
 
     /**
-     * More of it, for the end of a journal.
+     * Leaves more unfinished work, for the tail of the journal.
      *
-     * @param client one whose session still lives when others go on
+     * @param client a client whose session is still alive when others resume the work
      */
     public static void leaveLast(FluxkeeperClient client) {
         client.changeSettings(Map.of("sessionTimeoutMillisMax", 120_000L)).block(SOON);
@@ -91,11 +92,11 @@ public final class Unfinished {
     }
 
     /**
-     * Goes on with it, to its end.
+     * Resumes one kind of work and completes it.
      *
-     * @param what one of {@link #ALL}, once
-     * @param client one with a session
-     * @return what came of it, in a line
+     * @param what an element of {@link #ALL}; each may be used once
+     * @param client a client with a session
+     * @return a one-line description of the result
      */
     public static String goOn(String what, FluxkeeperClient client) {
         Object result = switch (what) {
@@ -154,7 +155,7 @@ public final class Unfinished {
         return line;
     }
 
-    /** The one that was begun is begun again; the result that there is counts. */
+    /** The interrupted task is restarted, and the existing result is reused. */
     private static List<Integer> tasks(FluxkeeperClient client) {
         TASKS.work(
                         client,

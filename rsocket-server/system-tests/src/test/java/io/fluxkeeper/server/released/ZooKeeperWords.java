@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What ZooKeeper's four-letter words are answered by a fresh peer, a line for each that a program may look for. What differs
- * from run to run is {@code VALUE}.
+ * Lists a fresh peer's responses to ZooKeeper's four-letter words, one line per item that a program may rely on. Values
+ * that vary between runs are replaced by {@code VALUE}.
  *
  * <p>{@code write-programs} in the resources runs {@link #main} with the classes of a released version.
  */
@@ -25,7 +25,7 @@ final class ZooKeeperWords {
     /** Prints the lines. */
     public static void main(String[] args) throws IOException {
         lines().forEach(System.out::println);
-        System.exit(0); // the event loops
+        System.exit(0); // the event loops would keep the JVM alive
     }
 
     static List<String> lines() throws IOException {
@@ -57,7 +57,7 @@ final class ZooKeeperWords {
         }
     }
 
-    /** The configuration keeps its numbers: ZooKeeper's clients rely on some of them. */
+    /** Configuration values are not masked, because ZooKeeper's clients rely on some of them. */
     private static String withoutWhatDiffers(String word, String line) {
         return word.equals("conf")
                 ? line.replaceAll("^(clientPort|dataDir|dataLogDir)=.*", "$1=VALUE")

@@ -1,2 +1,2 @@
-/** What was promised to the users of released versions: their data and their programs go on in this one. */
+/** Compatibility tests: the data and programs of released versions must keep working with this version. */
 package io.fluxkeeper.server.released;
