@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Stands between clients and one peer, passes on what they say, and can cut their connections or jam their replies. */
+/** A proxy between clients and one peer that can cut connections or block responses. */
 final class FaultyWire implements AutoCloseable {
-    /** So small that a jam is soon felt by the peer. */
+    /** Small, so that blocked responses quickly cause back-pressure on the peer. */
     private static final int BUFFER_BYTES = 64 << 10;
 
     private final HostPort peer;
@@ -36,7 +36,7 @@ final class FaultyWire implements AutoCloseable {
         return "127.0.0.1:" + listening.getLocalPort();
     }
 
-    /** Ends every connection there is, whatever is under way. */
+    /** Closes all connections, regardless of data in flight. */
     void cut() {
         for (Socket socket : List.copyOf(sockets)) {
             sockets.remove(socket);
@@ -44,7 +44,7 @@ final class FaultyWire implements AutoCloseable {
         }
     }
 
-    /** While it is jammed, nothing that the peer says is read. */
+    /** While jammed, the proxy reads nothing from the peer. */
     void jam(boolean now) {
         synchronized (jam) {
             jammed = now;
@@ -118,7 +118,7 @@ final class FaultyWire implements AutoCloseable {
                     try {
                         work.run();
                     } catch (IOException over) {
-                        // a cut connection, or a closed wire
+                        // The connection was cut, or the proxy was closed.
                     }
                 },
                 "faulty-wire");
@@ -130,7 +130,7 @@ final class FaultyWire implements AutoCloseable {
         try {
             socket.close();
         } catch (IOException closed) {
-            // it is closed
+            // already closed
         }
     }
 }

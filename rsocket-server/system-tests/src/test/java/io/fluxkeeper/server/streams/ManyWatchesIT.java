@@ -24,7 +24,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import reactor.core.publisher.Flux;
 
-/** One client with tens of thousands of watches misses no change, also when the leader dies, to which it is connected. */
+/**
+ * Tests that a client with tens of thousands of watches misses no change, even when it is connected to a leader that
+ * dies.
+ */
 @Timeout(300)
 class ManyWatchesIT {
     private static final int WATCHES = Integer.getInteger("many.watches", 50_000);
@@ -97,7 +100,7 @@ class ManyWatchesIT {
                         failures::add);
     }
 
-    /** All over the watched ones. */
+    /** Spreads the changes across the watched znodes. */
     private void change(Map<String, Queue<Zxid>> happened, int from, int to) {
         Flux.range(from, to - from)
                 .flatMap(

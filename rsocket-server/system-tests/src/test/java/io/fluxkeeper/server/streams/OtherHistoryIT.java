@@ -33,9 +33,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * A service is emptied, or restored from a copy, while a hundred watches and caches of it live, of clients with and without
- * a session. None goes on in silence with what is not true any more: each ends with the state there is, or with an answer
- * that says what happened.
+ * Wipes a service, or restores it from a copy, while clients with and without sessions have a hundred watches and
+ * caches open. None may silently keep stale state: each must converge on the current state, or fail with an error that
+ * explains what happened.
  */
 @Timeout(120)
 class OtherHistoryIT {
@@ -50,7 +50,7 @@ class OtherHistoryIT {
     private final List<FluxkeeperClient> clients = new ArrayList<>();
     private final List<ZnodeCache> caches = new ArrayList<>();
 
-    /** The data that each watch saw last, by its number; and what ended it. */
+    /** The last data that each watch saw, by watch number, and the error that terminated it. */
     private final Map<Integer, String> told = new ConcurrentHashMap<>();
 
     private final Map<Integer, Throwable> ended = new ConcurrentHashMap<>();
@@ -114,7 +114,7 @@ class OtherHistoryIT {
         }
     }
 
-    /** A writer of its own time: what it has seen is of the service as it is. */
+    /** Uses a new client, which has seen only the service's current history. */
     private String write(String prefix, int count) {
         FluxkeeperClient writer = builder().connect().block(PATIENCE);
         writer.create("/a", null)
@@ -188,7 +188,7 @@ class OtherHistoryIT {
                 .as("those of a session that is not there any more")
                 .isEqualTo(emptied ? OF_EACH_KIND : 0);
         if (!emptied) {
-            early.set("/a", null).block(PATIENCE); // its writes go on where the copy knows them
+            early.set("/a", null).block(PATIENCE); // its cxids continue from the restored session
         }
     }
 

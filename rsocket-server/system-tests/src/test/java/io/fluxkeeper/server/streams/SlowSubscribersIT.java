@@ -43,8 +43,9 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Subscribers that ask for one event and no more, and others that ask for everything and do not read their socket, cost
- * the service next to nothing, and get all of it when they ask on. The README has the command for the whole size.
+ * Tests lazy subscribers, which request only one event, and deaf ones, which request everything but do not read their
+ * socket. Both must cost the service almost nothing, and receive every event once they resume. {@code .ci/long streams}
+ * runs it at full size.
  */
 @Timeout(value = 90, unit = TimeUnit.MINUTES)
 class SlowSubscribersIT {
@@ -52,18 +53,18 @@ class SlowSubscribersIT {
     private static final int LAZY = Integer.getInteger("slow.lazy", 10);
     private static final int DEAF = Integer.getInteger("slow.deaf", 12);
     private static final int ROUNDS = Integer.getInteger("slow.rounds", 1);
-    /** Of the lazy ones, how many ask on: all of a thousand are owed two hundred million events. */
+    /** How many lazy subscribers resume. If all 1,000 did, they would receive 200 million events. */
     private static final int ASK_ON = Math.min(LAZY, Integer.getInteger("slow.askOn", LAZY));
 
     private static final int IN_FLIGHT = 64;
 
-    /** What the deaf are owed would fill more than the bound several times over. */
+    /** Large enough that the deaf subscribers' backlog exceeds the memory bound several times. */
     private static final byte[] DATA = new byte[Integer.getInteger("slow.valueBytes", 10_000)];
 
     private static final long MORE_BYTES_MAX = 64L << 20;
     private static final Duration PATIENCE = Duration.ofMinutes(10);
 
-    /** More patience for each event that is owed. */
+    /** Extra timeout per event in the backlog. */
     private static final long NANOS_AN_EVENT = 10_000;
 
     @Test
@@ -84,7 +85,7 @@ class SlowSubscribersIT {
                 WRITES, LAZY, DEAF, ROUNDS, ratios.get(ROUNDS / 2), ratios.get(0), ratios.get(ROUNDS - 1));
     }
 
-    /** @param bytes heap and buffers in use behind the writes, while the slow ones are slow */
+    /** @param bytes heap and buffer memory in use after the writes, while the slow subscribers are still stalled */
     private record Cost(long bytes, long p99Micros) {}
 
     private static Cost costOfWrites(int lazyCount, int deafCount, boolean asksOn) throws Exception {
@@ -156,7 +157,7 @@ class SlowSubscribersIT {
         });
     }
 
-    /** From a position, so that none comes too late for its first change. */
+    /** Starts from a fixed position, so that no subscriber misses its first change. */
     private static WatchSpec watchedSince(Zxid start) {
         return WatchSpec.znode("/a").includingData().after(start);
     }
@@ -166,7 +167,7 @@ class SlowSubscribersIT {
         return builder.sessionTimeout(Duration.ofSeconds(60)).connect().block(PATIENCE);
     }
 
-    /** The least of a few looks: a collection may come upon what is just being used. */
+    /** Returns the minimum of several samples, because a collection may catch short-lived objects still in use. */
     private static long bytesInUse() throws InterruptedException {
         long least = Long.MAX_VALUE;
         for (int look = 0; look < 3; look++) {
@@ -196,7 +197,7 @@ class SlowSubscribersIT {
                 .block(PATIENCE);
     }
 
-    /** Asks for everything at once, unlike the client, which asks in portions. */
+    /** Requests unbounded demand, unlike our client, which requests in batches. */
     private static Flux<TreeEvent> watchAll(RSocket raw, Zxid start) {
         CompositeByteBuf metadata = ByteBufAllocator.DEFAULT.compositeBuffer();
         CompositeMetadataCodec.encodeAndAddMetadata(
@@ -230,7 +231,7 @@ class SlowSubscribersIT {
                 : null;
     }
 
-    /** Counts changes and digests which they were. */
+    /** Counts the changes and computes a digest of them. */
     private static final class Digest extends BaseSubscriber<TreeEvent> {
         private final long first;
         final AtomicInteger count = new AtomicInteger();

@@ -34,8 +34,8 @@ import org.junit.jupiter.api.Timeout;
 import reactor.core.publisher.Flux;
 
 /**
- * A client whose connections are cut again and again, at three peers, while others write: its watch gets every change
- * once and in order, and what it observes is what there is at every marker. The README has the command for the whole
+ * Repeatedly cuts a client's connections to three peers while others write. Its watch must receive every change once
+ * and in order, and its observed state must match the tree at every marker. {@code .ci/long streams} runs it at full
  * size.
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
@@ -45,13 +45,13 @@ class StreamCutsIT {
     private static final int WRITERS = 8;
     private static final int WRITES_EACH = WRITES / WRITERS;
 
-    /** Of the observation: each goes on until there is another marker, so that there are enough however slow the machine. */
+    /** Observation rounds. Each lasts until the next marker, so that even a slow machine produces enough markers. */
     private static final int ROUNDS = CUTS / 10 + 1;
 
     private static final String TOP = "/watched";
     private static final Duration PATIENCE = Duration.ofMinutes(5);
 
-    /** Znodes that nobody writes, so that a state takes a while to show. */
+    /** Unchanging znodes that make the initial state take a while to stream. */
     private static final int STANDING_ZNODES = 300;
 
     private final List<FaultyWire> wires = new ArrayList<>();
@@ -120,11 +120,11 @@ class StreamCutsIT {
         Map<Zxid, TreeMap<String, String>> atMarkers = new ConcurrentSkipListMap<>();
         List<Throwable> failures = new CopyOnWriteArrayList<>();
         AtomicBoolean over = new AtomicBoolean();
-        // Again and again from the beginning, so that there are many markers, amid the cuts.
+        // Restart the observation repeatedly, to get many markers between the cuts.
         Flux<TreeEvent> states = Flux.defer(() -> {
                     TreeMap<String, String> copy = new TreeMap<>();
                     return client.observe(ObserveSpec.subtree(TOP).includingData())
-                            .limitRate(512) // what follows asks for little at a time
+                            .limitRate(512) // downstream requests small batches
                             .doOnNext(event -> apply(event, copy, atMarkers))
                             .skipUntil(TreeEvent.Exact.class::isInstance)
                             .take(50);
@@ -164,7 +164,7 @@ class StreamCutsIT {
                 CUTS, committed.size(), atMarkers.size());
     }
 
-    /** Of a whole that is divided over the rounds. */
+    /** Returns one round's share of a total. */
     private static int share(int whole, int round) {
         return whole * round / ROUNDS - whole * (round - 1) / ROUNDS;
     }

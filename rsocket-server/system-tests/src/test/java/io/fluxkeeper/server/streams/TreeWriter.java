@@ -13,14 +13,18 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Creates, sets and deletes znodes that are its own, several at a time, and keeps what the service has confirmed. Every
- * write succeeds, since nobody else touches its znodes and its writes are applied in order.
+ * Creates, sets and deletes its own znodes, several at a time, and records the acknowledged writes. Every write
+ * succeeds, because no other client touches these znodes and the writes are applied in order.
  */
 final class TreeWriter {
     private static final int IN_FLIGHT = 16;
     private static final int ZNODES = 40;
 
-    /** A change as the reply to the write says it. @param data null when deleted */
+    /**
+     * A change, as reported by the write's reply.
+     *
+     * @param data null for a deletion
+     */
     record Write(Zxid zxid, EventType type, String path, String data) {}
 
     private final FluxkeeperClient client;
@@ -40,14 +44,14 @@ final class TreeWriter {
                 .block(Duration.ofMinutes(1));
     }
 
-    /** Writes so often, a few at a time and in order; completes with the last reply. */
+    /** Makes the given number of writes, pipelined and in order. Completes with the last reply. */
     Mono<Void> write(int count) {
         return Flux.range(0, count)
                 .flatMapSequential(i -> nextWrite(), IN_FLIGHT)
                 .then();
     }
 
-    /** All that was confirmed; complete when {@link #write} is. */
+    /** Returns the acknowledged writes. The list is complete once {@link #write} completes. */
     List<Write> confirmed() {
         synchronized (confirmed) {
             return List.copyOf(confirmed);
@@ -64,7 +68,7 @@ final class TreeWriter {
         client.close().block(Duration.ofMinutes(1));
     }
 
-    /** Chosen when it is subscribed to, which is when it gets its number. */
+    /** The write is chosen on subscription, which is also when it gets its cxid. */
     private Mono<Void> nextWrite() {
         if (next == 0) {
             return create(top, "" + next++);

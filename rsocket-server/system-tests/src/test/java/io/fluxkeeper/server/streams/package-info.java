@@ -1,4 +1,4 @@
-/** Streams end to end: real peers and clients in one process, with a network between them that can be cut or jammed. */
+/** End-to-end stream tests: real peers and clients in one process, over connections that can be cut or blocked. */
 @NullMarked
 package io.fluxkeeper.server.streams;
 
