@@ -16,7 +16,7 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Test;
 
-/** What Curator reads in {@code /zookeeper/config} to learn of an ensemble's servers. */
+/** Tests {@code /zookeeper/config}, from which Curator discovers an ensemble's servers. */
 class ConfigZnodeTest {
     private static final Pattern SERVER =
             Pattern.compile("server\\.(\\d+)=(\\S+?):(\\d+):(\\d+):participant;(\\S+):(\\d+)");
@@ -72,7 +72,7 @@ class ConfigZnodeTest {
         try (ZooKeeper client =
                 new ZooKeeper(server.zooKeeperAddress().orElseThrow().toString(), 10_000, event -> {})) {
             await().atMost(soon)
-                    .ignoreExceptionsInstanceOf(KeeperException.ConnectionLossException.class) // while it starts
+                    .ignoreExceptionsInstanceOf(KeeperException.ConnectionLossException.class) // during startup
                     .untilAsserted(() -> assertThat(new String(client.getConfig(false, null), UTF_8))
                             .contains("participant;127.0.0.1:12181\n"));
         } finally {

@@ -20,7 +20,7 @@ import org.apache.zookeeper.data.ACL;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A container of ZooKeeper's client, on a real peer. */
+/** Tests container znodes with ZooKeeper's client on a real peer. */
 class ContainerTest {
     private static final Duration SOON = Duration.ofSeconds(20);
     private static final List<ACL> OPEN = ZooDefs.Ids.OPEN_ACL_UNSAFE;
@@ -36,7 +36,7 @@ class ContainerTest {
                 .addresses(server.clientAddress().toString())
                 .connect()
                 .block(SOON);
-        long version = SemanticsVersion.known(); // a new ensemble raises it by itself, perhaps later
+        long version = SemanticsVersion.known(); // a new ensemble raises its version asynchronously
         settings.changeSettings(Map.of(SemanticsVersion.SETTING, version, "containerCheckMillis", 100L))
                 .block(SOON);
         String address = server.zooKeeperAddress().orElseThrow().toString();

@@ -20,18 +20,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What health checks, status pages and dashboards look for. */
+/** Tests the output that health checks, status pages and dashboards rely on. */
 class HealthCheckTest {
     private static final Duration SOON = Duration.ofSeconds(30);
 
-    /** As Go's client reads the answer to {@code srvr}. */
+    /** The pattern with which the Go client parses the response to {@code srvr}. */
     private static final Pattern SERVER = Pattern.compile(
             "\\AZookeeper version: ([A-Za-z0-9.\\-]+), built on (\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d [A-Z]+).*\\n"
                     + "Latency min/avg/max: (\\d+)/([0-9.]+)/(\\d+).*\\n"
                     + "Received: (\\d+).*\\nSent: (\\d+).*\\nConnections: (\\d+).*\\nOutstanding: (\\d+).*\\n"
                     + "Zxid: (0x[A-Za-z0-9]+).*\\nMode: (\\w+).*\\nNode count: (\\d+)\\n\\z");
 
-    /** As Go's client reads a line of {@code cons}. */
+    /** The pattern with which the Go client parses a line of {@code cons}. */
     private static final Pattern CONNECTION = Pattern.compile(
             " /[\\d.]+:\\d+\\[\\d+]\\(queued=\\d+,recved=\\d+,sent=\\d+,sid=0x\\w+,lop=\\w+,est=\\d+,to=\\d+,"
                     + "lcxid=0x\\w+,lzxid=0x\\w+,lresp=\\d+,llat=\\d+,minlat=\\d+,avglat=\\d+,maxlat=\\d+\\)");
@@ -66,10 +66,10 @@ class HealthCheckTest {
     void allRequestsAreAnsweredToWhoeverClosesItsSideFirst() throws IOException {
         try (RawZooKeeper client = new RawZooKeeper(address)) {
             client.connect(2 * RawZooKeeper.TIMEOUT_MILLIS);
-            int requests = 3 * ZooKeeperConnection.REQUESTS_MAX; // some wait to be read
+            int requests = 3 * ZooKeeperConnection.REQUESTS_MAX; // so that some stay unread
             for (int xid = 1; xid <= requests; xid++) {
                 if (xid % 1_000 == 0) {
-                    client.setData(xid, "/", "changed"); // which has to wait for the disk
+                    client.setData(xid, "/", "changed"); // this write waits for the disk
                 } else {
                     client.getData(xid, "/");
                 }
@@ -124,7 +124,7 @@ class HealthCheckTest {
     @Test
     void anUnknownRequestIsAnsweredAndEndsTheConnection() throws IOException {
         try (RawZooKeeper client = new RawZooKeeper(address)) {
-            client.connect(2 * RawZooKeeper.TIMEOUT_MILLIS); // its session does not end meanwhile
+            client.connect(2 * RawZooKeeper.TIMEOUT_MILLIS); // so that the session does not expire
             client.send(out -> {
                 out.writeInt(7);
                 out.writeInt(999);

@@ -7,15 +7,15 @@ import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
-/** A client of ZooKeeper's protocol that sends and takes what a test wants, when it wants. */
+/** A low-level ZooKeeper protocol client that gives a test full control over sending and receiving. */
 final class RawZooKeeper implements AutoCloseable {
     static final int TIMEOUT_MILLIS = 20_000;
     private static final int CONNECT_REPLY_BYTES = 37;
 
-    /** The header of an answer. */
+    /** The header of a response. */
     record Header(int xid, long zxid, int error, int bodyBytes) {}
 
-    /** What is written behind the header of a request. */
+    /** Writes the fields that follow a request's header. */
     interface Fields {
         void write(DataOutputStream out) throws IOException;
     }
@@ -30,7 +30,11 @@ final class RawZooKeeper implements AutoCloseable {
         in = new DataInputStream(socket.getInputStream());
     }
 
-    /** Asks for a session. @return whether the connection is closed without a word */
+    /**
+     * Requests a session.
+     *
+     * @return whether the server closed the connection without responding
+     */
     boolean isSentAway() throws IOException {
         askForSession(10_000);
         return isOver();
@@ -101,7 +105,7 @@ final class RawZooKeeper implements AutoCloseable {
         out.write(bytes);
     }
 
-    /** Takes one answer, and throws its body away. */
+    /** Reads one response and discards its body. */
     Header take() throws IOException {
         int body = in.readInt() - 16;
         Header header = new Header(in.readInt(), in.readLong(), in.readInt(), body);
@@ -109,12 +113,16 @@ final class RawZooKeeper implements AutoCloseable {
         return header;
     }
 
-    /** Whether there is nothing more, and the connection is closed. */
+    /** Whether the connection is closed and no data remains. */
     boolean isOver() throws IOException {
         return in.read() < 0;
     }
 
-    /** What a server says to a word. @param closes whether the client closes its side before it listens */
+    /**
+     * Returns the server's response to a four-letter word.
+     *
+     * @param closes whether the client half-closes the connection before reading
+     */
     static String word(String address, String word, boolean closes) throws IOException {
         try (RawZooKeeper client = new RawZooKeeper(address)) {
             client.socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Clients that get no session, or not the one they want, end or come back as with ZooKeeper. */
+/** Tests that clients that are denied a session, or the session they ask for, fail or reconnect as with ZooKeeper. */
 class RefusedClientTest {
     private static final Duration SOON = Duration.ofSeconds(30);
 
@@ -57,7 +57,7 @@ class RefusedClientTest {
                 .addresses(server.clientAddress().toString())
                 .connect()
                 .block(SOON);
-        // Its own session is one. The rules that know this setting come into force soon after the founding.
+        // This client's session counts too. The setting needs a semantics version that is raised soon after bootstrap.
         await().atMost(SOON)
                 .ignoreExceptionsInstanceOf(BadRequestException.class)
                 .until(() -> operator.changeSettings(Map.of("sessionsMax", 2L))
@@ -92,8 +92,8 @@ class RefusedClientTest {
         });
         try {
             ZKClientConfig config = new ZKClientConfig();
-            config.setProperty(ZKClientConfig.LOGIN_CONTEXT_NAME_KEY, "OfThisTest"); // others have none
-            config.setProperty("zookeeper.fips-mode", "false"); // or it refuses DIGEST-MD5 by itself
+            config.setProperty(ZKClientConfig.LOGIN_CONTEXT_NAME_KEY, "OfThisTest"); // so other clients skip SASL
+            config.setProperty("zookeeper.fips-mode", "false"); // FIPS mode disables DIGEST-MD5
             ZooKeeper client = new ZooKeeper(address, 10_000, event -> states.add(event.getState()), config);
             assertThat(nextState()).isEqualTo(KeeperState.SyncConnected);
             assertThat(nextState()).isEqualTo(KeeperState.AuthFailed);

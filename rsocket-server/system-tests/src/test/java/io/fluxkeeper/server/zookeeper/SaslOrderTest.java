@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tokens among other requests, which clients may send without waiting. */
+/** Tests SASL tokens that are pipelined with other requests. */
 class SaslOrderTest {
     private static final Duration SOON = Duration.ofSeconds(30);
     private static final int AUTHENTICATION_XID = -4;
@@ -52,7 +52,7 @@ class SaslOrderTest {
     void aTokenIsAnsweredInItsTurn() throws IOException {
         try (RawZooKeeper client = new RawZooKeeper(address)) {
             client.connect(RawZooKeeper.TIMEOUT_MILLIS);
-            client.setData(1, "/", "changed"); // which has to wait for the disk
+            client.setData(1, "/", "changed"); // this write waits for the disk
             token(client, 2, "");
             client.getData(3, "/");
             for (int xid = 1; xid <= 3; xid++) {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 
-/** Clients that ask for more than they take at once: their answers are made as fast as they take them. */
+/** Tests back-pressure: responses are produced only as fast as a slow client reads them. */
 class SlowClientTest {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final int VALUE_BYTES = 1_000_000;
@@ -70,7 +70,7 @@ class SlowClientTest {
         }
     }
 
-    /** More than a peer keeps of what it has not read. */
+    /** Sends more data than a peer buffers of unprocessed requests. */
     @Test
     void sendsLargeWritesFasterThanTheyAreCarriedOut() throws Exception {
         int writes = (int) (PlatformDependent.maxDirectMemory() / 8 / VALUE_BYTES) * 3 / 2;
@@ -86,7 +86,7 @@ class SlowClientTest {
         }
     }
 
-    /** Of the only connection with a session: how many requests wait, were read and are answered. */
+    /** Returns the queued, received and answered request counts of the only connection with a session. */
     private int[] counts() throws IOException {
         Matcher found = READ_AND_ANSWERED.matcher(RawZooKeeper.word(address, "cons", false)
                 .lines()

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** ZooKeeper's own client, on one peer. */
+/** Tests ZooKeeper's own client against a single peer. */
 class ZooKeeperClientTest {
     private static final Duration SOON = Duration.ofSeconds(20);
     private static final List<org.apache.zookeeper.data.ACL> OPEN = ZooDefs.Ids.OPEN_ACL_UNSAFE;
@@ -78,7 +78,7 @@ class ZooKeeperClientTest {
         return server.zooKeeperAddress().orElseThrow().toString();
     }
 
-    /** One object: the client tells it once of what it watches twice. */
+    /** A single watcher instance, so that the client notifies it once even if it is registered twice. */
     private final Watcher note = event -> events.add(event.getType() + " " + event.getPath());
 
     private String nextEvent() throws InterruptedException {
@@ -164,7 +164,7 @@ class ZooKeeperClientTest {
         assertThat(events).isEmpty();
     }
 
-    /** By then the buffer that it is read into has become small. */
+    /** The short requests make the read buffer shrink first. */
     @Test
     void readsALongRequestBehindManyShortOnes() throws Exception {
         for (int i = 0; i < 50; i++) {
@@ -254,7 +254,7 @@ class ZooKeeperClientTest {
 
     @Test
     void aZnodeWithATimeToLiveGoesWhenItIsOver() throws Exception {
-        await().atMost(SOON) // the rules that know it come into force soon after the founding
+        await().atMost(SOON) // supported once the semantics version is raised, soon after bootstrap
                 .ignoreExceptionsInstanceOf(KeeperException.UnimplementedException.class)
                 .until(() -> client.create("/brief", null, OPEN, CreateMode.PERSISTENT_WITH_TTL, new Stat(), 500)
                         .equals("/brief"));
@@ -274,7 +274,7 @@ class ZooKeeperClientTest {
                 .addresses(server.clientAddress().toString())
                 .connect()
                 .block(SOON);
-        await().atMost(SOON) // the rules that know this setting come into force soon after the founding
+        await().atMost(SOON) // supported once the semantics version is raised, soon after bootstrap
                 .ignoreExceptionsInstanceOf(BadRequestException.class)
                 .until(() -> operator.changeSettings(Map.of("sessionTimeoutMillisMax", 90_000L))
                         .thenReturn(true)

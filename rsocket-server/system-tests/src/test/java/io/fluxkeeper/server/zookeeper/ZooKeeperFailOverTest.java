@@ -21,7 +21,7 @@ import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Test;
 
-/** ZooKeeper's own client, while the leader that it is connected to dies. */
+/** Tests ZooKeeper's own client when the leader that it is connected to dies. */
 class ZooKeeperFailOverTest {
     private static final Duration SOON = Duration.ofSeconds(30);
 
@@ -36,7 +36,7 @@ class ZooKeeperFailOverTest {
         String all = addresses(ensemble, ensemble.peers());
         List<String> events = Collections.synchronizedList(new ArrayList<>());
         List<Watcher.Event.KeeperState> states = Collections.synchronizedList(new ArrayList<>());
-        // The leader is the only one that it can come to at first.
+        // At first, the client can reach only the leader.
         ZooKeeper client =
                 new ZooKeeper(addresses(ensemble, List.of(leader)), 20_000, event -> states.add(event.getState()));
         try {
@@ -82,7 +82,7 @@ class ZooKeeperFailOverTest {
         T call() throws KeeperException, InterruptedException;
     }
 
-    /** As every user of ZooKeeper does: a lost connection says nothing of the outcome. */
+    /** Retries as every ZooKeeper application must, because a connection loss leaves the outcome unknown. */
     private static <T> T retrying(Call<T> call) throws Exception {
         long end = System.nanoTime() + SOON.toNanos();
         while (true) {

@@ -26,9 +26,12 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
-/** One client of a scenario. What it asks is answered before it goes on, and written down; events are, when it looks at them. */
+/**
+ * One client of a scenario. Its requests are synchronous, and their results are recorded. Events are recorded when
+ * {@link #events} is called.
+ */
 final class Actor implements AutoCloseable {
-    /** What it does with ZooKeeper's client. */
+    /** An operation on ZooKeeper's client. */
     interface Call {
         @Nullable Object with(ZooKeeper zooKeeper) throws Exception;
     }
@@ -40,7 +43,7 @@ final class Actor implements AutoCloseable {
     private final int timeoutMillis;
     private final @Nullable Actor before;
 
-    /** Null for that of the client before. */
+    /** The session password, or null to use the previous client's. */
     private final byte @Nullable [] password;
 
     private final History history;
@@ -49,12 +52,12 @@ final class Actor implements AutoCloseable {
     private final BlockingQueue<KeeperState> states = new LinkedTransferQueue<>();
     private @Nullable ZooKeeper client;
 
-    /** Where its callbacks write down what they are told. */
+    /** Returns the history in which callbacks record their results. */
     History history() {
         return history;
     }
 
-    /** @param before whose session it takes over; null for a session of its own */
+    /** @param before the client whose session to take over, or null for a new session */
     Actor(
             String name,
             int port,
@@ -100,19 +103,19 @@ final class Actor implements AutoCloseable {
         return zooKeeper().getSessionId();
     }
 
-    /** What becomes of its session next. */
+    /** Waits for the next session state. */
     KeeperState nextState() throws InterruptedException {
         KeeperState next = states.poll(Stage.SOON.toSeconds(), TimeUnit.SECONDS);
         assertThat(next).as("%s hears of its session", name).isNotNull();
         return next;
     }
 
-    /** Writes down what becomes of its session next. */
+    /** Records the next session state. */
     void sees() throws InterruptedException {
         history.add(name + "'s session", nextState());
     }
 
-    /** Breaks its connection, and lets it come to no other. */
+    /** Cuts the client's connection and prevents reconnection. */
     void cut() {
         way.cut();
     }
@@ -131,7 +134,7 @@ final class Actor implements AutoCloseable {
         history.add(name + ": " + what, answer);
     }
 
-    // ---- the everyday operations
+    // ---- basic operations
 
     void create(String path, String data, CreateMode mode) throws Exception {
         ask("create " + path + " " + mode, zk -> {
@@ -181,7 +184,7 @@ final class Actor implements AutoCloseable {
 
     // ---- watches
 
-    /** One that writes down under that name what it is told, when the client looks at its events. */
+    /** Returns a watcher whose events are recorded under the given name when {@link #events} is called. */
     Watcher watcher(String as) {
         return new Watcher() {
             @Override
@@ -196,7 +199,7 @@ final class Actor implements AutoCloseable {
         };
     }
 
-    /** One that stays. */
+    /** Adds a persistent watch. */
     void watch(String path, String as, AddWatchMode mode) throws Exception {
         ask("watch " + path + " " + mode, zk -> {
             zk.addWatch(path, watcher(as), mode);
@@ -218,7 +221,7 @@ final class Actor implements AutoCloseable {
         });
     }
 
-    /** Writes down all events that came since the last time. There are no others: a later answer has come behind them. */
+    /** Records all events since the last call. A round trip ensures that no earlier event is still in flight. */
     void events() throws Exception {
         CountDownLatch behind = new CountDownLatch(1);
         zooKeeper().sync("/", (code, path, context) -> behind.countDown(), null);
@@ -231,7 +234,7 @@ final class Actor implements AutoCloseable {
         history.add(name + "'s events", events);
     }
 
-    /** The client tells an event to the watchers that it has for it in no order of theirs. */
+    /** ZooKeeper's client notifies the watchers of one event in arbitrary order. */
     private static void sortWatchersOfOneEvent(List<Told> all) {
         int from = 0;
         for (int i = 1; i <= all.size(); i++) {

@@ -22,26 +22,26 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Plays each scenario on ZooKeeper and here, and compares what the clients were told. */
+/** Runs each scenario on ZooKeeper and on this server, and compares what the clients receive. */
 class ComparisonTest {
     private static final int STEPS = 150;
     private static final long FIRST_SEED = Long.getLong("compare.seed", 1);
     private static final int SEEDS = Integer.getInteger("compare.seeds", Long.getLong("compare.seed") == null ? 2 : 1);
 
-    /** Containers are not to go on either side while a scenario plays: nobody says exactly when. */
+    /** Keeps both servers from deleting containers during a scenario, because the timing is unspecified. */
     static final long CONTAINER_CHECK_MILLIS = 24 * 3_600_000;
 
     @TempDir
     static Path directory;
 
-    /** @param what fields of a scenario: {@code SCENARIO: STEP ASKED: FIELD} */
+    /** @param what matches the affected fields, in the form {@code SCENARIO: STEP ASKED: FIELD} */
     private record Explained(String why, Pattern what) {
         Explained(String why, String what) {
             this(why, Pattern.compile(what));
         }
     }
 
-    /** What differs; {@code rsocket-server/docs/zookeeper.md} tells users what they could notice. */
+    /** The known differences. {@code rsocket-server/docs/zookeeper.md} lists those that users could notice. */
     private static final List<Explained> EXPLAINED = List.of(
             new Explained(
                     "ZooKeeper marks this znode of its own by a version that no client can set",

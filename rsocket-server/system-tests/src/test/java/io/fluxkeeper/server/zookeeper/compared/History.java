@@ -16,18 +16,19 @@ import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What clients were told, in order. Zxids, times and sessions differ from server to server: {@link #lines} shows a zxid as its
- * rank among all that were seen, a time by the transaction that it should be the time of, and a session by its client.
+ * The responses and events that clients received, in order. Zxids, times and session ids differ between servers, so
+ * {@link #lines} normalizes them: a zxid becomes its rank among all zxids seen, a time becomes the transaction that it
+ * belongs to, and a session becomes its client.
  */
 final class History {
-    /** One thing that was asked, or happened, and the fields of what was told. */
+    /** One request or event, and the fields of its result. */
     private record Step(String asked, List<Field> told) {}
 
     private record Field(String name, @Nullable Object value) {}
 
     private record Zxid(long value) {}
 
-    /** @param of the transaction that set it */
+    /** @param of the zxid of the transaction that set the time */
     private record Time(long millis, long of) {}
 
     private record Session(long id) {}
@@ -110,7 +111,7 @@ final class History {
         }
     }
 
-    /** A step and its fields by name: {@code 12 set /a: version} and its value. */
+    /** Maps each field's name, such as {@code 12 set /a: version}, to its value. */
     synchronized Map<String, String> lines() {
         TreeSet<Long> zxids = new TreeSet<>();
         Map<Long, Long> times = new TreeMap<>();

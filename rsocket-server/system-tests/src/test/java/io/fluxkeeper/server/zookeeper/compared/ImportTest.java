@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.xerial.snappy.SnappyOutputStream;
 import picocli.CommandLine;
 
-/** The data of a real ZooKeeper server come along: each znode is as ZooKeeper's own client has read it there. */
+/** Imports the data of a real ZooKeeper server. Each znode must match what ZooKeeper's client read from that server. */
 @Timeout(120)
 class ImportTest {
     private static final Duration SOON = Duration.ofSeconds(60);
@@ -62,7 +62,9 @@ class ImportTest {
         return client;
     }
 
-    /** All that lasts, but for the servers' addresses and the numbers of those parents that had ephemeral children. */
+    /**
+     * Reads all persistent znodes, omitting server addresses and the counters of parents that had ephemeral children.
+     */
     private static TreeMap<String, String> read(ZooKeeper client) throws KeeperException, InterruptedException {
         TreeMap<String, String> all = new TreeMap<>();
         List<String> left = new ArrayList<>(List.of("/"));
@@ -114,7 +116,7 @@ class ImportTest {
             client.multi(List.of(
                     Op.create("/app/never", new byte[0], OPEN, CreateMode.PERSISTENT), Op.delete("/not-there", -1)));
         } catch (KeeperException.NoNodeException expected) {
-            // and it is written into the log all the same
+            // The failed request is still written to the transaction log.
         }
         client.create("/app/ü", "ö".getBytes(UTF_8), OPEN, CreateMode.PERSISTENT);
     }
@@ -130,7 +132,7 @@ class ImportTest {
         byte[] whole = Files.readAllBytes(log);
         int end = whole.length;
         while (whole[end - 1] == 0) {
-            end--; // ZooKeeper writes zeros ahead
+            end--; // ZooKeeper preallocates with zeros
         }
         byte[] torn = whole.clone();
         Arrays.fill(torn, end - 5, end, (byte) 0);
@@ -146,7 +148,10 @@ class ImportTest {
         Files.write(log, whole);
     }
 
-    /** It reaches into the zeros, or past the end of the file: alone in the last transaction, with a wrong checksum in the first. */
+    /**
+     * A corrupt length points into the padding or past the end of the file. It is the only damage in the last
+     * transaction, and is combined with a wrong checksum in the first.
+     */
     private static void aWrongLengthIsNoTornEnd(Path log, byte[] whole, int end) throws IOException {
         int first = 16;
         int last = first;
@@ -163,7 +168,7 @@ class ImportTest {
         }
     }
 
-    /** As a server does that has {@code snapshot.compression.method=snappy}. */
+    /** Compresses the snapshots as a server with {@code snapshot.compression.method=snappy} does. */
     private static void compressSnapshots(Path files) throws IOException {
         List<Path> snapshots;
         try (Stream<Path> all = Files.list(files)) {
@@ -238,7 +243,7 @@ class ImportTest {
             client.close();
         }
         TreeMap<String, String> before;
-        try (RealZooKeeper server = new RealZooKeeper(old)) { // which begins with a snapshot
+        try (RealZooKeeper server = new RealZooKeeper(old)) { // a restart writes a snapshot
             ZooKeeper client = connect("127.0.0.1:" + server.port());
             second(client);
             before = read(client);

@@ -48,8 +48,8 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A real ZooKeeper server with a large tree is killed, and three peers take its place. Every znode is as ZooKeeper's client read it
- * before. A Kafka broker and a Curator client run throughout, and go on.
+ * Kills a real ZooKeeper server with a large tree, and replaces it with three peers. Every znode must match what
+ * ZooKeeper's client read before. A Kafka broker and a Curator client run throughout, and must keep working.
  */
 @Timeout(1800)
 class MovingOver {
@@ -157,7 +157,10 @@ class MovingOver {
         return Op.create(path, text.getBytes(UTF_8), OPEN, CreateMode.PERSISTENT);
     }
 
-    /** Each snapshot, with the logs after it, must give the very same backup; one at least was written while the tree changed. */
+    /**
+     * Each snapshot plus its later logs must yield an identical backup. At least one snapshot is fuzzy, that is,
+     * written while the tree changed.
+     */
     private Path imported() throws Exception {
         Path files = directory.resolve("data/version-2");
         Path backup = directory.resolve("backup");
@@ -185,7 +188,7 @@ class MovingOver {
         return backup;
     }
 
-    /** All but the servers' addresses. */
+    /** Reads everything except the servers' addresses. */
     private static Map<String, Read> read(String server) throws Exception {
         Map<String, Read> all = new ConcurrentHashMap<>();
         ExecutorService readers = Executors.newFixedThreadPool(READERS);
@@ -216,7 +219,7 @@ class MovingOver {
                         .toList();
     }
 
-    /** Their parents count them as deleted. */
+    /** Removes the ephemeral znodes, and updates their parents' stats as for a deletion. */
     private static Map<String, Read> withoutEphemerals(Map<String, Read> all) {
         for (String path : List.copyOf(all.keySet())) {
             if (all.get(path).stat.getEphemeralOwner() != 0) {

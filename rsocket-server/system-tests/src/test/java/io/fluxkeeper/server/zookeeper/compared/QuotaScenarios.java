@@ -8,7 +8,7 @@ import org.apache.zookeeper.StatsTrack;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.jspecify.annotations.Nullable;
 
-/** Quotas: what counts, what is refused, and what those see who look at them. */
+/** Quota scenarios: how usage is counted, which writes are rejected, and what the quota znodes show. */
 final class QuotaScenarios {
     private static final String TOP = "/zookeeper/quota";
 
@@ -21,7 +21,7 @@ final class QuotaScenarios {
             new Scenario("quotas in any order", stage -> random(stage, 7)),
             new Scenario("quotas in any other order", stage -> random(stage, 8)));
 
-    /** As {@code setquota} does it. */
+    /** Sets the limits as {@code setquota} does. */
     private static void limit(Actor a, String path, int count, int hardCount, int bytes, int hardBytes)
             throws Exception {
         StatsTrack limits = new StatsTrack();

@@ -15,7 +15,7 @@ import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
 
-/** Two clients do what a seed says, on a handful of znodes, so that they often get in each other's way. */
+/** Two clients perform seeded random operations on a few znodes, so that they often conflict. */
 final class RandomScenario {
     private static final List<String> NAMES = List.of("", "/a", "/b", "/a/c", "/a/d", "/a/c/e");
     private static final List<String> PASSWORDS = List.of("anna:secret", "bert:secret");
@@ -42,7 +42,7 @@ final class RandomScenario {
         return new Scenario("-Dcompare.seed=" + seed, stage -> new RandomScenario(seed, false).play(stage, steps));
     }
 
-    /** The clients also set lists of rights, and prove who they are as they go. */
+    /** The clients also set ACLs and authenticate along the way. */
     static Scenario withAcls(long seed, int steps) {
         return new Scenario("ACLs, -Dcompare.seed=" + seed, stage -> new RandomScenario(seed, true).play(stage, steps));
     }
@@ -77,10 +77,10 @@ final class RandomScenario {
                 actor.watch(
                         path,
                         "watch " + i,
-                        // ZooKeeper's recursive watches also report what their client could not list.
+                        // ZooKeeper's recursive watches also report znodes that the client is not allowed to list.
                         random.nextBoolean() || withAcls ? AddWatchMode.PERSISTENT : AddWatchMode.PERSISTENT_RECURSIVE);
             case 12 -> {
-                if (!withAcls) { // ZooKeeper also counts what its client could not list
+                if (!withAcls) { // ZooKeeper also counts znodes that the client may not list
                     actor.ask("descendants of " + path, zk -> zk.getAllChildrenNumber(path));
                 }
             }
@@ -88,7 +88,7 @@ final class RandomScenario {
         }
     }
 
-    /** The top stays open, or soon nobody could do anything. */
+    /** The top znode keeps an open ACL. Otherwise all operations would soon be denied. */
     private void guard(Actor actor) throws Exception {
         String path = top + NAMES.get(1 + random.nextInt(NAMES.size() - 1));
         List<ACL> acl = acl();

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A Kafka broker in a process of its own, from the jars that the samples use. */
+/** A Kafka broker in a separate process, started from the jars that the samples use. */
 final class RealKafka implements AutoCloseable {
     private static final Path JARS = Path.of("../samples/distributions/kafka/target/jars");
     private static final int MINUTES_MAX = 5;
@@ -49,7 +49,9 @@ final class RealKafka implements AutoCloseable {
                 .start();
     }
 
-    /** Creates a topic of that name, sends the word to every topic, and returns a line with what each has. */
+    /**
+     * Creates a topic named after the word, sends the word to every topic, and returns each topic's contents as a line.
+     */
     List<String> use(String word) throws IOException, InterruptedException {
         Process user = java(word, "system-tests/src/test/resources/kafka/KafkaUser.java", address, word);
         try {

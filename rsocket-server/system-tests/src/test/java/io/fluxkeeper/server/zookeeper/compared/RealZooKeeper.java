@@ -10,7 +10,7 @@ import java.util.Properties;
 import org.apache.zookeeper.server.embedded.ExitHandler;
 import org.apache.zookeeper.server.embedded.ZooKeeperServerEmbedded;
 
-/** ZooKeeper itself, from its jar, in a process of its own. It ends with this one. */
+/** A real ZooKeeper server in a separate process, which exits when this process does. */
 final class RealZooKeeper implements AutoCloseable {
     private static final String LISTENS = "listens at ";
 
@@ -23,8 +23,8 @@ final class RealZooKeeper implements AutoCloseable {
     }
 
     /**
-     * @param wantedPort 0 for any
-     * @param properties more system properties, each {@code NAME=VALUE}
+     * @param wantedPort the port, or 0 for any free port
+     * @param properties additional system properties, each {@code NAME=VALUE}
      */
     RealZooKeeper(Path directory, int wantedPort, String... properties) throws IOException {
         process = new ProcessBuilder(
@@ -64,7 +64,11 @@ final class RealZooKeeper implements AutoCloseable {
         process.destroyForcibly().onExit().join();
     }
 
-    /** That process. @param arguments its directory, port and properties */
+    /**
+     * The entry point of the child process.
+     *
+     * @param arguments the directory, port and properties
+     */
     public static void main(String[] arguments) throws Exception {
         System.getProperties().load(new StringReader(arguments[2]));
         Properties settings = new Properties();
@@ -72,7 +76,7 @@ final class RealZooKeeper implements AutoCloseable {
         settings.setProperty("clientPortAddress", "127.0.0.1");
         settings.setProperty("admin.enableServer", "false");
         settings.setProperty("maxClientCnxns", "0");
-        settings.setProperty("tickTime", "2000"); // as in the configuration that ZooKeeper comes with
+        settings.setProperty("tickTime", "2000"); // as in ZooKeeper's sample configuration
         ZooKeeperServerEmbedded server = ZooKeeperServerEmbedded.builder()
                 .baseDir(Path.of(arguments[0]))
                 .configuration(settings)
@@ -81,9 +85,9 @@ final class RealZooKeeper implements AutoCloseable {
         server.start();
         String address = server.getConnectionString();
         System.out.println(LISTENS + address.substring(address.lastIndexOf(':') + 1));
-        System.setOut(System.err); // nobody reads any further
+        System.setOut(System.err); // the parent reads no further output
         while (System.in.read() >= 0) {
-            // Until whoever started it is gone.
+            // Wait until the parent process exits.
         }
         System.exit(0);
     }

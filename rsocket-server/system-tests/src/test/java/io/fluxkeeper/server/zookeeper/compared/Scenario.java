@@ -1,8 +1,8 @@
 package io.fluxkeeper.server.zookeeper.compared;
 
-/** What clients do, the same at each server that it is played on. */
+/** A sequence of client operations that runs identically against each server. */
 record Scenario(String name, Play play) {
-    /** Its steps. */
+    /** The steps of the scenario. */
     interface Play {
         void on(Stage stage) throws Exception;
     }

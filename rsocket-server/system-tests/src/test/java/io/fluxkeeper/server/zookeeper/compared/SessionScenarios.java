@@ -18,7 +18,7 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
 
-/** Sessions, who their clients are, and pipelines. */
+/** Scenarios for sessions, authentication and pipelining. */
 final class SessionScenarios {
     private SessionScenarios() {}
 
@@ -33,7 +33,7 @@ final class SessionScenarios {
             new Scenario("what lists of rights hide", SessionScenarios::hidden),
             new Scenario("four-letter words", SessionScenarios::words));
 
-    /** They take as long as the shortest timeout there is. */
+    /** These scenarios wait for the minimum session timeout. */
     static final List<Scenario> SLOW = List.of(new Scenario("a session that expires", SessionScenarios::expiry));
 
     private static void timeouts(Stage stage) throws Exception {
@@ -128,7 +128,7 @@ final class SessionScenarios {
         heir.set("/moved", "1", 0);
         Actor thief = stage.thief("thief", a);
         thief.ask("its state", zk -> zk.getState());
-        stage.client("b").exists("/moved", null); // ZooKeeper cuts the heir off before it looks at the password
+        stage.client("b").exists("/moved", null); // ZooKeeper disconnects the heir before checking the password
     }
 
     private static void closedElsewhere(Stage stage) throws Exception {
@@ -273,7 +273,7 @@ final class SessionScenarios {
                 zk -> zk.setACL(path, new ArrayList<>(acl), version));
     }
 
-    /** ZooKeeper lists them in no order. */
+    /** ZooKeeper lists identities in arbitrary order. */
     private static void whoAmI(Actor actor) throws Exception {
         actor.ask(
                 "who am I",

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A server that a scenario is played on, the clients that take part, and what they are told. */
+/** The context of one scenario run: the server, the participating clients, and their recorded results. */
 final class Stage implements AutoCloseable {
     static final Duration SOON = Duration.ofSeconds(30);
 
@@ -31,22 +31,22 @@ final class Stage implements AutoCloseable {
         return client(name, "");
     }
 
-    /** @param root below which it sees the tree */
+    /** @param root the client's chroot */
     Actor client(String name, String root) throws Exception {
         return add(new Actor(name, port, root, TIMEOUT_MILLIS, null, null, history));
     }
 
-    /** @param timeoutMillis that it wishes for its session */
+    /** @param timeoutMillis the requested session timeout */
     Actor client(String name, int timeoutMillis) throws Exception {
         return add(new Actor(name, port, "", timeoutMillis, null, null, history));
     }
 
-    /** One that takes over the session of another client. */
+    /** Connects a client that takes over another client's session. */
     Actor heir(String name, Actor before) throws Exception {
         return add(new Actor(name, port, "", TIMEOUT_MILLIS, before, null, history));
     }
 
-    /** One that tries to, and does not know the password. */
+    /** Connects a client that tries to take over a session with the wrong password. */
     Actor thief(String name, Actor before) throws Exception {
         return add(new Actor(name, port, "", TIMEOUT_MILLIS, before, new byte[16], history));
     }
@@ -57,7 +57,11 @@ final class Stage implements AutoCloseable {
         return actor;
     }
 
-    /** Sends a four-letter word. @return all that comes back */
+    /**
+     * Sends a four-letter word.
+     *
+     * @return the full response
+     */
     String word(String word) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.setSoTimeout((int) SOON.toMillis());

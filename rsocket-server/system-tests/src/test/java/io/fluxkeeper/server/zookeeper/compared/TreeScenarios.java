@@ -8,7 +8,7 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs.Ids;
 
-/** Reads and writes of the tree, and why they are refused. */
+/** Scenarios for reads and writes of the tree, including their errors. */
 final class TreeScenarios {
     private TreeScenarios() {}
 

@@ -9,7 +9,7 @@ import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.data.Stat;
 
-/** Znodes with a time to live, while it lasts: nobody says exactly when they go. */
+/** Scenarios for TTL znodes before they expire. The exact time of deletion is unspecified, so it is not compared. */
 final class TtlScenarios {
     private static final long DAY_MILLIS = 24 * 3_600_000;
     private static final long MILLIS_MAX = (1L << 40) - 1;

@@ -8,7 +8,7 @@ import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.Watcher.WatcherType;
 import org.apache.zookeeper.ZooDefs.Ids;
 
-/** Which events there are, in which order, and when watches end. */
+/** Scenarios for watch events, their order, and the removal of watches. */
 final class WatchScenarios {
     private WatchScenarios() {}
 

@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Names with passwords, as Kafka uses them. */
+/** Tests DIGEST-MD5 authentication with user names and passwords, as Kafka uses it. */
 class DigestMd5Test {
     private static final Duration SOON = Duration.ofSeconds(60);
 
@@ -85,7 +85,7 @@ class DigestMd5Test {
         }
     }
 
-    /** New ensembles do so soon after their founding. */
+    /** A new ensemble starts enforcing ACLs soon after bootstrap. */
     static void awaitEnforcedLists(FluxkeeperServer server) {
         server.ready().block(SOON);
         FluxkeeperClient client = FluxkeeperClient.builder()

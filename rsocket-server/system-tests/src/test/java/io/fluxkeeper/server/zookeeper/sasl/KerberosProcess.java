@@ -9,21 +9,21 @@ import java.time.Duration;
 import java.util.List;
 import org.apache.kerby.kerberos.kerb.server.SimpleKdcServer;
 
-/** A Kerberos server, a peer and its clients, all in one process: {@code krb5.conf} counts for the whole of it. */
+/** Runs a KDC, a peer and its clients in one separate process, because {@code krb5.conf} is JVM-wide. */
 final class KerberosProcess {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final String REALM = "EXAMPLE.COM";
 
     private KerberosProcess() {}
 
-    /** @param arguments a directory, the principals of clients, and after {@code --} who comes, as sections */
+    /** @param arguments a directory, the client principals, and after {@code --} the JAAS sections to connect with */
     public static void main(String[] arguments) {
         try {
             play(arguments);
             System.exit(0);
         } catch (Exception | Error broken) {
             broken.printStackTrace(System.err);
-            System.exit(1); // the Kerberos server's threads would keep the process
+            System.exit(1); // the KDC's threads would keep the JVM alive
         }
     }
 

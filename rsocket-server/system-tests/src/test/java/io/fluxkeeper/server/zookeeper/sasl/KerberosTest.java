@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tickets, as HBase and Hadoop use them. */
+/** Tests Kerberos authentication, as HBase and Hadoop use it. */
 class KerberosTest {
     @TempDir
     private Path directory;

@@ -17,13 +17,17 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.data.Id;
 
-/** Clients that come one after the other, each with its section of the JAAS file. The first one makes a znode of its own. */
+/** Connects clients one after another, each with its own JAAS section. The first creates a znode that it owns. */
 final class SaslClients {
     private static final String SAYS = "client ";
 
     private SaslClients() {}
 
-    /** Runs a class of these tests in a process of its own. @return what it said of each client */
+    /**
+     * Runs a test class in a separate process.
+     *
+     * @return the reported result of each client
+     */
     static List<String> run(Class<?> main, Path log, List<String> options, List<String> arguments) throws Exception {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -46,7 +50,11 @@ final class SaslClients {
         }
     }
 
-    /** That process. @param arguments an address, and the sections, each with another name of the server if need be */
+    /**
+     * The entry point of the child process.
+     *
+     * @param arguments an address and the JAAS sections, each optionally with a different server name
+     */
     public static void main(String[] arguments) throws Exception {
         comeAndSay(arguments[0], List.of(arguments).subList(1, arguments.length));
         System.exit(0);

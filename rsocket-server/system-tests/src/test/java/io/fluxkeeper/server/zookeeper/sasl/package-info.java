@@ -1,6 +1,6 @@
 /**
- * ZooKeeper's own client proves names by SASL. What it reads its settings from counts for a whole process, so it runs in one
- * of its own.
+ * Tests SASL authentication with ZooKeeper's own client. The client's settings are JVM-wide, so it runs in a separate
+ * process.
  */
 @NullUnmarked
 package io.fluxkeeper.server.zookeeper.sasl;
