@@ -39,9 +39,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who may do what, as its users see it: through both ports, before and after lists are enforced. */
+/** Tests access control through both ports, before and after ACLs are enforced. */
 class AccessControlTest {
-    /** Whoever writes the list, alone. */
+    /** Grants access only to the client that sets the ACL. */
     private static final List<Acl> MINE = List.of(new Acl(Acl.ALL, new Identity("auth", "")));
 
     @TempDir
@@ -183,7 +183,7 @@ class AccessControlTest {
         assertThat(other.getData("/zk", events::add, null)).containsExactly(1);
         assertThatThrownBy(() -> other.setData("/zk", null, -1)).isInstanceOf(KeeperException.NoAuthException.class);
 
-        // it may not read the znode when it changes: nobody tells it, and its watch is used up
+        // The client cannot read the znode when it changes, so the watch is consumed without an event.
         peer.operator().setAcl("/zk", MINE_OF_ANNA).block(SOON);
         anna.setData("/zk", new byte[] {2}, -1);
         peer.operator().setAcl("/zk", null).block(SOON);

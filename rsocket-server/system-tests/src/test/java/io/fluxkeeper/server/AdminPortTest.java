@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a real peer shows by HTTP, and to whom. */
+/** Tests what a real peer serves over HTTP, and who may access it. */
 class AdminPortTest {
     private static final Duration SOON = Duration.ofSeconds(20);
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Users at the admin port: those whom the configuration names as operators. */
+/** Tests admin port access for users that the configuration lists as operators. */
 class AdminPortUsersTest {
     private static final Duration SOON = Duration.ofSeconds(30);
     private static final HttpClient HTTP = HttpClient.newHttpClient();
@@ -50,7 +50,7 @@ class AdminPortUsersTest {
                         Files.readString(directory.resolve("operator.token")).strip())
                 .connect()
                 .block(SOON);
-        // A new ensemble has users once it has raised its version, a moment after its start.
+        // A new ensemble supports users only after it raises its semantics version, shortly after startup.
         await().atMost(SOON)
                 .until(() -> operator.settings().block(SOON).settings().stream()
                         .anyMatch(setting -> setting.name().equals("enforceAcls") && setting.value() == 1));
@@ -132,6 +132,6 @@ class AdminPortUsersTest {
         assertThat(refused.statusCode()).isEqualTo(403);
         assertThat(refused.body()).contains("this user is no operator; access.super names those who are");
         assertThat(as("nobody:" + token).statusCode()).isEqualTo(401);
-        assertThat(as("anna:secret").statusCode()).isEqualTo(401); // passwords are for the client port
+        assertThat(as("anna:secret").statusCode()).isEqualTo(401); // only the client port accepts passwords
     }
 }

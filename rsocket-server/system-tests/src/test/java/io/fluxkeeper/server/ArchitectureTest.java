@@ -25,18 +25,18 @@ class ArchitectureTest {
     static final ArchRule theServerKnowsNothingOfItsClients = noClasses()
             .that()
             .doNotHaveFullyQualifiedName(
-                    "io.fluxkeeper.server.admin.PeersByClient") // asks other peers as a client does
+                    "io.fluxkeeper.server.admin.PeersByClient") // queries other peers as a client
             .and()
-            .doNotHaveFullyQualifiedName("io.fluxkeeper.server.admin.EnsemblePage") // and so do its users
+            .doNotHaveFullyQualifiedName("io.fluxkeeper.server.admin.EnsemblePage") // uses PeersByClient
             .and()
             .doNotHaveFullyQualifiedName("io.fluxkeeper.server.admin.DisksPage")
             .and()
             .doNotHaveFullyQualifiedName("io.fluxkeeper.server.admin.HoldersPage") // reads locks as `holders` does
             .and()
-            .doNotHaveFullyQualifiedName("io.fluxkeeper.server.admin.ChangesPage") // follows the tree as a client does
+            .doNotHaveFullyQualifiedName("io.fluxkeeper.server.admin.ChangesPage") // watches the tree as a client
             .and()
             .doNotHaveFullyQualifiedName(
-                    "io.fluxkeeper.server.EmbeddedEnsemble") // changes its members as an operator does
+                    "io.fluxkeeper.server.EmbeddedEnsemble") // changes membership as an operator
             .should()
             .dependOnClassesThat(resideInAnyPackage("io.fluxkeeper.client.."));
 

@@ -49,7 +49,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 
-/** What a real peer writes down of what clients of both protocols and operators do. */
+/** Tests the audit log of a real peer for operators and for clients of both protocols. */
 class AuditLogTest {
     private static final Duration SOON = Duration.ofSeconds(20);
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -85,7 +85,7 @@ class AuditLogTest {
         logger.detachAppender(lines);
     }
 
-    /** Everything about that path, as "operation result", in order. */
+    /** Returns the entries for the path as "operation result", in order. */
     private List<String> about(String path) {
         return lines().stream()
                 .filter(line -> line.path("path").asText().equals(path))
@@ -162,7 +162,7 @@ class AuditLogTest {
         assertThat(lines().toString()).doesNotContain("secret", "private");
     }
 
-    /** The log is held up until the flood has been throttled, or, without throttling, answered. */
+    /** The audit log is blocked until the flood is throttled or, without throttling, fully answered. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aFloodOfRefusedWritesDropsNoLine(boolean ofZooKeeper) throws Exception {
@@ -175,7 +175,7 @@ class AuditLogTest {
             protected void append(ILoggingEvent event) {
                 try {
                     boolean unused =
-                            fast.await(1, TimeUnit.SECONDS); // slow, but never so slow that it counts as hanging
+                            fast.await(1, TimeUnit.SECONDS); // slow, but not slow enough to count as hung
                 } catch (InterruptedException nobodyInterruptsIt) {
                     throw new AssertionError(nobodyInterruptsIt);
                 }
@@ -255,7 +255,7 @@ class AuditLogTest {
         assertThat(last.get("identities").toString()).isEqualTo("[\"ip:127.0.0.1\",\"digest:bob:x\"]");
     }
 
-    /** A client that is gone without a word: its connection ends, and its session stays. */
+    /** The client disappears without closing its session, so the session outlives the connection. */
     @Test
     void aSessionThatExpiresHasALine() throws Exception {
         HostPort address = server.zooKeeperAddress().orElseThrow();
@@ -264,7 +264,7 @@ class AuditLogTest {
             out.writeInt(44);
             out.writeInt(0); // version
             out.writeLong(0); // last zxid
-            out.writeInt(1); // timeout, as short as may be
+            out.writeInt(1); // shortest possible timeout
             out.writeLong(0); // session
             out.writeInt(16);
             out.write(new byte[16]);

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 
-/** A backup is taken from a running peer, and another ensemble goes on with it. */
+/** Takes a backup from a running peer and restores it into another ensemble. */
 @Timeout(120)
 class BackupTest {
     private static final Duration SOON = Duration.ofSeconds(60);
@@ -76,7 +76,7 @@ class BackupTest {
         return file;
     }
 
-    /** Paths with their stats and data, but for what belongs to the service. */
+    /** Returns all paths with their stats and data, except for system znodes. */
     private static Map<String, String> tree(FluxkeeperClient client) {
         Map<String, String> tree = new TreeMap<>();
         client.observe(ObserveSpec.subtree("/").includingData())
@@ -149,7 +149,7 @@ class BackupTest {
         } finally {
             restored.stop().block(SOON);
         }
-        assertThatOutcomesAreShown(data, "no znode changed"); // which the change log of the stored state tells
+        assertThatOutcomesAreShown(data, "no znode changed"); // read from the stored state's change log
         assertThatThrownBy(() -> new RestoreCommand(config(consensus, data)).run(file))
                 .isInstanceOf(StartException.class)
                 .hasMessageContaining("is not empty");
@@ -191,7 +191,7 @@ class BackupTest {
         return told.toString(StandardCharsets.UTF_8);
     }
 
-    /** Of writes that come one after the other it has the first ones, and all that were acknowledged before. */
+    /** The backup contains a prefix of the sequential writes, including all that were acknowledged before it began. */
     @Test
     void aBackupUnderWritesIsOfOneMoment() throws Exception {
         FluxkeeperServer old = start("zab", directory.resolve("old"));

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A process that is told to stop leaves nothing behind, long before its session would expire. */
+/** Tests that a terminated process loses its ephemeral znodes long before its session would expire. */
 @Timeout(180)
 class CloseOnExitTest {
     private static final Duration SOON = Duration.ofSeconds(60);

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
 
-/** What the console asks a real peer for, and scripts may too. */
+/** Tests the HTTP routes that the console and scripts use, on a real peer. */
 @Timeout(60)
 class ConsoleRoutesTest {
     private static final Duration SOON = Duration.ofSeconds(20);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code --data}, as the systemd unit passes it, against {@code data:} in the file. */
+/** Tests how {@code --data}, which the systemd unit passes, interacts with {@code data:} in the configuration file. */
 @Timeout(120)
 class DataOverrideTest {
     @TempDir

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Real peers, with their disks and sockets, spoken to by a plain RSocket client. */
+/** Tests embedded peers with real disks and sockets through a plain RSocket client. */
 class EmbeddedTest {
     private static final Duration SOON = Duration.ofSeconds(20);
 

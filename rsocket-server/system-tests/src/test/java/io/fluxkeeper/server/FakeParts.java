@@ -32,7 +32,9 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import reactor.core.publisher.Mono;
 
-/** Parts without disk, network or consensus: the replica leads at its first tick, and does as a test says. */
+/**
+ * Peer components without disk, network or consensus. The replica is scripted, and becomes leader at its first tick.
+ */
 final class FakeParts implements PeerParts {
     final List<String> story = new CopyOnWriteArrayList<>();
     final FakeJournal journal = new FakeJournal();

@@ -38,14 +38,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 
-/** Real peers that lag, or whose disks hang or are slow. */
+/** Tests real peers that lag, or whose disks hang or are slow. */
 @Timeout(300)
 class GrayFailureTest {
 
     private static final Duration SOON = Duration.ofSeconds(90);
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
-    /** Of each start, the first three in the order of the ids. */
+    /** One element per peer start. The first three are in id order. */
     private final List<HinderedParts> parts = new CopyOnWriteArrayList<>();
 
     private final CompletableFuture<Void> diskRecovers = new CompletableFuture<>();
@@ -149,7 +149,7 @@ class GrayFailureTest {
         await().atMost(SOON).ignoreExceptions().until(() -> readAtFollowerOnly("/watched") != null);
     }
 
-    /** A client without a session, which knows the leader too, and is connected to the follower. */
+    /** Connects a sessionless client to the follower. The client also knows the leader's address. */
     private FluxkeeperClient watcherAtFollower() {
         return await().atMost(SOON)
                 .until(
@@ -217,7 +217,7 @@ class GrayFailureTest {
                 .concatMap(i -> writer.set("/a", value))
                 .blockLast(SOON)
                 .zxid();
-        ensemble.restart(leader).block(SOON); // so that it has stored all of them, and another epoch begins
+        ensemble.restart(leader).block(SOON); // forces a checkpoint of all writes, and a new epoch
 
         ensemble.start(follower).block(SOON);
 

@@ -25,11 +25,12 @@ import org.junit.jupiter.api.Timeout;
 import reactor.core.publisher.Flux;
 
 /**
- * A leader dies under many sessions with many watches each. They attach again, each with its watches' positions, and go
- * on: nobody reads anything anew, which is what makes a herd of a fail-over elsewhere. Counted by the servers' own meters.
+ * Kills the leader under many sessions with many watches each. The sessions reattach and resume their watches from
+ * their positions. No client re-reads any data, so the failover causes no thundering herd. Requests are counted by the
+ * servers' own metrics.
  *
- * <p>Larger: {@code -Dherd.peers=5 -Dherd.sessions=2000 -Dherd.watches=50 -Dherd.quietSeconds=10}; five peers, since
- * each takes 1,000 connections from one address.
+ * <p>For a larger run, use {@code -Dherd.peers=5 -Dherd.sessions=2000 -Dherd.watches=50 -Dherd.quietSeconds=10}. It
+ * needs five peers because each accepts 1,000 connections per address.
  */
 @Timeout(600)
 class HerdFreeFailOverTest {
@@ -49,7 +50,7 @@ class HerdFreeFailOverTest {
     private final List<FluxkeeperClient> clients = new ArrayList<>();
     private final List<String> wrong = new CopyOnWriteArrayList<>();
 
-    /** Events of all streams together. */
+    /** Total number of events over all streams. */
     private final AtomicInteger events = new AtomicInteger();
 
     @Test
@@ -120,7 +121,7 @@ class HerdFreeFailOverTest {
         return connected;
     }
 
-    /** Each version must come once, in order. */
+    /** Each version must arrive exactly once, in order. */
     private void watch(FluxkeeperClient client, String path, Zxid after) {
         AtomicInteger last = new AtomicInteger();
         client.watch(WatchSpec.znode(path).after(after))
@@ -143,7 +144,7 @@ class HerdFreeFailOverTest {
                 .blockLast(SOON);
     }
 
-    /** Of requests at those peers: what a peer counted goes with it. */
+    /** Counts requests at the given peers. A peer's counters are lost when it stops. */
     private long count(Set<String> routes, Predicate<String> peers) {
         long count = 0;
         for (MeterRegistry registry : registries) {

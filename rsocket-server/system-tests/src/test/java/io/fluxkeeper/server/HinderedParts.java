@@ -20,18 +20,18 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A real peer whose replica and journal a test can hold up. */
+/** Components of a real peer whose replica and journal a test can stall. */
 final class HinderedParts implements PeerParts {
     private final PeerParts real = new PeerAssembly();
     private final Vitals vitals;
 
-    /** On the replica's thread, before each request of a client. */
+    /** Runs on the replica thread before each client request. */
     volatile Runnable beforeRequest = () -> {};
 
-    /** On the journal's thread. */
+    /** Runs on the journal thread before each append. */
     volatile Runnable beforeAppend = () -> {};
 
-    /** On the state store's thread. The store is hindered only if this is set before the peer starts. */
+    /** Runs on the store thread. It has an effect only if set before the peer starts. */
     volatile @Nullable Runnable beforeFold;
 
     HinderedParts(Vitals vitals) {

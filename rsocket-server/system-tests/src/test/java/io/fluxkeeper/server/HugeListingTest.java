@@ -15,9 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * A client whose heap would not hold a listing lists it all the same, all of one moment, while another one reads.
+ * A client lists more children than fit in its heap and gets a consistent view, while another client keeps reading.
  *
- * <p>Larger: {@code -Dlisting.children=1000000 -Dlisting.heap=64m}. It prints the reads' p99 before and meanwhile.
+ * <p>For a larger run, use {@code -Dlisting.children=1000000 -Dlisting.heap=64m}. The test prints the p99 read latency
+ * before and during the listing.
  */
 @Timeout(600)
 class HugeListingTest {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A peer whose journal is on another disk. */
+/** Tests a peer whose journal is on a separate disk. */
 @Timeout(120)
 class JournalDirectoryTest {
     private static final Duration SOON = Duration.ofSeconds(30);
@@ -50,7 +50,7 @@ class JournalDirectoryTest {
                 .block(SOON);
     }
 
-    /** So long that it stays in the journal. */
+    /** Returns a value large enough to be stored as a blob. */
     private static byte[] valueOf(String path) {
         return path.repeat(1_000).getBytes(StandardCharsets.UTF_8);
     }
@@ -73,7 +73,7 @@ class JournalDirectoryTest {
         client.close().block(SOON);
     }
 
-    /** Writes until the segment of the start before is trimmed, and stays for its value. */
+    /** Writes until the previous run's segment is trimmed, which leaves it behind as a blob file. */
     private void awaitValueFile(FluxkeeperServer server, String in) {
         FluxkeeperClient client = clientOf(server);
         await().atMost(SOON).until(() -> {

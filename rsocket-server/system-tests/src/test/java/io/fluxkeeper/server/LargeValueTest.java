@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** A value near the configured limit, written in one request and read where it does not fit one reply. */
+/** Writes a value near the configured limit in one request, and reads it back when it exceeds one reply. */
 class LargeValueTest {
     private static final Duration SOON = Duration.ofSeconds(30);
 

@@ -4,7 +4,7 @@ import io.fluxkeeper.client.ChildrenSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import java.time.Duration;
 
-/** Lists the children of a znode in a process of its own, whose heap its starter bounds; prints how many there were. */
+/** Lists the children of a znode and prints their count. Runs in a separate process so that its heap can be limited. */
 final class ListingProcess {
     private ListingProcess() {}
 

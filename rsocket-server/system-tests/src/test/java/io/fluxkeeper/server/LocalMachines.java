@@ -48,7 +48,7 @@ final class LocalMachines implements AutoCloseable {
         return "127.0.0.1:" + ports.get(machine - 1) + ":" + ports.get(COUNT + machine - 1);
     }
 
-    /** An {@code --ensemble} with peer 1 on the first of these machines, and so on; 0 leaves that peer out. */
+    /** Builds an {@code --ensemble} value with peer 1 on the first machine, and so on. Machine 0 omits that peer. */
     String flag(int... machines) {
         return IntStream.range(0, machines.length)
                 .filter(i -> machines[i] != 0)
@@ -67,14 +67,14 @@ final class LocalMachines implements AutoCloseable {
                 .set(ConfigKey.DATA, data(machine).toString());
     }
 
-    /** Starts each peer of the flag on its machine. */
+    /** Starts every peer of {@link #flag} on its machine. */
     void startAll(int... machines) {
         for (int id = 1; id <= machines.length; id++) {
             start(id, machines);
         }
     }
 
-    /** Starts that peer on the machine where {@link #flag} has it. */
+    /** Starts the peer on the machine that {@link #flag} assigns to it. */
     void start(int id, int... machines) {
         start(id, ConfigKey.ACCEPT_LOSS, "false", machines);
     }
@@ -136,7 +136,7 @@ final class LocalMachines implements AutoCloseable {
         return file;
     }
 
-    /** As with etcd: without {@code --ensemble}. */
+    /** Restores without {@code --ensemble}, as in etcd. */
     void restore(int machine, int id, Path backup) {
         new RestoreCommand(ServerConfig.of(config(machine, id))).run(backup);
     }
@@ -149,7 +149,7 @@ final class LocalMachines implements AutoCloseable {
         }
     }
 
-    /** Waits until the peer does not serve and gives that reason. */
+    /** Waits until the peer reports that it is not serving for the given reason. */
     void awaitRefusal(int machine, String reason) {
         await().atMost(SOON)
                 .untilAsserted(() -> assertThat(peer(machine).status().note()).contains(reason));

@@ -22,11 +22,11 @@ import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooKeeper;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
-/** An ensemble of one peer, with both ports for clients, and the clients of a test, which end with it. */
+/** A single-peer ensemble with both client ports. Closing it also closes the test's clients. */
 final class LonePeer implements AutoCloseable {
     static final Duration SOON = Duration.ofSeconds(30);
 
-    /** Long enough for no session to expire because the machine is busy. */
+    /** Long enough that no session expires on a busy machine. */
     private static final Duration SESSION_TIMEOUT = SOON.multipliedBy(2);
 
     private final FluxkeeperServer server;
@@ -39,10 +39,10 @@ final class LonePeer implements AutoCloseable {
     }
 
     /**
-     * Returns when it serves by today's rules, which a new ensemble takes a moment after it can serve.
+     * Returns once the peer runs the current semantics version, which a new ensemble adopts shortly after startup.
      *
-     * @param more of its settings
-     * @param first options of the client that waits for that
+     * @param more additional server settings
+     * @param first options of the client that waits for the version
      */
     LonePeer(Path data, UnaryOperator<FluxkeeperServer.Builder> more, UnaryOperator<FluxkeeperClientBuilder> first) {
         this.data = data;
@@ -60,7 +60,7 @@ final class LonePeer implements AutoCloseable {
         return server;
     }
 
-    /** For the command line. */
+    /** Returns the address in command-line format. */
     String address() {
         return server.clientAddress().toString();
     }
@@ -86,7 +86,7 @@ final class LonePeer implements AutoCloseable {
         return client;
     }
 
-    /** Whom no list holds back. */
+    /** Returns an operator's client, which bypasses ACLs. */
     FluxkeeperClient operator() throws IOException {
         return client("super", Files.readString(data.resolve("operator.token")).strip());
     }
@@ -97,7 +97,7 @@ final class LonePeer implements AutoCloseable {
         return zooKeeper;
     }
 
-    /** Returns when the client's watchers have heard of all that happened before: its callbacks come behind them. */
+    /** Waits until the client's watchers have received all earlier events. Relies on callbacks running after them. */
     static void awaitEvents(ZooKeeper zooKeeper) throws InterruptedException {
         CountDownLatch behind = new CountDownLatch(1);
         zooKeeper.sync("/", (code, path, context) -> behind.countDown(), null);

@@ -22,7 +22,7 @@ class MemberAddressesTest {
     @TempDir
     private Path directory;
 
-    /** Three peers with a stored member list and the znode {@code /a}. */
+    /** Starts three peers with a stored member list and the znode {@code /a}. */
     private static void startWithList(LocalMachines machines) {
         machines.startAll(1, 2, 3);
         machines.awaitServing(1, 2, 3);
@@ -31,7 +31,7 @@ class MemberAddressesTest {
         awaitDurableList(machines, 1, 2, 3);
     }
 
-    /** The second write makes sure that each journal records the list as committed. */
+    /** The second write ensures that each journal records the member list as committed. */
     private static void awaitDurableList(LocalMachines machines, int... all) {
         for (int machine : all) {
             machines.ask(machine, client -> client.set("/a", null).then(client.set("/a", null)));
@@ -124,7 +124,7 @@ class MemberAddressesTest {
             machines.stop(2, 3);
             machines.copy(2, 5);
             machines.copy(3, 6);
-            machines.start(2, 1, 2, 3); // peer 3 stays down, so that its copy would be let in
+            machines.start(2, 1, 2, 3); // peer 3 stays down, so that its copy could connect
             machines.awaitServing(1, 2);
 
             machines.start(3, 4, 5, 6);
@@ -176,7 +176,7 @@ class MemberAddressesTest {
                 Files.move(machines.data(machine), machines.data(machine + 3));
             }
 
-            for (int id = 3; id >= 1; id--) { // so that the first dial, before the list is read, finds nobody
+            for (int id = 3; id >= 1; id--) { // so that the first dial, before the member list is read, fails
                 machines.start(id, 4, 5, 6);
             }
 

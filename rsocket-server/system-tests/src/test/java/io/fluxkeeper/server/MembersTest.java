@@ -25,7 +25,7 @@ import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Members of an ensemble in this process come, go, and follow without a vote, while a client goes on. */
+/** Adds and removes voters and observers of an in-process ensemble while a client keeps working. */
 @Timeout(120)
 class MembersTest {
     private static final Duration SOON = Duration.ofSeconds(60);
@@ -39,7 +39,7 @@ class MembersTest {
                 .block(SOON);
         ensemble.ready().block(SOON);
         client = connect(ensemble.addresses().toString().replaceAll("[\\[\\] ]", ""));
-        await().atMost(SOON) // a new ensemble takes today's rules a moment after it serves
+        await().atMost(SOON) // a new ensemble raises its semantics version shortly after startup
                 .until(() -> client.settings().block(SOON).settings().stream()
                         .anyMatch(setting -> setting.name().equals("semanticsVersion") && setting.value() >= 4));
     }
@@ -53,7 +53,7 @@ class MembersTest {
     private static FluxkeeperClient connect(String addresses) {
         return FluxkeeperClient.builder()
                 .addresses(addresses.split(","))
-                .sessionTimeout(Duration.ofSeconds(60)) // so that no missing heartbeat moves it before its calls fail
+                .sessionTimeout(Duration.ofSeconds(60)) // so that a missed heartbeat cannot trigger failover first
                 .connect()
                 .block(SOON);
     }
@@ -79,7 +79,7 @@ class MembersTest {
         client.set("/a", new byte[] {2}).block(SOON);
     }
 
-    /** It is not stopped, and would otherwise let them wait for a leader, here for ten minutes. */
+    /** The removed peer keeps running. Without failover its clients would wait for a leader, here for ten minutes. */
     @Test
     void clientsOfARemovedPeerGoOnElsewhere() {
         List<FluxkeeperClient> writers = Stream.generate(
@@ -135,7 +135,7 @@ class MembersTest {
             assertThat(voters()).containsExactly(1, 2, 3);
             observer.kill().block(SOON);
             ensemble.kill(new PeerId(1)).block(SOON);
-            client.set("/b", new byte[] {5}).block(SOON); // two of three decide, and not two of four
+            client.set("/b", new byte[] {5}).block(SOON); // the quorum is now two of three voters
         } finally {
             observer.kill().block(SOON);
             TestPorts.giveBack(ports);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.Disposable;
 
-/** What a real peer says of itself and its clients to a registry. */
+/** Tests the metrics that a real peer registers for itself and its clients. */
 class MetersTest {
     private static final Duration SOON = Duration.ofSeconds(20);
 

@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The dashboard and the alerts of the package ask for what a peer tells. */
+/** Checks that the packaged dashboard and alerts use only metrics that a peer exports. */
 class MonitoringFilesTest {
     private static final Duration SOON = Duration.ofSeconds(20);
     private static final Path FILES = Path.of("src/package/monitoring");
@@ -37,7 +37,7 @@ class MonitoringFilesTest {
         named.addAll(metricsIn(Files.readString(FILES.resolve("alerts.yml"))));
         TestCertificates certificates = new TestCertificates(directory);
         List<Integer> ports = TestPorts.take(6);
-        FluxkeeperServer server = FluxkeeperServer.builder() // the others need not be there
+        FluxkeeperServer server = FluxkeeperServer.builder() // the other peers need not be running
                 .set(ConfigKey.ID, "1")
                 .set(ConfigKey.ENSEMBLE, ensemble(ports))
                 .set(ConfigKey.ADMIN, "127.0.0.1:0")
@@ -51,7 +51,7 @@ class MonitoringFilesTest {
                     .addresses(server.clientAddress().toString())
                     .statusOfAllPeers(SOON)
                     .blockLast(SOON);
-            System.gc(); // a pause is told after the first
+            System.gc(); // the GC pause metric appears after the first collection
 
             assertThat(named).hasSizeGreaterThan(20);
             await().atMost(SOON)

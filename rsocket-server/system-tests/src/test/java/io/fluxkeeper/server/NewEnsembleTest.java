@@ -11,7 +11,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import reactor.core.publisher.Mono;
 
-/** A new ensemble takes every kind of request from the start. Its ticks are slow here, so that nothing can wait for one. */
+/**
+ * Tests that a new ensemble accepts every kind of request immediately. Ticks are slow here, to expose anything that
+ * waits for one.
+ */
 class NewEnsembleTest {
     private static final Duration SOON = Duration.ofSeconds(50);
 

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Which administrative actions are reserved for operators, for each way of closing an ensemble. */
+/** Tests which administrative actions require an operator, for each way of restricting access to an ensemble. */
 class OperatorPolicyTest {
     private static final List<Acl> READ_ONLY = List.of(new Acl(Acl.READ, Identity.ANYONE));
     private static final List<Acl> MINE = List.of(new Acl(Acl.ALL, new Identity("auth", "")));
@@ -68,7 +68,7 @@ class OperatorPolicyTest {
         }
     }
 
-    /** The data is no member list, so a client that is authorized gets {@code BAD_ARGUMENTS} and nothing changes. */
+    /** The data is not a valid member list, so an authorized client gets {@code BAD_ARGUMENTS} and nothing changes. */
     private static void writeMembers(FluxkeeperClient client) {
         client.create(MemberList.PATH, new byte[] {'?'}).block(SOON);
     }

@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class OperatorTokenTest {
-    /** A peer that receives another peer's token refuses it, and counts that. */
+    /** A peer that received another peer's token would reject it and count the rejection. */
     @Test
     void pagesThatAskOtherPeersDoNotSendThemTheToken() throws Exception {
         SimpleMeterRegistry meters = new SimpleMeterRegistry();

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Unpacks the package where blanks are in the path, and calls its launcher by a link, from another folder. */
+/** Unpacks the package into a path with spaces, and runs its launcher through a symlink from another directory. */
 @Timeout(90)
 class PackageIT {
     private static final String READY = ": clients at ";
@@ -59,7 +59,7 @@ class PackageIT {
             assertThat(end(get.start())).startsWith(data);
             assertThat(temporary.resolve("my data")).isDirectory();
 
-            // Reaches the peer itself, which the launcher has become. The process's own method would close its output.
+            // Signals the peer itself, since the launcher execs it. Process.destroy() would close the output stream.
             server.toHandle().destroy();
             assertThat(output.lines()).last().asString().contains("stopping");
         } finally {
@@ -77,7 +77,7 @@ class PackageIT {
             words.addAll(List.of(command));
             ProcessBuilder strict = builder(temporary, words);
             for (String options : List.of("FLUXKEEPER_OPTS", "FLUXKEEPER_SERVER_OPTS")) {
-                strict.environment().put(options, "-Xshare:on"); // refuses to start without them
+                strict.environment().put(options, "-Xshare:on"); // fails without the class archive
             }
             assertThat(end(strict.start())).startsWith("fluxkeeper ").hasLineCount(1);
         }
@@ -87,7 +87,7 @@ class PackageIT {
         }
     }
 
-    /** Without it, Java 24 and later warn at each start. */
+    /** Without this permission, Java 24 and later print a warning at every start. */
     @Test
     void bothJarsMayLoadNettysNativeTransport() throws IOException {
         for (String name : List.of("fluxkeeper-server.jar", "fluxkeeper-cli.jar")) {
@@ -119,12 +119,12 @@ class PackageIT {
         return builder;
     }
 
-    /** All that it printed, once it has ended well. */
+    /** Waits for the process to succeed, and returns its output. */
     private static String end(Process process) throws IOException, InterruptedException {
         String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor(30, TimeUnit.SECONDS)).isTrue();
         assertThat(process.exitValue()).as(printed).isZero();
-        // A slow machine makes the command line say that it waits.
+        // On a slow machine, the command line prints a "waiting for" notice.
         return printed.replaceAll("(?m)^fluxkeeper: waiting for .*\n", "");
     }
 }

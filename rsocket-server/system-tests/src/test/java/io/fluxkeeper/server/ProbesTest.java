@@ -25,18 +25,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * Real peers are asked how they are as Kubernetes asks them. A longer run: {@code -Dprobes.elections=500}.
- */
+/** Probes real peers the way Kubernetes does. For a longer run, use {@code -Dprobes.elections=500}. */
 @Timeout(1_800)
 class ProbesTest {
     private static final int ELECTIONS = Integer.getInteger("probes.elections", 20);
     private static final Duration SOON = Duration.ofSeconds(60);
 
-    /** The shortest that Kubernetes knows; our manifests ask less often. */
+    /** The shortest period that Kubernetes allows. Our manifests probe less often. */
     private static final Duration PERIOD = Duration.ofSeconds(1);
 
-    /** As in our manifests, as the next one, which is Kubernetes' default. */
+    /** The timeout of our manifests. {@link #FAILURES_MAX} also matches them, and is the Kubernetes default. */
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
     private static final int FAILURES_MAX = 3;
@@ -49,7 +47,7 @@ class ProbesTest {
         return HTTP.send(HttpRequest.newBuilder(uri).timeout(PATIENCE).build(), HttpResponse.BodyHandlers.ofString());
     }
 
-    /** What Kubernetes makes of the answers of one process. */
+    /** Models how Kubernetes evaluates the probe results of one process. */
     private static final class Container {
         private final FluxkeeperServer server;
         private int dead;
@@ -75,7 +73,7 @@ class ProbesTest {
         }
     }
 
-    /** Asks all running peers, again and again. */
+    /** Probes all running peers periodically. */
     private static final class Kubelet implements AutoCloseable {
         private final EmbeddedEnsemble ensemble;
         private final TreeMap<PeerId, Container> containers = new TreeMap<>();

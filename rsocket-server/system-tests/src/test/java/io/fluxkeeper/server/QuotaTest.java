@@ -33,7 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Quotas as their users set, see and meet them: with both command lines, and in Java. */
+/** Tests setting, viewing and exceeding quotas with both command lines and the Java client. */
 class QuotaTest {
     @TempDir
     private Path data;
@@ -92,7 +92,7 @@ class QuotaTest {
         assertThat(client.children("/zookeeper/quota").block(SOON).names()).isEmpty();
     }
 
-    /** Among it is what few may read. */
+    /** Quota usage includes znodes that the caller may not be allowed to read. */
     @Test
     void whatThereIsIsToldToThoseWhoMayLimitIt() {
         client.setQuota("/app", new QuotaLimits(null, null, 1L, null)).block(SOON);
@@ -168,7 +168,11 @@ class QuotaTest {
         assertThat(client.children("/zookeeper/quota").block(SOON).names()).isEmpty();
     }
 
-    /** Types these lines into {@code zkCli.sh}. @return what it prints */
+    /**
+     * Feeds the lines to {@code zkCli.sh}.
+     *
+     * @return its output
+     */
     private String zkCli(String lines) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),

@@ -21,8 +21,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A peer starts with the flags and the file that a released version took. A key that has no meaning any more is still
- * taken, with a line of the log that names it.
+ * Tests that a peer starts with the flags and configuration file of a released version. An obsolete key is still
+ * accepted, and logged by name.
  */
 class ReleasedConfigurationTest {
     private final List<ServerConfig> played = new ArrayList<>();
@@ -100,7 +100,7 @@ class ReleasedConfigurationTest {
         assertThat(played).isEmpty();
     }
 
-    /** Or peers of both versions would differ while an ensemble is upgraded, and a peer without settings lose its data. */
+    /** Changed defaults would make peers differ during a rolling upgrade, and an unconfigured peer lose its data. */
     @ParameterizedTest
     @CsvSource({
         "data, fluxkeeper-data",

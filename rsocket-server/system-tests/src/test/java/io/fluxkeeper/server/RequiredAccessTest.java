@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A peer that lets in only users and operators, and names one of the users an operator. */
+/** Tests a peer that admits only authenticated users and operators, with one user configured as an operator. */
 class RequiredAccessTest {
     private static final Duration SOON = Duration.ofSeconds(30);
 

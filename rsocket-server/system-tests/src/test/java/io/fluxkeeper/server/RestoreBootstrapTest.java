@@ -14,7 +14,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A restore is a bootstrap with an initial state: real peers that are restored, empty, or still have their old data. */
+/**
+ * A restore is a bootstrap with an initial state. Tests real peers that are restored, empty, or still have their old
+ * data.
+ */
 @Timeout(300)
 class RestoreBootstrapTest {
     @TempDir
@@ -44,7 +47,7 @@ class RestoreBootstrapTest {
 
             machines.awaitServing(1, 2, 3);
             machines.create(1, "/c");
-            machines.stop(2); // the latest restore, and so the first leader
+            machines.stop(2); // restored last, so it is the first leader
             machines.create(3, "/d");
             machines.start(2, 1, 2, 3);
             machines.awaitServing(1, 2, 3);
@@ -149,7 +152,7 @@ class RestoreBootstrapTest {
         }
     }
 
-    /** Taken from a single peer of {@code 31d7d29} with the znode {@code /released}. */
+    /** Returns a backup of a single peer of {@code 31d7d29} with the znode {@code /released}. */
     private static Path releasedBackup(String consensus) {
         return Path.of("system-tests/src/test/resources/released/31d7d29", consensus + ".backup");
     }

@@ -31,8 +31,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * What becomes of a backup with a live session and a list of members: on late peers, after lost disks, and after an operator's
- * mistakes. {@code -Drestore.all=true} tries every order.
+ * Restores a backup that contains a live session and a member list. Covers late peers, lost disks and operator
+ * mistakes. {@code -Drestore.all=true} tries every start order.
  */
 @Timeout(300)
 class RestoreTest {

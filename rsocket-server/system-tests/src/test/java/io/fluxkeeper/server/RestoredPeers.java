@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import reactor.core.publisher.Mono;
 
-/** Three peers in this process that are to be made of a backup, each started when a test says so. */
+/** Three in-process peers to be restored from a backup. The test starts each one explicitly. */
 public final class RestoredPeers implements AutoCloseable {
     private static final Duration SOON = Duration.ofSeconds(120);
 
@@ -54,7 +54,7 @@ public final class RestoredPeers implements AutoCloseable {
         return start(id, ConfigKey.ZOOKEEPER_PORT, "0");
     }
 
-    /** Stops it first, if it runs. */
+    /** Stops the peer first if it is running. */
     public FluxkeeperServer start(int id, ConfigKey<?> key, String value) {
         if (running.containsKey(id)) {
             running.remove(id).stop().block(SOON);
@@ -82,9 +82,9 @@ public final class RestoredPeers implements AutoCloseable {
         return Mono.usingWhen(client, request, FluxkeeperClient::close).block(SOON);
     }
 
-    /** Until each running peer serves, and has stored that all of them vote. */
+    /** Waits until every running peer serves and has persisted that all of them are voters. */
     public void awaitVotes() {
-        running.forEach((id, peer) -> await().ignoreException(EnsembleFile.Damaged.class) // read while it is written
+        running.forEach((id, peer) -> await().ignoreException(EnsembleFile.Damaged.class) // the file may be mid-write
                 .atMost(SOON)
                 .untilAsserted(() -> {
                     assertThat(peer.status())

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Writes that do more than one thing, by the native client; a client of ZooKeeper sees ordinary changes. */
+/** Tests the native client's compound writes, which a ZooKeeper client sees as ordinary changes. */
 class RichWritesTest {
     @TempDir
     private Path data;
@@ -176,7 +176,7 @@ class RichWritesTest {
                 .hasMessageContaining("has no session");
     }
 
-    /** More than fit one reply: seven thousand names of 200 characters. */
+    /** Seven thousand names of 200 characters do not fit in one reply. */
     @Test
     void aSessionMayOwnMoreThanOneReplyHolds() {
         List<String> owned = new ArrayList<>();

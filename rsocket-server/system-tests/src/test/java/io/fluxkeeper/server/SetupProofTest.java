@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** Clients of other languages, which say in the SETUP of their connection who they are. */
+/** Tests authentication in the SETUP frame, as used by clients in other languages. */
 class SetupProofTest {
     private static final ByteBufAllocator ALLOCATOR = ByteBufAllocator.DEFAULT;
 
@@ -62,7 +62,7 @@ class SetupProofTest {
         return metadata;
     }
 
-    /** It asks behind its SETUP at once. */
+    /** Sends the request immediately after the SETUP frame. */
     private String whoAmI(ByteBuf proof) {
         RSocket client = RSocketConnector.create()
                 .metadataMimeType(WellKnownMimeType.MESSAGE_RSOCKET_COMPOSITE_METADATA.getString())

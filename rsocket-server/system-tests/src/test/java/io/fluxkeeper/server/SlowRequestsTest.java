@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** What a real peer logs of requests that its disk or its replica holds up. */
+/** Tests the slow request log of a real peer whose disk or replica stalls. */
 class SlowRequestsTest {
     private static final Duration SOON = Duration.ofSeconds(20);
     private static final int HELD_UP_MILLIS = 600;
@@ -61,7 +61,7 @@ class SlowRequestsTest {
         }
     }
 
-    /** The line that begins so. */
+    /** Waits for a log line with the given prefix. */
     private String awaitLine(String begin) {
         return await().atMost(SOON)
                 .until(

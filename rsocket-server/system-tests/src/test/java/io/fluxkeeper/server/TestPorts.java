@@ -4,11 +4,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 
-/** Ports for peers that a test starts in processes of their own. */
+/** Allocates ports for peers that tests start as separate processes. */
 public final class TestPorts {
     private TestPorts() {}
 
-    /** Free now, and outside the range from which an outgoing connection could take one before its peer is up. */
+    /**
+     * Returns free ports outside the ephemeral range, so no outgoing connection can take one before its peer starts.
+     */
     public static List<Integer> take(int count) {
         try {
             return FreePorts.take(count);

@@ -5,11 +5,11 @@ import java.util.concurrent.LinkedTransferQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** Threads that stand in for those of a peer. */
+/** Threads that stand in for a peer's threads. */
 public final class TestThreads {
     private TestThreads() {}
 
-    /** Takes tasks from event loops, which must never wait for a lock: the usual queue has one, and BlockHound knows. */
+    /** Uses a lock-free queue, because event loops submit tasks here and BlockHound would report the default queue. */
     public static ExecutorService single(String name) {
         return new ThreadPoolExecutor(
                 1, 1, 0, TimeUnit.SECONDS, new LinkedTransferQueue<>(), task -> new Thread(task, name));

@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Who gets in at the ports of a peer when they speak TLS, with which certificate. */
+/** Tests which certificates each port of a peer accepts under TLS. */
 class TlsTest {
     private static final String TLS_1_3 = "TLSv1.3";
 
@@ -59,13 +59,13 @@ class TlsTest {
     private static Path ofPeer;
     private static Path expired;
     private static Path otherCa;
-    /** From that other authority. */
+    /** A certificate from the untrusted CA. */
     private static Path stranger;
 
     private static List<Integer> forPeers;
-    /** Encrypted alone, and certificates are a must. */
+    /** Requires TLS and client certificates. */
     private static LonePeer strict;
-    /** As each client likes. */
+    /** TLS and client certificates are optional. */
     private static LonePeer lenient;
 
     @BeforeAll
@@ -107,7 +107,7 @@ class TlsTest {
                 client -> client.tls(ca).certificate(ann, ann));
     }
 
-    /** Of the strict peer. */
+    /** The ports of the strict peer. */
     enum Port {
         CLIENTS,
         WEBSOCKET,
@@ -126,10 +126,10 @@ class TlsTest {
             };
         }
 
-        /** One that gets some answer there, if only an error of the protocol. */
+        /** Returns a request that gets some response on this port, even if only a protocol error. */
         byte[] request() {
             return switch (this) {
-                case CLIENTS, PEERS -> new byte[] {0, 0, 6, 0, 0, 0, 1, 0x24, 0}; // CANCEL, where SETUP belongs
+                case CLIENTS, PEERS -> new byte[] {0, 0, 6, 0, 0, 0, 1, 0x24, 0}; // CANCEL instead of SETUP
                 case WEBSOCKET, ADMIN -> "GET /status HTTP/1.1\r\nHost: peer\r\n\r\n".getBytes(US_ASCII);
                 case ZOOKEEPER -> "srvr".getBytes(US_ASCII);
             };
@@ -139,7 +139,7 @@ class TlsTest {
             return new TlsCaller(ca, own).isAnswered(address(), version, request());
         }
 
-        /** By an alert of TLS, before a byte of anything else. */
+        /** Asserts that the peer rejects the connection with a TLS alert before it sends any application data. */
         void assertRefuses(Path own, String version, String alerts) {
             assertThatThrownBy(() -> answers(own, version))
                     .isInstanceOf(SSLException.class)
@@ -155,7 +155,7 @@ class TlsTest {
         port.assertRefuses(stranger, TLS_1_3, "bad_certificate|certificate_unknown|unknown_ca");
     }
 
-    /** Probes have none. */
+    /** Health probes have no client certificate. */
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "ADMIN")
     void allButTheAdminPortRefuseACallerWithoutACertificate(Port port) {
@@ -266,11 +266,11 @@ class TlsTest {
                 .hasMessageContaining("elsewhere.example");
     }
 
-    /** All files are replaced, of the server and of the client, and even their authority. */
+    /** Replaces all files of the server and the client, including the CA. */
     @Test
     void aClientThatLivesOnTakesReplacedFilesForItsNextConnection() throws Exception {
         TestCertificates others = new TestCertificates(Files.createDirectory(directory.resolve("next")));
-        Path renewed = others.of("ann"); // her session is bound to that name
+        Path renewed = others.of("ann"); // the session is bound to this name
         Path trusted = Files.copy(ca, directory.resolve("trusted.pem"));
         Path own = Files.copy(ann, directory.resolve("own.pem"));
         Path data = directory.resolve("data");

@@ -26,11 +26,11 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 
-/** A request is one trace: of the client, of the peer that answers it, and in that peer's logs. */
+/** Tests that one trace covers a request in the client, in the serving peer and in that peer's logs. */
 class TracesTest {
     private static final Duration SOON = Duration.ofSeconds(20);
 
-    /** As "name of the observation, its route, its trace". */
+    /** Each span as "observation name, route, trace id". */
     private final List<String> spans = new CopyOnWriteArrayList<>();
 
     private final AtomicInteger traces = new AtomicInteger();
@@ -39,7 +39,7 @@ class TracesTest {
     private FluxkeeperServer server;
     private FluxkeeperClient client;
 
-    /** Begins a trace for what is sent, and continues that of what is received, as tracers do. */
+    /** Starts a trace for outgoing requests and continues the trace of incoming ones, like a real tracer. */
     private final class Tracer implements ObservationHandler<Observation.Context> {
         @Override
         public boolean supportsContext(Observation.Context context) {
@@ -120,10 +120,10 @@ class TracesTest {
         client.create("/a", null).block(SOON);
         awaitSpans("znode.create", 1, 1);
 
-        client.children("/").block(SOON); // not by the pipeline
+        client.children("/").block(SOON); // bypasses the pipeline
         awaitSpans("znode.children", 2, 1);
 
-        int many = 100; // more than fit the metadata of a payload
+        int many = 100; // more than fit in the metadata of one payload
         Flux.range(0, many).flatMap(i -> client.get("/a"), many).blockLast(SOON);
         awaitSpans("znode.get", 3, many);
     }

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Users of the ensemble, through both ports: who adds them, how they prove who they are, and what ends that. */
+/** Tests users through both ports: who may add them, how they authenticate, and what revokes their access. */
 class UsersTest {
     private static final Identity ANNA = new Identity("user", "anna");
     private static final List<Acl> ANNAS = List.of(new Acl(Acl.ALL, ANNA));
@@ -133,7 +133,7 @@ class UsersTest {
         anna.sessionStates().ofType(SessionState.Suspended.class).next().block(SOON);
         assertDenied(() -> peer.client("user", "anna:secret"));
         operator.get("/mine").block(SOON);
-        operator.users().add("anna", "secret").block(SOON); // and is somebody again
+        operator.users().add("anna", "secret").block(SOON); // the client can authenticate again
         anna.get("/mine").block(SOON);
     }
 

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The console in headless Chromium, used as an operator does. Its pictures are in {@code target/console}. */
+/** Drives the console in headless Chromium as an operator would. Screenshots go to {@code target/console}. */
 @Timeout(180)
 class ConsoleIT {
     private static final Duration SOON = Duration.ofSeconds(40);
@@ -73,7 +73,7 @@ class ConsoleIT {
         signInAtFollower();
     }
 
-    /** A new ensemble has users once it has raised its version, a moment after its start. */
+    /** A new ensemble supports users only after it raises its semantics version, shortly after startup. */
     private static String addAnna() {
         await().atMost(SOON).until(() -> command("--json", "settings").contains("\"enforceAcls\",\"value\":1,"));
         command("users", "add", "--no-password", "anna");
@@ -141,9 +141,9 @@ class ConsoleIT {
         return new String(client.get(path).block(SOON).data(), StandardCharsets.UTF_8);
     }
 
-    /** Finds it by its name, which works wherever the tree is open. */
+    /** Selects the znode by searching for it, which works however the tree is expanded. */
     private static void choose(String path) throws IOException, InterruptedException {
-        browser.awaitText("#tree", path.split("/", -1)[1]); // the follower has it
+        browser.awaitText("#tree", path.split("/", -1)[1]); // the follower has applied the write
         browser.type("#sought", path.substring(path.lastIndexOf('/') + 1));
         browser.click("#search button");
         browser.awaitText("#found", path);
@@ -411,7 +411,7 @@ class ConsoleIT {
         browser.click("[data-view=znodes]");
 
         set("/after", "the leader");
-        browser.awaitText("#tree", "after"); // which only the stream of changes tells
+        browser.awaitText("#tree", "after"); // can only come from the change stream
         browser.awaitText("#link", "live");
         choose("/after");
         awaitTyped("the leader");

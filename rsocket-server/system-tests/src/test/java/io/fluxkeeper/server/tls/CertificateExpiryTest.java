@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 class CertificateExpiryTest {
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
 
-    /** The file of a certificate is as good as its first to expire; of authorities, an old one may still be there. */
+    /** A certificate chain expires with its earliest certificate. A CA file may still contain an old CA. */
     @Test
     void eachFileHasItsOwn(@TempDir Path directory) throws Exception {
         TestCertificates certificates = new TestCertificates(directory);
@@ -30,7 +30,7 @@ class CertificateExpiryTest {
         expiry.tell(new PeerMeters(registry, 1));
 
         assertThat(daysLeft("certificate")).isBetween(2L, 3L);
-        assertThat(daysLeft("ca")).isBetween(89L, 90L); // of the authority, which each has behind its own
+        assertThat(daysLeft("ca")).isBetween(89L, 90L); // the CA, which ends every certificate's chain
 
         Files.copy(forMonths, own, StandardCopyOption.REPLACE_EXISTING);
         expiry.read();

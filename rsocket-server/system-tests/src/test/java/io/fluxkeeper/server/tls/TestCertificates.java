@@ -13,26 +13,30 @@ import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Certificates for a test, in PEM files, made by the JDK's own tool. */
+/** Generates test certificates as PEM files, using the JDK's keytool. */
 public final class TestCertificates {
     public static final String PASSWORD = "changeit";
 
     private final Path directory;
     private final Path store;
 
-    /** With an authority called {@code ca}. */
+    /** Creates a CA named {@code ca}. */
     public TestCertificates(Path directory) throws IOException, InterruptedException {
         this.directory = directory;
         this.store = directory.resolve("all.p12");
         make("ca", "-ext", "bc:c");
     }
 
-    /** Its certificate. */
+    /** Returns the CA's certificate. */
     public Path ca() throws IOException {
         return write("ca", false);
     }
 
-    /** A certificate of the authority for this machine, and its key, in one file. @param options of keytool */
+    /**
+     * Issues a certificate for this machine, and returns a file with the certificate and its key.
+     *
+     * @param options additional keytool options
+     */
     public Path of(String name, String... options) throws IOException, InterruptedException {
         List<String> more = new ArrayList<>(List.of("-signer", "ca", "-ext", "san=dns:localhost,ip:127.0.0.1"));
         more.addAll(List.of(options));
@@ -81,7 +85,7 @@ public final class TestCertificates {
         return Files.writeString(directory.resolve(name + ".pem"), pem);
     }
 
-    /** All of them. */
+    /** Returns a key store with all certificates. */
     public KeyStore store() throws IOException, GeneralSecurityException {
         try (InputStream in = Files.newInputStream(store)) {
             KeyStore keys = KeyStore.getInstance("PKCS12");

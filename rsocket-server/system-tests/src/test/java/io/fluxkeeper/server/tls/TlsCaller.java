@@ -14,7 +14,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 
-/** Speaks TLS to any port of a peer, whatever its protocol is. */
+/** Opens TLS connections to any port of a peer, regardless of the application protocol. */
 public final class TlsCaller {
     private static final int ANSWER_MILLIS_MAX = 30_000;
 
@@ -34,7 +34,11 @@ public final class TlsCaller {
         return context;
     }
 
-    /** Whether the request gets a byte for an answer. @throws SSLException if the peer sends an alert instead */
+    /**
+     * Whether the request gets at least one byte in response.
+     *
+     * @throws SSLException if the peer sends an alert instead
+     */
     public boolean isAnswered(HostPort port, String version, byte[] request) throws IOException {
         try (Socket plain = new ReadToItsEnd(port);
                 SSLSocket socket =
@@ -46,7 +50,7 @@ public final class TlsCaller {
         }
     }
 
-    /** A peer that refuses may hang up while the caller still writes, which must not hide what it has said. */
+    /** Ignores write errors, so that the peer's alert can still be read if it disconnects while the caller writes. */
     private static final class ReadToItsEnd extends Socket {
         ReadToItsEnd(HostPort port) throws IOException {
             super(port.host(), port.port());
@@ -60,7 +64,7 @@ public final class TlsCaller {
                     try {
                         out.write(bytes, from, length);
                     } catch (SocketException hungUp) {
-                        // the next read tells why
+                        // The next read reports the cause.
                     }
                 }
             };

@@ -42,7 +42,10 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
-/** Each recipe in three processes: its promise holds during random faults, and it makes progress after them. */
+/**
+ * Runs each recipe in three processes. Its guarantee must hold during random faults, and it must make progress after
+ * them.
+ */
 final class RecipeScenarios {
     private static final List<String> NAMES = List.of("a", "b", "c");
     private static final List<Integer> SIX = List.of(0, 1, 2, 3, 4, 5);
@@ -53,7 +56,7 @@ final class RecipeScenarios {
     private final List<Hold> holds = new ArrayList<>();
     private final Set<String> turns = new TreeSet<>();
 
-    /** Work under way on something that has room for a weight of two. */
+    /** Work in progress on a resource with a total capacity of two. */
     private record Hold(String what, int weight, VirtualLoop process) {}
 
     private RecipeScenarios(SimulatedEnsemble ensemble) {
@@ -199,7 +202,7 @@ final class RecipeScenarios {
         meet(client -> latch.countDown(client).then(latch.opened(client)));
     }
 
-    /** Whoever has started again arrives again. */
+    /** A restarted process enters the barrier again. */
     private void meet(Function<FluxkeeperClient, Mono<Void>> meeting) {
         AtomicLong arrivals = new AtomicLong();
         inTrouble((name, client) -> untilDone(work().repeat(2)

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A seed decides the time of every event of a run. {@code -Dreplay.seeds=N} for more. */
+/** Tests that a seed determines the time of every event in a run. {@code -Dreplay.seeds=N} runs more seeds. */
 class ReplayTest {
     private static final int SEEDS = Integer.getInteger("replay.seeds", 2);
 

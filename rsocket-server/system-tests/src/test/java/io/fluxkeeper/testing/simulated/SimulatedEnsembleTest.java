@@ -29,7 +29,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
-/** Each fault has the effect on an application that the real one has. */
+/** Tests that each simulated fault affects an application as the real fault would. */
 class SimulatedEnsembleTest {
     private static final Simulation THREE = Simulation.peers(3).seeds(Integer.getInteger("simulated.seeds", 5));
     private static final Counter VISITS = Counter.of("/visits");
@@ -53,7 +53,7 @@ class SimulatedEnsembleTest {
         Simulation.peers(peers).seeds(3).run(ensemble -> {
             FluxkeeperClient client = ensemble.client();
             byte[] value = createLarge(ensemble, client);
-            ensemble.runFor(ofSeconds(2 * (ensemble.seed() - 1))); // before the store has it, and after
+            ensemble.runFor(ofSeconds(2 * (ensemble.seed() - 1))); // before or after the checkpoint, by seed
             ensemble.peers().forEach(ensemble::kill);
             assertThatThrownBy(() -> ensemble.await(client.get("/large"))).isInstanceOf(NotReachableException.class);
             ensemble.restartKilled();
@@ -72,7 +72,7 @@ class SimulatedEnsembleTest {
             ensemble.await(Flux.range(0, 1_500)
                     .flatMap(n -> client.create("/n" + n, null))
                     .then());
-            ensemble.runFor(ofSeconds(15)); // so many rows wait for ten before they are committed
+            ensemble.runFor(ofSeconds(15)); // this many rows are checkpointed after ten seconds
 
             for (int start = 0; start < 2; start++) {
                 ensemble.restart(behind);
@@ -179,7 +179,7 @@ class SimulatedEnsembleTest {
         });
     }
 
-    /** Writes are under way for about a hundredth of the time, so 80 blind faults would meet about one. */
+    /** Writes are in flight about 1% of the time, so 80 untargeted faults would hit only about one. */
     @Test
     void troubleAimsAtRequests() {
         THREE.seeds(1).run(ensemble -> {

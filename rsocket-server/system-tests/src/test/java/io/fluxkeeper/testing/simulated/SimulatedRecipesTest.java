@@ -30,7 +30,7 @@ class SimulatedRecipesTest {
                 .run(scenario);
     }
 
-    /** In some seeds the pause begins while the worker's assignment is on its way. */
+    /** With some seeds, the pause begins while the worker's assignment is in flight. */
     @Test
     void aWorkerThatWakesUpWithoutItsSessionBeginsNoPartition() {
         Partitions partitions = Partitions.of("/parts", 2);

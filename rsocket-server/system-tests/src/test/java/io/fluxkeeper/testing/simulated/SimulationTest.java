@@ -26,7 +26,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
-/** What a user is told about a failure or a mistake, and the examples of the manual. */
+/** Tests the messages for failures and usage errors, and the examples of the manual. */
 class SimulationTest {
     private static final Simulation ONCE = Simulation.peers(1).seeds(1);
     private static final Path ROOT = Files.exists(Path.of("reactive-client")) ? Path.of("") : Path.of("..");
