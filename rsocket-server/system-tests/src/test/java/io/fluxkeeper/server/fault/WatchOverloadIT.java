@@ -52,7 +52,6 @@ class WatchOverloadIT {
                 "127.0.0.1:" + ports.get(0),
                 directory,
                 List.of("--websocket-port", "" + ports.get(1), "--zookeeper-port", "" + ports.get(2)));
-        if (System.getenv("W_JAR") != null) peer.runs(List.of("-jar", System.getenv("W_JAR"))); // TEMP
         peer.start();
         await().atMost(PATIENCE)
                 .until(() -> peer.status().filter(status -> status.serving()).isPresent());
