@@ -15,13 +15,13 @@ import reactor.core.publisher.Operators;
 abstract class Answer<R> implements Subscription {
     private static final Logger LOG = LoggerFactory.getLogger(Answer.class);
 
-    /** Nothing yet. */
+    /** Neither the demand nor the value has arrived. */
     private static final int NEW = 0;
     /** The subscriber has requested its value. */
     private static final int REQUESTED = 1;
     /** The value has arrived before it was requested. */
     private static final int ANSWERED = 2;
-    /** The last signal has been or is being emitted. */
+    /** The terminal signal has been or is being emitted. */
     private static final int OVER = 3;
     /** The subscriber has cancelled. */
     private static final int CANCELLED = 4;
@@ -55,7 +55,7 @@ abstract class Answer<R> implements Subscription {
         if (PHASE.compareAndSet(this, REQUESTED, OVER)) {
             emit(result);
         } else if (!PHASE.compareAndSet(this, NEW, ANSWERED) && PHASE.compareAndSet(this, REQUESTED, OVER)) {
-            emit(result); // asked for between the two
+            emit(result); // requested between the two CAS attempts
         }
     }
 
@@ -100,7 +100,7 @@ abstract class Answer<R> implements Subscription {
         });
     }
 
-    /** An exception of one subscriber must not affect those signalled after it. */
+    /** An exception thrown by one subscriber must not affect the subscribers signalled after it. */
     private static void signal(Runnable signal) {
         try {
             signal.run();

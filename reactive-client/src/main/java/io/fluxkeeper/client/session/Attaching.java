@@ -21,31 +21,39 @@ import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 
 /**
- * Finds a peer that accepts the session. Peers are tried {@link SideBySide}; if one is connected but refuses the
- * session, the next is tried at once. After every unsuccessful round there is a growing pause. The session is never
- * requested from two peers at a time. Used on the client's loop only.
+ * Finds a peer and opens or reattaches the session there. Connection attempts are staggered by {@link SideBySide}. If a
+ * peer connects but rejects the session, the next peer is tried immediately. Failed rounds are separated by exponential
+ * backoff. The session is never requested from two peers at once. Confined to the client's event loop.
  */
 final class Attaching {
     private static final Logger LOG = LoggerFactory.getLogger(Attaching.class);
 
-    /** Head start of a peer before the next one is tried. Longer than a healthy peer needs, on any continent. */
+    /** Delay before the next peer is tried in parallel. Longer than a healthy peer needs, even on another continent. */
     static final Duration HEAD_START = Duration.ofMillis(500);
 
-    /** A peer, and when it was first tried. */
+    /** A peer and the time at which its connection attempt started. */
     private record Candidate(Address address, long sinceNanos) {}
 
-    /** Whom it works for. Called on the loop. */
+    /** Callbacks to the session, invoked on the event loop. */
     interface Listener {
-        /** The request that opens or attaches the session; null for a client without one. */
+        /** The request that opens or reattaches the session; null for a client without a session. */
         ClientRequest.@Nullable OpenSession openRequest();
 
         /** @param opened null for a client without a session @param sentNanos when the attaching request was sent */
         void onAttached(Link link, ServerReply.@Nullable SessionOpened opened, long sentNanos);
 
-        /** A peer refused the session. @return whether to try another one */
+        /**
+         * A peer rejected the session.
+         *
+         * @return whether to try another peer
+         */
         boolean onOpenRefused(ServerReply.Refused refused);
 
-        /** All peers have refused this client for good. @return whether to try them again anyway */
+        /**
+         * Every peer has rejected this client with a permanent error.
+         *
+         * @return whether to keep retrying anyway
+         */
         boolean onHopeless();
     }
 
@@ -56,16 +64,16 @@ final class Attaching {
     private final Backoff backoff;
     private final Listener listener;
 
-    /** What each peer is told before anything else. */
+    /** The credentials sent first on every connection. */
     private final List<ClientRequest.Authenticate> proofs;
 
     private @Nullable Attempt attempt;
     private @Nullable Disposable wait;
 
-    /** Peers that have failed since a request was last answered. */
+    /** Number of peers that have failed since the last successful response. */
     private int failures;
 
-    /** How many of the last ones in a row will never accept this client. */
+    /** Number of consecutive permanent failures, such as an untrusted certificate. */
     private int hopeless;
 
     private @Nullable Throwable lastFailure;
@@ -134,7 +142,7 @@ final class Attaching {
         }
     }
 
-    /** A peer serves, so the next failure counts as the first one. */
+    /** Resets the failure counts and the backoff after a successful response. */
     void progress() {
         failures = 0;
         hopeless = 0;
@@ -146,7 +154,7 @@ final class Attaching {
         return lastFailure;
     }
 
-    /** One search, and the session's attachment at the peer it has found. */
+    /** One connection race, followed by attaching the session at the winning peer. */
     private final class Attempt
             implements SideBySide.Listener<Candidate, Link>, ReplyHandler<ServerReply.SessionOpened> {
         private final SideBySide<Candidate, Link> search;
@@ -183,7 +191,10 @@ final class Attaching {
             prove(found, 0);
         }
 
-        /** One after the other, from that one on: what is asked behind them all counts as asked by whoever that is. */
+        /**
+         * Sends the credentials one at a time, starting at index {@code next}, so that all later requests are
+         * authenticated.
+         */
         private void prove(Link found, int next) {
             if (next < proofs.size()) {
                 found.request(Routes.AUTHENTICATE, proofs.get(next), next, new Proved());
@@ -221,7 +232,10 @@ final class Attaching {
             refused(cause);
         }
 
-        /** For a client without a session: an accepted connection does not prove that the process responds. */
+        /**
+         * Confirms that the peer responds, for a client without a session. An accepted connection alone does not prove
+         * that.
+         */
         private final class SignOfLife implements ReplyHandler<ServerReply.Status> {
             @Override
             public void onReply(ServerReply.Status status, int any) {
@@ -232,7 +246,7 @@ final class Attaching {
 
             @Override
             public void onRefused(ServerReply.Refused refused, int any) {
-                Attempt.this.onRefused(refused, any); // it may let in nobody like this client
+                Attempt.this.onRefused(refused, any); // the peer may require authentication
             }
 
             @Override
@@ -264,13 +278,13 @@ final class Attaching {
         private void done(ServerReply.@Nullable SessionOpened opened) {
             Link attached = link;
             if (attached != null) {
-                link = null; // it is the listener's from here on
+                link = null; // the listener owns the link from here on
                 stop();
                 listener.onAttached(attached, opened, sentNanos);
             }
         }
 
-        /** The connected peer does not accept the session. */
+        /** Gives up on the connected peer, which did not attach the session. */
         private void refused(Throwable cause) {
             if (attempt == this && link != null) {
                 Throwable violation = link.violation();

@@ -3,14 +3,14 @@ package io.fluxkeeper.client.session;
 import io.fluxkeeper.client.watch.WatchHost;
 import org.jspecify.annotations.Nullable;
 
-/** What reads and writes need from their session. Called on the client's loop. */
+/** The session's services for reads and writes. Called on the client's event loop. */
 interface CallHost extends WatchHost {
-    /** A request got a real answer, so pauses start with the shortest again. */
+    /** Reports a successful response, which resets the reconnect backoff. */
     void progress();
 
-    /** Why there is no connection; null if there is one, or if no attempt has failed yet. */
+    /** The last connection failure; null if the client is connected or no attempt has failed yet. */
     @Nullable Throwable unreached();
 
-    /** Whether calls may belong to traces. */
+    /** Whether calls are observed and may therefore carry a trace context. */
     boolean isObserved();
 }

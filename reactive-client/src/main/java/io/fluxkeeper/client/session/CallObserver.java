@@ -3,11 +3,11 @@ package io.fluxkeeper.client.session;
 import io.fluxkeeper.core.protocol.Routes;
 import reactor.core.publisher.Mono;
 
-/** Sees each call of a client from its subscription to its end. */
+/** Instruments each client call from subscription to termination. */
 public interface CallObserver {
-    /** Where a call finds in its context the {@link io.fluxkeeper.core.protocol.TraceParent} that peers are told. */
+    /** The Reactor context key of the {@link io.fluxkeeper.core.protocol.TraceParent} to send to peers. */
     String TRACE_PARENT = "io.fluxkeeper.traceParent";
 
-    /** The same call, seen. */
+    /** Returns the call wrapped in instrumentation. */
     <R> Mono<R> observe(Routes.Route<?, R> route, Mono<R> call);
 }

@@ -4,14 +4,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Operations in the order they were added, any of which can be removed cheaply. An operation is in at most one chain.
- * Whoever admits operations limits their number. Used on the client's loop only.
+ * An intrusive doubly linked list of operations, in insertion order, with constant-time removal. An operation is in at
+ * most one list. The list itself is unbounded; admission limits the number of operations. Confined to the client's
+ * event loop.
  */
 final class Chain {
     private @Nullable Operation<?> first;
     private @Nullable Operation<?> last;
 
-    /** Null when there is none. */
+    /** Null if the list is empty. */
     @Nullable Operation<?> first() {
         return first;
     }
@@ -28,7 +29,7 @@ final class Chain {
         last = operation;
     }
 
-    /** Removes it from its chain, if any. */
+    /** Removes the operation from its list, if it is in one. */
     static void remove(Operation<?> operation) {
         Chain chain = operation.chain;
         if (chain == null) {
@@ -51,7 +52,7 @@ final class Chain {
         operation.next = null;
     }
 
-    /** Removes the first one; null if there is none. */
+    /** Removes and returns the first operation; null if the list is empty. */
     @Nullable Operation<?> pollFirst() {
         Operation<?> operation = first;
         if (operation != null) {
@@ -60,7 +61,7 @@ final class Chain {
         return operation;
     }
 
-    /** Removes all current ones, one by one; the action may add to the chain again. */
+    /** Removes the current operations one by one and passes each to the action, which may add to the list again. */
     void drain(Consumer<Operation<?>> action) {
         Operation<?> end = last;
         Operation<?> operation = null;
@@ -73,7 +74,7 @@ final class Chain {
         }
     }
 
-    /** Passes each to the action, which may remove it. */
+    /** Passes each operation to the action, which may remove it. */
     void forEach(Consumer<Operation<?>> action) {
         Operation<?> operation = first;
         while (operation != null) {

@@ -41,10 +41,10 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /**
- * One client's session with the ensemble, from the first connection to its end. A lasting client has one session after
- * another: what was sent in one ends with it; queued calls and all watches continue in the next. All state belongs to
- * the client's loop. {@link #read}, {@link #write}, {@link #states}, {@link #close} and a few others, marked as such,
- * may be called on any thread and pass their calls on through the {@link Inbox}.
+ * A client's session with the ensemble, from the first connection until it is closed or expires. A lasting client opens
+ * a new session after session expiry: in-flight writes fail, while queued calls and all watches carry over. All state
+ * is confined to the client's event loop. {@link #read}, {@link #write}, {@link #states}, {@link #close} and the other
+ * methods marked thread-safe may be called on any thread; calls reach the loop through the {@link Inbox}.
  */
 public final class ClientSession implements CallHost, Attaching.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(ClientSession.class);
@@ -61,7 +61,7 @@ public final class ClientSession implements CallHost, Attaching.Listener {
     private final Writes writes;
     private final Reads reads;
 
-    /** In the order they were added, so that watches resume in the order they were made. */
+    /** Insertion-ordered, so that watches resume in the order they were created. */
     private final Set<WatchSubscription> watches = new LinkedHashSet<>();
 
     private final Inbox inbox;
@@ -69,7 +69,7 @@ public final class ClientSession implements CallHost, Attaching.Listener {
     private final PendingCalls pendingWrites;
     private final PendingCalls pendingReads;
 
-    /** What would end if the client moved to another peer. */
+    /** Number of activities, such as pinned listings, that would break if the client moved to another peer. */
     private final AtomicInteger bound = new AtomicInteger();
 
     private final SessionStates states;
@@ -84,7 +84,7 @@ public final class ClientSession implements CallHost, Attaching.Listener {
     /** Written on the loop, read by {@link #lastSeen} on any thread. */
     private volatile @Nullable Zxid atLeast;
 
-    /** The highest zxid seen on the current connection, which certainly belongs to the service as it is now. */
+    /** The highest zxid seen on the current connection, which is known to belong to the service's current history. */
     private Zxid seenHere = Zxid.ZERO;
 
     private @Nullable Disposable closeTimeout;
@@ -92,7 +92,7 @@ public final class ClientSession implements CallHost, Attaching.Listener {
     private boolean closing;
     private boolean over;
 
-    /** Why no call can ever succeed; null while some may. */
+    /** The fatal error that makes the client unusable, or null. */
     private @Nullable ClientClosedException broken;
 
     private ClientSession(ClientOptions options, ClientLoop loop, Random random) {
@@ -131,7 +131,7 @@ public final class ClientSession implements CallHost, Attaching.Listener {
         };
     }
 
-    /** A session that nobody waits for: it looks for a peer until it is closed. */
+    /** Starts a session without waiting for it. It keeps trying to connect until it is closed. */
     public static ClientSession inBackground(ClientOptions options, ClientLoop loop, Random random) {
         ClientSession session = new ClientSession(options, loop, random);
         loop.execute(() -> {
@@ -142,13 +142,13 @@ public final class ClientSession implements CallHost, Attaching.Listener {
         return session;
     }
 
-    /** As the next, local. */
+    /** Reads with {@link Freshness#local()}. */
     public <R extends ServerReply> Mono<R> read(
             Routes.Route<?, R> route, Function<ReadStamp, ? extends ClientRequest> request) {
         return read(route, Freshness.local(), request);
     }
 
-    /** A read that is retried until it is answered; cold, any thread. */
+    /** Returns a read that is retried until it gets a response. Cold and thread-safe. */
     public <R extends ServerReply> Mono<R> read(
             Routes.Route<?, R> route, Freshness freshness, Function<ReadStamp, ? extends ClientRequest> request) {
         return observed(route, new Mono<>() {
@@ -160,8 +160,9 @@ public final class ClientSession implements CallHost, Attaching.Listener {
     }
 
     /**
-     * A write, applied exactly once in a session and at most once without; cold, any thread. @param only the session it
-     * must be made in; null for any
+     * Returns a write that is applied exactly once with a session, and at most once without. Cold and thread-safe.
+     *
+     * @param only the session that the write is restricted to; null for any
      */
     public <R extends ServerReply> Mono<R> write(
             Routes.Route<?, R> route,
@@ -185,43 +186,45 @@ public final class ClientSession implements CallHost, Attaching.Listener {
         return options.observer() != null;
     }
 
-    /** The current state, then every change; a slow subscriber skips to the latest. Any thread. */
+    /** The current state, then every change; a slow subscriber skips to the latest. Thread-safe. */
     public Flux<SessionState> states() {
         return states.states();
     }
 
-    /** The current session, then every change. Any thread. */
+    /** The current session, then every change. Thread-safe. */
     public Flux<SessionEvent> events() {
         return events.events();
     }
 
-    /** The highest zxid received from the service, initially {@link Zxid#ZERO}. Any thread. */
+    /** The highest zxid received from the service, initially {@link Zxid#ZERO}. Thread-safe. */
     public Zxid lastSeen() {
         Zxid seen = atLeast;
         return seen == null ? Zxid.ZERO : seen;
     }
 
     /**
-     * How long the session is certain to live if nothing more is heard; zero once that time is up. Any thread. @param
-     * only the session in question, with zero for any other; null for the current one
+     * How long the session is guaranteed to stay alive without further contact; zero once the lease has run out.
+     * Thread-safe.
+     *
+     * @param only returns zero unless this is the current session; null for whichever session is current
      */
     public Duration leaseLeft(@Nullable SessionId only) {
         return heartbeats.leaseLeft(only);
     }
 
-    /** The timeout granted to the current or last session; before the first, the one asked for. Any thread. */
+    /** The timeout granted to the current or last session, or the requested timeout before the first. Thread-safe. */
     public Duration timeout() {
         Duration granted = heartbeats.timeout();
         return granted.isZero() && options.session() ? options.sessionTimeout() : granted;
     }
 
-    /** As long as this is held, the client stays where it is unless it has to leave. Any thread. */
+    /** Keeps the client at its current peer, barring failures, until the result is disposed. Thread-safe. */
     public Disposable stay() {
         bound.incrementAndGet();
         return Disposables.composite(bound::decrementAndGet);
     }
 
-    /** Ends the session after the writes made so far; completes when it has ended. Any thread. */
+    /** Closes the session after all earlier writes, and completes when it is closed. Thread-safe. */
     public Mono<Void> close() {
         return Mono.defer(() -> {
             loop.execute(this::beginClose);
@@ -238,7 +241,7 @@ public final class ClientSession implements CallHost, Attaching.Listener {
         return loop;
     }
 
-    // ---- on the loop from here on ----
+    // ---- everything below runs on the event loop ----
 
     private void start(Opening newOpening) {
         loop.whenBroken(this::broken);
@@ -267,7 +270,10 @@ public final class ClientSession implements CallHost, Attaching.Listener {
                 last);
     }
 
-    /** Calls accepted earlier fail only when their time is up, as the peers may be about to change. */
+    /**
+     * Fails only a pending {@code connect()}. Other calls wait for their timeout, because the peers may be about to
+     * change.
+     */
     @Override
     public boolean onHopeless() {
         boolean goesOn = opening == null;
@@ -330,7 +336,8 @@ public final class ClientSession implements CallHost, Attaching.Listener {
         boolean isNew = session == null;
         if (opened != null) {
             Zxid before = atLeast;
-            // Opening or attaching a session is a transaction, later than all there were.
+            // Opening or attaching a session is a transaction, so its zxid exceeds every earlier zxid of the same
+            // history.
             boolean isEarlier = before != null && !opened.zxid().isAfter(before);
             if (isEarlier || !writes.areKnown(opened.lastCxid())) {
                 otherHistory(opened.zxid());
@@ -407,7 +414,10 @@ public final class ClientSession implements CallHost, Attaching.Listener {
         leave(left, cause != null ? cause : new NotReachableException(left.address() + ": " + why, null));
     }
 
-    /** Without a session, writes on their way would be lost: their numbers are what makes sending them again harmless. */
+    /**
+     * Moves back to the preferred peer. Not while a client without a session has writes in flight: they have no cxid,
+     * so they cannot be resent safely.
+     */
     private boolean goHome() {
         if (link == null || bound.get() > 0 || session == null && writes.anySent()) {
             return false;
@@ -417,9 +427,9 @@ public final class ClientSession implements CallHost, Attaching.Listener {
         return true;
     }
 
-    /** Continues at the next peer. */
+    /** Fails over to the next peer. */
     private void leave(Link left, Throwable why) {
-        left.close(); // before its watches, so that none is cancelled there
+        left.close(); // close first, so that detaching the watches sends no cancel frames
         watches.forEach(WatchSubscription::detached);
         attaching.next(why);
     }
@@ -429,22 +439,25 @@ public final class ClientSession implements CallHost, Attaching.Listener {
         SessionId ended = session;
         if (closing || !options.lasting()) {
             end(closing ? new SessionState.Closed() : new SessionState.Expired());
-        } else if (ended != null) { // else it was said before
+        } else if (ended != null) { // otherwise this expiry was already handled
             openAnother(ended);
         }
     }
 
-    /** For a lasting client: what was sent in the session ends with it, everything else waits for the next. */
+    /**
+     * Opens the next session of a lasting client. Writes sent in the expired session fail; everything else waits for
+     * the new session.
+     */
     private void openAnother(SessionId ended) {
         LOG.info("{} has expired; opening another one", ended);
         session = null;
         password = null;
         heartbeats.expired();
-        states.enter(new SessionState.Expired()); // before the calls fail, as at the end
+        states.enter(new SessionState.Expired()); // before failing the calls, as in end()
         events.lost(SessionEvent.Reason.EXPIRED);
         writes.expired(ended);
         Link left = link;
-        if (left != null) { // else a peer is being asked already
+        if (left != null) { // otherwise a connection attempt is already running
             link = null;
             leave(left, new SessionExpiredException(ended));
         }
@@ -461,14 +474,14 @@ public final class ClientSession implements CallHost, Attaching.Listener {
             return;
         }
         Duration patience = options.requestTimeout().isZero() ? options.sessionTimeout() : options.requestTimeout();
-        closeTimeout = loop.after(patience, () -> end(new SessionState.Closed())); // the session then ends by itself
+        closeTimeout = loop.after(patience, () -> end(new SessionState.Closed())); // leave the session to expire
         Writes.Write<ServerReply.SessionClosed> close =
                 writes.new Write<>(Routes.SESSION_CLOSE, null, ClientRequest.CloseSession::new, new Closing());
         close.request(1);
         close.accepted();
     }
 
-    /** The last step, which fails everything that is waiting. */
+    /** Terminates the client and fails all pending calls. */
     private void end(SessionState last) {
         if (over) {
             return;
@@ -476,7 +489,7 @@ public final class ClientSession implements CallHost, Attaching.Listener {
         over = true;
         LOG.info("{} is {}", name(), last);
         heartbeats.over();
-        states.enter(last); // before the calls fail: whoever sees one fail finds the state that says why
+        states.enter(last); // first, so that a caller whose call fails sees the final state
         states.complete();
         events.lost(last instanceof SessionState.Expired ? SessionEvent.Reason.EXPIRED : SessionEvent.Reason.CLOSED);
         events.complete();
@@ -599,7 +612,7 @@ public final class ClientSession implements CallHost, Attaching.Listener {
             }
         }
 
-        /** The subscriber is gone, so the session is ended. */
+        /** Closes the session, because no subscriber is left to receive it. */
         @Override
         void cancelled() {
             loop.execute(() -> {
@@ -609,11 +622,11 @@ public final class ClientSession implements CallHost, Attaching.Listener {
         }
     }
 
-    /** Waits for the session's last write, whatever its outcome. */
+    /** Waits for the close-session write, whatever its outcome. */
     private final class Closing implements CoreSubscriber<ServerReply.SessionClosed> {
         @Override
         public void onSubscribe(org.reactivestreams.Subscription subscription) {
-            // asked for by whoever made it
+            // beginClose() has already signalled demand
         }
 
         @Override
@@ -628,7 +641,7 @@ public final class ClientSession implements CallHost, Attaching.Listener {
 
         @Override
         public void onComplete() {
-            // its value said all
+            // onNext has already ended the session
         }
     }
 }

@@ -7,17 +7,17 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 
 /**
- * Ends calls whose time is up. A timer for each would cost more than the call, so all that are unanswered are looked
- * through several times within that time. Used on the client's loop only.
+ * Times out calls. A timer per call would cost more than the call itself, so all pending calls are scanned several
+ * times per timeout period. Confined to the client's event loop.
  */
 final class Deadlines {
-    /** How often that is, subject to the next two limits. */
+    /** Scans per timeout period. The resulting interval is clamped to the two limits below. */
     private static final int SWEEPS_PER_TIMEOUT = 10;
 
     private static final Duration SWEEP_MIN = Duration.ofMillis(10);
     private static final Duration SWEEP_MAX = Duration.ofSeconds(1);
 
-    /** Passes each unanswered call to the action, which may end it. */
+    /** Passes each pending call to the action, which may fail it. */
     interface Unanswered {
         void forEach(Consumer<Operation<?>> action);
     }
@@ -27,7 +27,7 @@ final class Deadlines {
     private final Unanswered unanswered;
     private @Nullable Disposable sweep;
 
-    /** @param timeout of each call; zero for none */
+    /** @param timeout the timeout of each call; zero for none */
     Deadlines(ClientLoop loop, Duration timeout, Unanswered unanswered) {
         this.loop = loop;
         this.timeout = timeout;
@@ -40,14 +40,14 @@ final class Deadlines {
         }
     }
 
-    /** No call's time is up any more. */
+    /** Stops scanning. */
     void end() {
         if (sweep != null) {
             sweep.dispose();
         }
     }
 
-    /** The call's time begins. */
+    /** Sets the call's deadline, counting from now. */
     void set(Operation<?> operation) {
         if (!timeout.isZero()) {
             operation.deadlineNanos = loop.nanos() + timeout.toNanos();

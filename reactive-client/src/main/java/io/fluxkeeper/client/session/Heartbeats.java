@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 
 /**
- * Keeps the session alive, and knows how long it is certain to live: the lease runs from when the last confirmed
- * heartbeat was sent, as the service cannot have counted it earlier. If a peer confirms none for two thirds of the
- * timeout, the client switches to another while there is time. Used on the client's loop only, except
+ * Sends heartbeats and tracks the session's lease. The lease runs from when the last acknowledged heartbeat was sent,
+ * because the service cannot have received it earlier. If the peer acknowledges no heartbeat for two thirds of the
+ * session timeout, the client fails over while there is still time. Confined to the client's event loop, except
  * {@link #leaseLeft} and {@link #timeout}.
  */
 final class Heartbeats {
@@ -25,21 +25,21 @@ final class Heartbeats {
     private @Nullable Link link;
     private @Nullable Disposable next;
 
-    /** The timeout granted to the last session; initially 0. Read on any thread, as are the next two. */
+    /** The timeout granted to the last session; initially 0. This field and the next two are read on any thread. */
     private volatile long timeoutNanos;
 
     private volatile @Nullable Lease lease;
 
     private volatile boolean ended;
 
-    /** @param fromNanos when the last confirmed heartbeat was sent */
+    /** @param fromNanos when the last acknowledged heartbeat was sent */
     private record Lease(SessionId session, long fromNanos) {}
 
     Heartbeats(CallHost host) {
         this.host = host;
     }
 
-    /** The session was attached by a request sent at that time, which counts as a heartbeat. */
+    /** Starts the lease at {@code sentNanos}, because the request that attached the session counts as a heartbeat. */
     void attached(Link attachedLink, SessionId session, Duration timeout, long sentNanos) {
         link = attachedLink;
         timeoutNanos = timeout.toNanos();
@@ -55,27 +55,27 @@ final class Heartbeats {
         }
     }
 
-    /** The next write ends the session, so nothing is promised any more. */
+    /** Sets the lease to zero, because the session is about to be closed. */
     void endLease() {
         ended = true;
     }
 
-    /** There is no session to keep alive until the next is attached. */
+    /** Stops heartbeats after session expiry, until the next session is attached. */
     void expired() {
         detached();
         lease = null;
     }
 
-    /** The last session has ended. */
+    /** Stops heartbeats permanently. */
     void over() {
         endLease();
         detached();
     }
 
     /**
-     * Zero when it has run out, and once the session is being closed. Any thread.
+     * The remaining lease; zero once it has run out or the session is closing. Thread-safe.
      *
-     * @param only of that session, and zero in any other; null for whichever there is
+     * @param only returns zero unless this is the current session; null for whichever session is current
      */
     Duration leaseLeft(@Nullable SessionId only) {
         Lease now = lease;
@@ -86,7 +86,7 @@ final class Heartbeats {
         return Duration.ofNanos(Math.max(0, left));
     }
 
-    /** Of the current or last session; initially zero. Any thread. */
+    /** The timeout of the current or last session; initially zero. Thread-safe. */
     Duration timeout() {
         return Duration.ofNanos(timeoutNanos);
     }
@@ -146,7 +146,7 @@ final class Heartbeats {
 
         @Override
         public void onLost(Throwable cause, int attempt) {
-            // the connection's own end is noticed by whoever holds it
+            // the session detects the closed connection itself
         }
     }
 }

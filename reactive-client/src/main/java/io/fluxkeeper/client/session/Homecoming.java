@@ -10,19 +10,26 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 
 /**
- * Brings a client back to the peer that it prefers, once that serves again: else the others would go on to carry the clients of
- * every peer that was ever restarted. Clients prefer different peers, so they spread. Used on the client's loop only.
+ * Moves a client back to its preferred peer once that peer is serving again. Otherwise the clients of a restarted peer
+ * would stay on the other peers forever. Each client prefers a random peer, which spreads the load. Confined to the
+ * client's event loop.
  */
 final class Homecoming {
-    /** Before it is asked whether that peer serves; up to half of it less, so that its clients do not return in step. */
+    /**
+     * Delay before probing the preferred peer. Jitter shortens it by up to half, so that clients do not all return at
+     * once.
+     */
     static final Duration PAUSE_MIN = Duration.ofMinutes(1);
 
-    /** The same for a peer that had to be left again soon, which doubles the pause. */
+    /**
+     * Upper bound of the delay, which doubles whenever the client has to leave the preferred peer again soon after
+     * returning.
+     */
     private static final Duration PAUSE_MAX = Duration.ofHours(1);
 
-    /** Whom it brings home. */
+    /** The session to move. */
     interface Traveller {
-        /** @return false if it cannot move now */
+        /** @return false if the session cannot move right now */
         boolean goHome();
     }
 
@@ -52,7 +59,7 @@ final class Homecoming {
         }
     }
 
-    /** Until the next connection, or for good. */
+    /** Stops probing until the next {@link #attached} call. */
     void stop() {
         if (next != null) {
             next.dispose();
@@ -72,7 +79,7 @@ final class Homecoming {
 
     private void answered(PeerStatus peer) {
         if (next == null) {
-            return; // it was stopped while the answer was on its way
+            return; // stopped while the probe was in flight
         }
         boolean serves = peer.status() != null && peer.status().serving();
         if (serves && traveller.goHome()) {

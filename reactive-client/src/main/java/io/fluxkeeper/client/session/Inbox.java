@@ -11,8 +11,8 @@ import org.slf4j.LoggerFactory;
 import reactor.core.CoreSubscriber;
 
 /**
- * Passes the calls of any thread to the client's loop, in order. The loop is woken once for all that arrive before it
- * has handled the first. {@link PendingCalls} limits how many there are.
+ * Hands calls from any thread to the client's event loop, in order. The loop is woken once per batch of calls.
+ * {@link PendingCalls} bounds the queue.
  */
 final class Inbox {
     private static final Logger LOG = LoggerFactory.getLogger(Inbox.class);
@@ -22,13 +22,17 @@ final class Inbox {
     private final Queue<Operation<?>> arrived = new ConcurrentLinkedQueue<>();
     private final AtomicInteger unhandled = new AtomicInteger();
 
-    /** @param receiver gets each call on the loop */
+    /** @param receiver receives each call on the event loop */
     Inbox(Executor loop, Consumer<Operation<?>> receiver) {
         this.loop = loop;
         this.receiver = receiver;
     }
 
-    /** Any thread. @param pending counts the call, until it frees its place; if there is none, the call fails at once */
+    /**
+     * Queues a call. Thread-safe.
+     *
+     * @param pending the limit that the call counts against; if it is reached, the call fails immediately
+     */
     void submit(Operation<?> operation, CoreSubscriber<?> actual, PendingCalls pending) {
         actual.onSubscribe(operation);
         if (!pending.add()) {
@@ -55,7 +59,7 @@ final class Inbox {
         } while (handled != 0);
     }
 
-    /** A failure of one call is reported to its caller, and the calls after it are still handled. */
+    /** Reports an exception to that call's subscriber, so that later calls are still handled. */
     private void handle(Operation<?> operation) {
         try {
             receiver.accept(operation);

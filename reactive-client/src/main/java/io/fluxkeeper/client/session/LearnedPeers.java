@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 
 /**
- * Asks now and then where the ensemble's peers are: a client must find it even if none of those is left that it was given. Used on
- * the client's loop only.
+ * Periodically fetches the members' addresses, so that the client can find the ensemble even after all its configured
+ * peers have been replaced. Confined to the client's event loop.
  */
 final class LearnedPeers implements ReplyHandler<ServerReply.Members> {
-    /** After a connection was made: programs that end soon need not ask. */
+    /** Delay of the first request after connecting, so that short-lived programs never send it. */
     static final Duration FIRST = Duration.ofSeconds(2);
 
     static final Duration AGAIN = Duration.ofSeconds(10);
@@ -31,7 +31,7 @@ final class LearnedPeers implements ReplyHandler<ServerReply.Members> {
     private @Nullable Link link;
     private @Nullable Disposable next;
 
-    /** @param asks whether the application wants it to */
+    /** @param asks whether peer discovery is enabled */
     LearnedPeers(ClientLoop loop, Addresses addresses, boolean asks) {
         this.asks = asks;
         this.loop = loop;
@@ -47,7 +47,7 @@ final class LearnedPeers implements ReplyHandler<ServerReply.Members> {
         }
     }
 
-    /** Until the next connection, or for good. */
+    /** Stops polling until the next {@link #attached} call. */
     void stop() {
         link = null;
         if (next != null) {
@@ -66,7 +66,7 @@ final class LearnedPeers implements ReplyHandler<ServerReply.Members> {
     @Override
     public void onReply(ServerReply.Members members, int any) {
         List<Address> told = new ArrayList<>();
-        boolean written = members.version() != null; // else peers cannot have moved while this client ran
+        boolean written = members.version() != null; // otherwise the membership has never changed
         for (ServerReply.Member member : members.members()) {
             String place = member.address();
             if (written && place != null && !member.wanted().equals("none")) {
@@ -77,7 +77,7 @@ final class LearnedPeers implements ReplyHandler<ServerReply.Members> {
         addresses.learn(told);
     }
 
-    /** An earlier version has no such route, and this client's addresses remain. */
+    /** Older servers lack this route. Stop polling and keep the known addresses. */
     @Override
     public void onRefused(ServerReply.Refused refused, int any) {
         if (refused.code().next() == ErrorCode.Next.BAD_REQUEST) {
@@ -87,6 +87,6 @@ final class LearnedPeers implements ReplyHandler<ServerReply.Members> {
 
     @Override
     public void onLost(Throwable cause, int any) {
-        // the next connection asks again
+        // polling restarts on the next connection
     }
 }

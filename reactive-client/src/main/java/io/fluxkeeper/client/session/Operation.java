@@ -10,29 +10,29 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.CoreSubscriber;
 
 /**
- * One call of one subscriber, from its subscription to its signal. Its fields belong to the client's loop.
+ * One call, from subscription to its terminal signal. The fields are confined to the client's event loop.
  *
- * @param <R> the reply
+ * @param <R> the response type
  */
 abstract class Operation<R> extends Answer<R> implements ReplyHandler<R> {
     final Routes.Route<?, R> route;
 
-    /** Its deadline, by the loop's clock; {@link Long#MAX_VALUE} for none. */
+    /** The deadline, by the loop's clock; {@link Long#MAX_VALUE} for none. */
     long deadlineNanos = Long.MAX_VALUE;
 
-    /** How often it has been sent; an answer says which attempt it belongs to. */
+    /** How many times the request has been sent. Each response is tagged with its attempt. */
     int attempt;
 
-    /** Where it counts as a pending call; null once it does not. Set before it is passed to the loop. */
+    /** The limit that this call counts against; null once released. Set before the call is handed to the loop. */
     @Nullable PendingCalls place;
 
     /** The current attempt; null before the first. */
     @Nullable Exchange<R> exchange;
 
-    /** The last attempt's failure, for the caller if there is no other attempt. */
+    /** The last attempt's failure, reported to the caller if no further attempt is made. */
     @Nullable Throwable lastFailure;
 
-    /** Its chain and its neighbours there, if any. */
+    /** The list that holds this call, and its neighbours there; null if it is in no list. */
     @Nullable Chain chain;
 
     @Nullable Operation<?> previous;
@@ -41,7 +41,7 @@ abstract class Operation<R> extends Answer<R> implements ReplyHandler<R> {
 
     private final @Nullable String traceParent;
 
-    /** @param observed whether it may belong to a trace */
+    /** @param observed whether the call may carry a trace context */
     Operation(Routes.Route<?, R> route, CoreSubscriber<? super R> actual, boolean observed) {
         super(actual);
         this.route = route;
@@ -57,13 +57,13 @@ abstract class Operation<R> extends Answer<R> implements ReplyHandler<R> {
         return traceParent;
     }
 
-    /** Starts it, on the loop. */
+    /** Starts the call, on the event loop. */
     abstract void accepted();
 
     /** The deadline has passed. */
     abstract void timedOut();
 
-    /** It no longer counts as a pending call. */
+    /** Releases this call's slot in the pending-call limit. */
     final void freePlace() {
         if (place != null) {
             place.remove();
@@ -72,8 +72,9 @@ abstract class Operation<R> extends Answer<R> implements ReplyHandler<R> {
     }
 
     /**
-     * The failure when there was no time for another attempt and nothing was applied. @param unreached why there is no
-     * connection; null if there is one
+     * Builds the error for a call that timed out without being applied.
+     *
+     * @param unreached the last connection failure; null if the client is connected
      */
     final RetryableException notAnswered(@Nullable Throwable unreached) {
         if (unreached == null && lastFailure instanceof RetryableException refusal) {

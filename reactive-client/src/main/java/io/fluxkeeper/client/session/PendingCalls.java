@@ -2,7 +2,9 @@ package io.fluxkeeper.client.session;
 
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Limits how many calls of a kind may be pending. Any thread adds one; the client's loop removes it. */
+/**
+ * Limits the number of pending reads or writes. Incremented on any thread and decremented on the client's event loop.
+ */
 final class PendingCalls {
     private final int max;
     private final AtomicInteger count = new AtomicInteger();
@@ -15,7 +17,7 @@ final class PendingCalls {
         return max;
     }
 
-    /** @return false if there are as many as there may be */
+    /** @return false if the limit is reached */
     boolean add() {
         if (count.incrementAndGet() > max) {
             count.decrementAndGet();

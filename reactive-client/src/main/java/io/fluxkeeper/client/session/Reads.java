@@ -18,8 +18,8 @@ import reactor.core.CoreSubscriber;
 import reactor.core.Disposable;
 
 /**
- * The unanswered reads. As they change nothing, they are retried at other peers until they are answered or expire. Used
- * on the client's loop only.
+ * The pending reads. Reads are idempotent, so they are retried at other peers until they get a response or time out.
+ * Confined to the client's event loop.
  */
 final class Reads {
     private final CallHost host;
@@ -30,7 +30,7 @@ final class Reads {
     private final Chain inFlight = new Chain();
     /** Waiting for a connection. */
     private final Chain waiting = new Chain();
-    /** Waiting for a peer that was too busy. */
+    /** Waiting for a retry because the peer was too busy. */
     private final Chain later = new Chain();
 
     private @Nullable Disposable retry;
@@ -52,7 +52,7 @@ final class Reads {
         later.forEach(action);
     }
 
-    /** Ends all of them. */
+    /** Fails all pending reads. */
     void failAll(Supplier<Throwable> why) {
         if (retry != null) {
             retry.dispose();
@@ -91,7 +91,7 @@ final class Reads {
         }
     }
 
-    /** The same for all reads between two writes or replies. */
+    /** Returns the current stamp. It is cached until the session, the last cxid or the last seen zxid changes. */
     private ReadStamp stamp() {
         SessionId session = host.session();
         Zxid atLeast = host.atLeast();
@@ -116,8 +116,8 @@ final class Reads {
     }
 
     /**
-     * Whether it requires a zxid known only from another client. If a peer has not reached it, that does not mean the
-     * peer lags.
+     * Whether the read requires a zxid that this client has not seen itself. A timeout then does not imply that the
+     * peer is lagging.
      */
     private boolean isAheadOfUs(Freshness freshness) {
         Zxid seen = host.atLeast();
@@ -125,7 +125,6 @@ final class Reads {
                 && (seen == null || wanted.zxid().isAfter(seen));
     }
 
-    /** One read. */
     final class Read<R extends ServerReply> extends Operation<R> {
         private final Function<ReadStamp, ? extends ClientRequest> request;
         private final Freshness freshness;
@@ -166,7 +165,7 @@ final class Reads {
             if (refused.code() == ErrorCode.READ_TIMEOUT && isAheadOfUs(freshness)) {
                 end(lastFailure);
             } else if (host.movedOnAfter(refused)) {
-                if (!isOver()) { // as it is when the client ended with its session
+                if (!isOver()) { // session expiry may already have failed this read
                     send(this);
                 }
             } else if (refused.code().next() == ErrorCode.Next.RETRY_LATER) {

@@ -17,11 +17,11 @@ import io.fluxkeeper.client.ValueChangedException;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
 
-/** Converts the errors of peers into exceptions. */
+/** Converts error responses into exceptions. */
 public final class Refusals {
     private Refusals() {}
 
-    /** @param cxid the refused write's number; 0 for none */
+    /** @param cxid the cxid of the rejected write; 0 for none */
     public static FluxkeeperException exceptionOf(ServerReply.Refused refused, long cxid) {
         ErrorCode code = refused.code();
         return switch (code.next()) {

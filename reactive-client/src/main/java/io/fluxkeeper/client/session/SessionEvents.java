@@ -9,11 +9,14 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Sinks;
 
 /**
- * The sequence of a client's sessions. For a slow subscriber only the current one is kept: it is told that the session
- * it knows is lost, then of the current one, but not of those in between. Used on the client's loop only.
+ * Publishes session events. Only the latest session is retained, so a slow subscriber gets the loss of the last session
+ * it saw and then the current session, skipping any in between. Updated only on the client's event loop.
  */
 final class SessionEvents {
-    /** @param session null for none @param whyNone why there is none; null while there is one */
+    /**
+     * @param session the current session, or null
+     * @param whyNone why the last session ended; null while a session is open
+     */
     private record Present(@Nullable SessionId session, SessionEvent.@Nullable Reason whyNone) {}
 
     private final Sinks.Many<Present> present = Sinks.many().replay().latest();
@@ -26,12 +29,12 @@ final class SessionEvents {
         present.tryEmitNext(new Present(null, why));
     }
 
-    /** There will be no other session. */
+    /** Completes the stream; no further session will be opened. */
     void complete() {
         present.tryEmitComplete();
     }
 
-    /** Any thread. */
+    /** Thread-safe. */
     Flux<SessionEvent> events() {
         return Flux.defer(() -> {
             Told told = new Told();
@@ -39,7 +42,7 @@ final class SessionEvents {
         });
     }
 
-    /** What one subscriber knows. */
+    /** Tracks which sessions one subscriber has been notified of. */
     private static final class Told {
         private @Nullable SessionId session;
         private @Nullable SessionId previous;

@@ -9,7 +9,7 @@ import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Sinks;
 
-/** The state of a client's session, for its subscribers. Changed on the client's loop only. */
+/** Publishes the session state to subscribers. Updated only on the client's event loop. */
 final class SessionStates {
     private final ClientLoop loop;
     private final Supplier<Duration> leaseLeft;
@@ -17,15 +17,15 @@ final class SessionStates {
     private @Nullable SessionState state;
     private @Nullable Disposable leaseEnd;
 
-    /** @param leaseLeft how long the session is certain to live; called on any thread */
+    /** @param leaseLeft supplies the remaining lease; called on any thread */
     SessionStates(ClientLoop loop, Supplier<Duration> leaseLeft) {
         this.loop = loop;
         this.leaseLeft = leaseLeft;
     }
 
-    /** The current state, then every change; a slow subscriber skips to the latest. Any thread. */
+    /** The current state, then every change; a slow subscriber skips to the latest. Thread-safe. */
     Flux<SessionState> states() {
-        // the time left is what is left when its subscriber hears of it, not what was left when it was said
+        // Recompute the lease on delivery, because a slow subscriber would otherwise get a stale value.
         return states.asFlux()
                 .onBackpressureLatest()
                 .map(each ->
@@ -46,7 +46,7 @@ final class SessionStates {
         states.tryEmitNext(next);
     }
 
-    /** Emits this state now, and again when the lease is up. */
+    /** Emits {@code Suspended} now, and again when the lease runs out. */
     void suspend() {
         Duration left = leaseLeft.get();
         enter(new SessionState.Suspended(left));
@@ -59,7 +59,7 @@ final class SessionStates {
         }
     }
 
-    /** This is the last state. */
+    /** Completes the stream after the terminal state. */
     void complete() {
         states.tryEmitComplete();
     }

@@ -23,7 +23,7 @@ import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Asks one address for its status over a connection of its own. Touched by one loop only. */
+/** Queries one address for its status over a dedicated connection. Confined to one event loop. */
 public final class StatusRequest extends Answer<PeerStatus> implements ReplyHandler<ServerReply.Status> {
     private final ClientLoop loop;
     private final Connector connector;
@@ -31,7 +31,10 @@ public final class StatusRequest extends Answer<PeerStatus> implements ReplyHand
     private final Address address;
     private final List<ClientRequest.Authenticate> proofs;
 
-    /** Whether it proves first who asks: only where nobody else is let in, since a peer in trouble cannot check it. */
+    /**
+     * Whether to authenticate first. Done only after an anonymous request fails, because an unhealthy peer may be
+     * unable to verify credentials.
+     */
     private boolean proving;
 
     private @Nullable Disposable connecting;
@@ -52,13 +55,17 @@ public final class StatusRequest extends Answer<PeerStatus> implements ReplyHand
         this.proofs = options.proofs();
     }
 
-    /** Asks all addresses at once and emits the answers in order; cold. @param patience for all of them together */
+    /**
+     * Queries all addresses in parallel and emits the results in order. Cold.
+     *
+     * @param patience the timeout for all queries together
+     */
     public static Flux<PeerStatus> askAll(ClientOptions options, Duration patience, ClientLoop loop) {
         return Flux.fromIterable(options.addresses())
                 .flatMapSequential(address -> ask(options, patience, loop, address), Integer.MAX_VALUE);
     }
 
-    /** Failures are values, as one unavailable peer says nothing about the others. */
+    /** Emits a failure as a value, so that one unavailable peer does not abort the other queries. */
     static Mono<PeerStatus> ask(ClientOptions options, Duration patience, ClientLoop loop, Address address) {
         return new Mono<>() {
             @Override
@@ -90,7 +97,7 @@ public final class StatusRequest extends Answer<PeerStatus> implements ReplyHand
                 this::lost);
     }
 
-    /** @param next of the proofs that go before */
+    /** @param next the index of the next credential to send before the status request */
     private void ask(Link connected, int next) {
         if (next < proofs.size()) {
             connected.request(Routes.AUTHENTICATE, proofs.get(next), next, new Proved(connected));
@@ -122,7 +129,12 @@ public final class StatusRequest extends Answer<PeerStatus> implements ReplyHand
         }
     }
 
-    /** The peer ends the connection of whom it turns away, and its word may be lost with that. @return false if it was all */
+    /**
+     * Retries with authentication. Also used after a lost connection, because a peer disconnects an unauthenticated
+     * client and its error may not arrive.
+     *
+     * @return false if there are no credentials or they were already tried
+     */
     private boolean proveInstead(int attempt) {
         if (attempt > 0 || proofs.isEmpty()) {
             return false;

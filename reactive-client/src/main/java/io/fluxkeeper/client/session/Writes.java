@@ -26,44 +26,44 @@ import reactor.core.CoreSubscriber;
 import reactor.core.Disposable;
 
 /**
- * The session's writes, applied exactly once and in order. A write gets its number here, when its request is handed to
- * the connection. It keeps the number and is resent with it until it is answered: after the session is attached again,
- * after a gap, or after a peer was too busy. Used on the client's loop only.
+ * The session's pending writes, which are applied exactly once and in order. A write is assigned its cxid when it is
+ * first handed to the connection. Until it gets a response, it is resent with the same cxid: after a reconnect, after a
+ * gap, or after a peer was too busy. Confined to the client's event loop.
  */
 final class Writes {
     private static final Logger LOG = LoggerFactory.getLogger(Writes.class);
 
-    /** Numbers of the window that are reserved for closing the session. */
+    /** Slots in the write window reserved for closing the session. */
     private static final int WINDOW_RESERVE = 1;
 
     private static final long NONE = Long.MAX_VALUE;
 
-    /** What every version knows and may always be done. */
+    /** A no-op that every server version supports and every client may execute. */
     private static final List<io.fluxkeeper.core.protocol.Operation> NOTHING =
             List.of(new io.fluxkeeper.core.protocol.Operation.Check(ZnodePath.ROOT, -1));
 
     private final CallHost host;
     private final Backoff backoff;
 
-    /** Not numbered yet, in the order of their calls; limited by {@code pendingWritesMax}. */
+    /** Writes without a cxid yet, in call order. Bounded by {@code pendingWritesMax}. */
     private final Chain waiting = new Chain();
 
     /**
-     * Numbered, in order, starting with the first unanswered one; answered ones after it stay until it is answered.
-     * Limited by the session's window.
+     * Writes with a cxid, in order, starting at the oldest one without a response. Completed writes stay until they
+     * reach the head. Bounded by the session's window.
      */
     private final ArrayDeque<Write<?>> numbered = new ArrayDeque<>();
 
-    /** Sent without numbers, by a client without a session; limited by {@code pendingWritesMax}. */
+    /** In-flight writes of a client without a session, which have no cxid. Bounded by {@code pendingWritesMax}. */
     private final Chain unnumbered = new Chain();
 
     private int windowMax = 1;
     private long lastCxid;
 
-    /** The number to resend from when {@link #retry} fires; {@link #NONE} if nothing is due. */
+    /** The cxid to resend from when {@link #retry} fires; {@link #NONE} if no resend is scheduled. */
     private long resendFrom = NONE;
 
-    /** The highest gap that has been filled immediately on this connection, which is done only once for each. */
+    /** The highest gap on this connection that triggered an immediate resend. Each gap triggers only one. */
     private long gapFilled;
 
     private @Nullable Disposable retry;
@@ -73,18 +73,18 @@ final class Writes {
         this.backoff = host.newBackoff();
     }
 
-    /** The last number used; 0 for none. */
+    /** The last cxid assigned; 0 for none. */
     long lastCxid() {
         return lastCxid;
     }
 
-    /** Every reply up to this number has been received. */
+    /** The cxid up to which all responses have been received. */
     private long acked() {
         Write<?> first = numbered.peekFirst();
         return first == null ? lastCxid : first.cxid - 1;
     }
 
-    /** Resends everything unanswered in order, since a new connection knows nothing of the earlier ones. */
+    /** Resends all unacknowledged writes in order on the new connection. */
     void attached(int sessionWindowMax) {
         windowMax = sessionWindowMax;
         gapFilled = 0;
@@ -96,7 +96,7 @@ final class Writes {
         clearRetry();
     }
 
-    /** Whether any is on its way that has no number. */
+    /** Whether any write without a cxid is in flight. */
     boolean anySent() {
         return unnumbered.first() != null;
     }
@@ -107,7 +107,7 @@ final class Writes {
         List.copyOf(numbered).forEach(action);
     }
 
-    /** Fails all of them. Those without a number were not applied; the outcome of the others is unknown. */
+    /** Fails all writes. Those still queued were not applied; the outcome of those already sent is unknown. */
     void failAll(Supplier<Throwable> notApplied) {
         clearRetry();
         forEach(operation -> ((Write<?>) operation).end(notApplied.get()));
@@ -115,8 +115,8 @@ final class Writes {
     }
 
     /**
-     * The session has ended and another follows. Numbered writes end with it, as do those that had to be made in it.
-     * All others were never sent and continue in the next one.
+     * Handles session expiry in a lasting client. Fails the writes that have a cxid or are bound to the expired
+     * session. The others were never sent and carry over to the next session.
      */
     void expired(SessionId ended) {
         clearRetry();
@@ -133,14 +133,18 @@ final class Writes {
         });
     }
 
-    /** Whether the service still has what it has answered. @param lastExecuted the last number that the session knows there */
+    /**
+     * Whether the service still has all writes that it acknowledged.
+     *
+     * @param lastExecuted the session's last cxid according to the service
+     */
     boolean areKnown(long lastExecuted) {
         return lastExecuted >= acked();
     }
 
     /**
-     * The service was restored from a backup, and the session with it. The outcome of pending writes is unknown, and
-     * the next write continues after the last number that the session knows.
+     * Handles a service that was restored from a backup containing this session. The outcome of in-flight writes is
+     * unknown, and numbering continues after the restored session's last cxid.
      */
     void otherHistory(long lastExecuted) {
         clearRetry();
@@ -150,7 +154,7 @@ final class Writes {
         sent.forEach(write -> write.end(new NotReachableException("the service was restored from a backup", null)));
     }
 
-    /** Numbers and sends queued writes as far as the window allows. */
+    /** Assigns cxids to queued writes and sends them, as far as the window allows. */
     void pump() {
         Link link = host.link();
         if (link == null || resendFrom != NONE) {
@@ -160,7 +164,7 @@ final class Writes {
         while (write != null && hasRoomFor(write)) {
             Chain.remove(write);
             if (write.isCancelled()) {
-                write.freePlace(); // the task of its cancelling stands behind this one
+                write.freePlace(); // its cancellation task has not run yet
             } else {
                 number(write);
                 sendFirst(write, link);
@@ -169,7 +173,7 @@ final class Writes {
         }
     }
 
-    /** A write that is too long was never sent, so its number is free for the next. */
+    /** Sends a write for the first time. An oversized write is never sent, so its cxid is reused for the next write. */
     private void sendFirst(Write<?> write, Link link) {
         try {
             write.sendOn(link);
@@ -187,7 +191,10 @@ final class Writes {
         }
     }
 
-    /** It may have been sent in part. With a number, it is resent. */
+    /**
+     * Handles running out of memory while sending. The write may have been partly sent, so it is resent only if it has
+     * a cxid.
+     */
     private void notSent(Write<?> write, OutOfMemoryError noRoom) {
         if (write.cxid == 0) {
             Chain.remove(write);
@@ -199,7 +206,7 @@ final class Writes {
         }
     }
 
-    /** Without a session there are no numbers. */
+    /** Assigns the next cxid, if the client has a session. */
     private void number(Write<?> write) {
         if (host.session() == null) {
             unnumbered.addLast(write);
@@ -229,7 +236,7 @@ final class Writes {
         pump();
     }
 
-    /** @return false if there was not enough memory; it is sent later, with all writes after it */
+    /** @return false if memory ran out; this write and all later ones are then resent after a delay */
     private boolean sendAgain(Write<?> write, Link link) {
         try {
             write.sendOn(link);
@@ -256,8 +263,8 @@ final class Writes {
     }
 
     /**
-     * An earlier write has not arrived. It is resent at once with all that follow, but only once per expected number
-     * and connection, because every write after the gap is refused with the same error.
+     * Handles a GAP error: an earlier write did not reach the peer. Resends from that write immediately, but only once
+     * per gap and connection, because every write after the gap fails with the same error.
      */
     private void onGap(Write<?> write, @Nullable Long expected) {
         Write<?> first = numbered.peekFirst();
@@ -281,28 +288,29 @@ final class Writes {
         }
     }
 
-    /** One write. */
     final class Write<R extends ServerReply> extends Operation<R> {
         private final Function<@Nullable WriteStamp, ? extends ClientRequest> request;
 
-        /** The session it must be made in; null for any. */
+        /** The session that this write is restricted to; null for any. */
         private final @Nullable SessionId only;
 
-        /** Its number in the session; 0 if it has none yet. */
+        /** The sequence number in the session; 0 until assigned. */
         private long cxid;
 
         private boolean answered;
 
         /**
-         * Why the write is given up: the peer is of an earlier version that does not know the route, or the write has timed out on
-         * a full disk. It has not taken its number, which blocks all later writes, so something that changes nothing is sent in its
-         * place.
+         * Why the write was abandoned: an older peer does not know the route, or the write timed out on a full disk.
+         * Its unused cxid would block all later writes, so a no-op is sent with that cxid instead.
          */
         private @Nullable Throwable givenUp;
 
         private boolean expired;
 
-        /** Whether the end of the session proves that it was not applied, although it was sent. */
+        /**
+         * Whether the write is known not to have been applied although it was sent, because the session had already
+         * expired.
+         */
         private boolean certainlyNotApplied;
 
         Write(
@@ -338,7 +346,7 @@ final class Writes {
         @Override
         public void onReply(R reply, int answeredAttempt) {
             if (answered) {
-                return; // a second sending of it was answered too, with the recorded reply
+                return; // duplicate response to a resend
             }
             host.seen(reply.zxid());
             settle();
@@ -351,7 +359,7 @@ final class Writes {
             ErrorCode code = refused.code();
             boolean takesItsNumber = isFinal(code);
             if (answered || !takesItsNumber && refusedAttempt != attempt) {
-                return; // it has been sent again since
+                return; // already completed, or a stale response to an earlier attempt
             }
             if (takesItsNumber) {
                 settle();
@@ -368,10 +376,10 @@ final class Writes {
                 return;
             }
             if (code == ErrorCode.DISK_FULL && expired && cxid != 0 && !route.equals(Routes.SESSION_CLOSE)) {
-                givenUp = lastFailure; // the deletes that would free space must not wait behind it
+                givenUp = lastFailure; // do not block the deletes that would free space
             }
             if (code == ErrorCode.SESSION_EXPIRED && attempt == 1) {
-                notAppliedFromHereOn(); // sent once, refused once: certain
+                notAppliedFromHereOn(); // the only attempt was rejected, so it was not applied
             }
             if (host.movedOnAfter(refused)) {
                 waitAgainIfUnnumbered();
@@ -385,7 +393,9 @@ final class Writes {
             }
         }
 
-        /** Its answer is the write's refusal. */
+        /**
+         * Handles the response to the no-op sent for an abandoned write, and fails the write with its original error.
+         */
         private final class InItsPlace implements ReplyHandler<ServerReply.MultiDone> {
             @Override
             public void onReply(ServerReply.MultiDone reply, int answeredAttempt) {
@@ -415,7 +425,8 @@ final class Writes {
         }
 
         /**
-         * A numbered write is resent when the session is attached again; one without a number may have been applied.
+         * A write with a cxid is resent after reconnecting. A write without one fails, because it may have been
+         * applied.
          */
         @Override
         public void onLost(Throwable cause, int lostAttempt) {
@@ -435,8 +446,8 @@ final class Writes {
         }
 
         /**
-         * A caller who was told that the outcome is unknown may act on what it then reads, so the write is not resent
-         * behind its back.
+         * Requeues a rejected write that has no cxid. A write that has timed out is dropped instead, because its caller
+         * may already have acted on a later read.
          */
         private void waitAgainIfUnnumbered() {
             if (chain == unnumbered) {
@@ -459,7 +470,7 @@ final class Writes {
             pump();
         }
 
-        /** With a number, it continues without its caller; without one, it never happened. */
+        /** A queued write is dropped. A write that has been sent continues without its caller. */
         @Override
         void cancelled() {
             host.loop().execute(() -> {

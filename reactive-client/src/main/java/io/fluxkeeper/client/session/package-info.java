@@ -1,8 +1,8 @@
 /**
- * The session: which peer it is attached to, which writes are unanswered, when it has ended. Everything here is used by
- * one thread, the client's {@link io.fluxkeeper.client.connection.ClientLoop}, unless stated otherwise. Imports
- * {@code client}'s public types, {@code client.connection}, {@code client.watch} and {@code core.protocol}. Start with
- * {@link io.fluxkeeper.client.session.ClientSession}.
+ * The client's session: failover between peers, heartbeats, pending reads and writes, and session expiry. Unless stated
+ * otherwise, everything here is confined to the client's {@link io.fluxkeeper.client.connection.ClientLoop}. Depends on
+ * the public types of {@code client}, and on {@code client.connection}, {@code client.watch} and {@code core.protocol}.
+ * Start with {@link io.fluxkeeper.client.session.ClientSession}.
  */
 @NullMarked
 package io.fluxkeeper.client.session;
