@@ -1,9 +1,9 @@
 package io.fluxkeeper.client.connection;
 
 /**
- * A peer's address for clients.
+ * A peer's client address.
  *
- * @param host a name or an address; an IPv6 address without brackets
+ * @param host a host name or IP address; an IPv6 address has no brackets
  * @param port 1 to 65535
  */
 public record Address(String host, int port) {
@@ -16,7 +16,11 @@ public record Address(String host, int port) {
         }
     }
 
-    /** Parses {@code HOST:PORT} or {@code [IPv6]:PORT}. @throws IllegalArgumentException that says what is wrong */
+    /**
+     * Parses {@code HOST:PORT} or {@code [IPv6]:PORT}.
+     *
+     * @throws IllegalArgumentException if the text is invalid
+     */
     public static Address parse(String text) {
         int colon = text.lastIndexOf(':');
         if (colon < 0) {

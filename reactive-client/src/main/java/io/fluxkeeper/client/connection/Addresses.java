@@ -7,16 +7,16 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * The peers' addresses: those that the application gave, in random order, used in turn; and those that the ensemble has told of
- * since. These are only tried after all of the application's have failed: it may know a way that no peer knows. They are shuffled
- * once per client, so that clients spread over the peers. Used on the client's loop only.
+ * The addresses to try. The configured addresses are shuffled once per client, to spread clients over the peers, and
+ * then used round-robin. Addresses discovered from the ensemble are tried only after all configured ones have failed,
+ * because the application may use a route that the peers do not know. Confined to the client's event loop.
  */
 public final class Addresses {
     private final List<Address> order;
     private List<Address> learned = List.of();
     private int next;
 
-    /** Addresses that were given out since a peer was reached. */
+    /** Number of addresses tried since the last successful connection. */
     private int tried;
 
     public Addresses(List<Address> addresses, Random random) {
@@ -27,7 +27,7 @@ public final class Addresses {
         Collections.shuffle(order, random);
     }
 
-    /** The next one; the first follows the last. */
+    /** Returns the next address, wrapping around after the last. */
     public Address next() {
         int inRound = tried++ % size();
         if (inRound >= order.size()) {
@@ -38,22 +38,22 @@ public final class Addresses {
         return address;
     }
 
-    /** A peer has accepted this client. */
+    /** Records a successful connection. */
     public void reached() {
         tried = 0;
     }
 
-    /** The ensemble has those peers now, and no longer others that it told of. */
+    /** Replaces the discovered addresses. */
     public void learn(Collection<Address> told) {
         learned = told.stream().filter(address -> !order.contains(address)).toList();
     }
 
-    /** The first one of all: of many clients, about as many begin with each peer. */
+    /** The preferred peer, which is the first in the shuffled order, so preferences are spread evenly. */
     public Address home() {
         return order.get(0);
     }
 
-    /** The next one is the first of all. */
+    /** Restarts the rotation at the preferred peer. */
     public void startOver() {
         next = 0;
         tried = 0;

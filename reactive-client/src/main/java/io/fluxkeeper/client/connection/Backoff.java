@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.Random;
 
 /**
- * The pause before the next attempt. It doubles from the shortest to the longest, reduced at random by up to half, so
- * that many clients of a failed peer do not return in step. Used on the client's loop only.
+ * Exponential backoff. The delay doubles from the minimum to the maximum, and jitter shortens it by up to half, so that
+ * the clients of a failed peer do not all retry at once. Confined to the client's event loop.
  */
 public final class Backoff {
     private final long shortestNanos;
@@ -20,14 +20,14 @@ public final class Backoff {
         this.nextNanos = shortestNanos;
     }
 
-    /** The next pause; the one after it is longer. */
+    /** Returns the next delay and doubles the one after it. */
     public Duration next() {
         long whole = nextNanos;
         nextNanos = Math.min(longestNanos, whole * 2);
         return Duration.ofNanos(whole - (long) (random.nextDouble() * whole / 2));
     }
 
-    /** After a success, the next pause is the shortest again. */
+    /** Resets the delay to the minimum after a success. */
     public void reset() {
         nextNanos = shortestNanos;
     }

@@ -12,8 +12,8 @@ import reactor.core.Disposable;
 import reactor.core.Disposables;
 
 /**
- * Logs where an application blocks the event loop of a client, long before its session is lost for lack of heartbeats. One
- * daemon thread looks at all such loops, for as long as there is a client. The class's lock guards the fields.
+ * A watchdog that logs where application code blocks a client's event loop, well before missed heartbeats expire the
+ * session. One daemon thread monitors all loops while any client exists. The fields are guarded by the class lock.
  */
 final class BlockedLoops {
     private static final Logger LOG = LoggerFactory.getLogger(BlockedLoops.class);
@@ -26,7 +26,7 @@ final class BlockedLoops {
 
     private BlockedLoops() {}
 
-    /** Watches the loop on which this is called, until the result is disposed of. */
+    /** Monitors the calling thread's event loop until the result is disposed. */
     static synchronized Disposable watch(Executor loop) {
         if (!LOG.isWarnEnabled()) {
             return Disposables.disposed();
@@ -50,7 +50,7 @@ final class BlockedLoops {
                 thread, (same, known) -> known.clients == 1 ? null : new Watched(known.probe, known.clients - 1));
     }
 
-    /** Empty when the thread has to end. */
+    /** Returns the loops to check; empty when the watchdog thread should exit. */
     private static synchronized List<Watched> nextRound() {
         running = !WATCHED.isEmpty() && !Thread.currentThread().isInterrupted();
         return running ? List.copyOf(WATCHED.values()) : List.of();

@@ -23,8 +23,8 @@ import reactor.core.publisher.Mono;
 import reactor.netty.resources.LoopResources;
 
 /**
- * The thread that owns all state of one client: a Netty event loop. The client's connections run on the same loop, so
- * that replies need no hand-over. Clients share the loops of Reactor Netty; nothing is started or stopped here.
+ * The Netty event loop that owns all state of one client. The client's connections run on the same loop, so responses
+ * need no thread hand-off. Clients share Reactor Netty's loops; this class starts and stops no threads.
  */
 public final class ClientLoop implements Executor {
     private final LoopResources shared;
@@ -34,7 +34,7 @@ public final class ClientLoop implements Executor {
     private final Timer timer;
     private final @Nullable SimulatedHost simulated;
 
-    /** Added to by any thread; there are few, one for each client or request on it. */
+    /** Listeners for linkage errors, added on any thread. There are few: one per client or status request. */
     private final List<Consumer<LinkageError>> owners = new CopyOnWriteArrayList<>();
 
     private ClientLoop(LoopResources shared, EventLoopGroup group, EventLoop events, @Nullable Timer timer) {
@@ -46,7 +46,11 @@ public final class ClientLoop implements Executor {
         this.timer = timer == null ? new EventLoopTimer(events) : timer;
     }
 
-    /** One of the loops that all clients share. @param timer null for the machine's clock */
+    /**
+     * Picks one of the shared event loops.
+     *
+     * @param timer null for the system clock
+     */
     public static ClientLoop next(@Nullable Timer timer) {
         SimulatedHost host = SimulatedHost.current();
         if (host != null) {
@@ -58,8 +62,8 @@ public final class ClientLoop implements Executor {
     }
 
     /**
-     * Another loop with the same clock, for what must not wait behind the calls of this client. On a loop's own thread,
-     * Reactor Netty returns that loop again.
+     * Picks another loop with the same clock, for work that must not queue behind this client's calls. When called on
+     * an event loop thread, Reactor Netty returns that same loop.
      */
     public ClientLoop another() {
         EventLoop next = group.next();
@@ -72,8 +76,8 @@ public final class ClientLoop implements Executor {
     }
 
     /**
-     * Who is told, on this loop, that the libraries on the class path do not match. No retry would succeed; otherwise
-     * only a log would say so, and callers would wait until they time out.
+     * Registers a listener, called on this loop, for linkage errors caused by incompatible libraries. Retrying cannot
+     * help, and without the listener the error would only be logged while callers wait for their timeouts.
      */
     public void whenBroken(Consumer<LinkageError> owner) {
         owners.add(owner);
@@ -91,7 +95,10 @@ public final class ClientLoop implements Executor {
         }
     }
 
-    /** Reports code that blocks this loop, until disposed of; not under a test's clock. Called on this loop. */
+    /**
+     * Logs code that blocks this loop until the result is disposed. Disabled with a test clock. Must be called on this
+     * loop.
+     */
     public Disposable watchForBlocking() {
         return givenTimer == null ? BlockedLoops.watch(events) : Disposables.disposed();
     }
@@ -128,13 +135,13 @@ public final class ClientLoop implements Executor {
         return simulated == null ? ByteBufAllocator.DEFAULT : simulated.buffers();
     }
 
-    /** Looks up the addresses of a host. */
+    /** Returns the host name resolver. */
     Function<InetSocketAddress, Mono<List<InetSocketAddress>>> names() {
         Names names = SharedNames.of(shared);
         return host -> names.addressesOf(host, events);
     }
 
-    /** Shared by all clients, as the loops are; replaced if an application replaces those. */
+    /** The resolver shared by all clients. It is recreated if the application replaces the shared event loops. */
     private record SharedNames(LoopResources loops, Names names) {
         private static @Nullable SharedNames last;
 
@@ -148,7 +155,7 @@ public final class ClientLoop implements Executor {
         }
     }
 
-    /** For {@code TcpClient.runOn}: this loop, with the channel class that suits the shared ones. */
+    /** This loop as resources for {@code TcpClient.runOn}, with the channel class of the shared loops. */
     LoopResources resources() {
         return new OneLoop(shared, events);
     }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.publisher.BaseSubscriber;
 
-/** Opens connections over TCP, all on the client's loop. */
+/** Opens TCP connections on the client's event loop. */
 public final class Connector {
     private final ClientLoop loop;
     private final Duration connectTimeout;
@@ -29,10 +29,10 @@ public final class Connector {
     private final @Nullable ClientTls tls;
 
     /**
-     * @param connectTimeout for one peer, until it has sent something
-     * @param keepAlive silence after which the peer is asked for a sign of life
-     * @param keepAliveTimeout silence after which the connection counts as dead
-     * @param tls null for none
+     * @param connectTimeout how long to wait for a peer's first bytes
+     * @param keepAlive idle time after which a keep-alive is sent
+     * @param keepAliveTimeout idle time after which the connection is considered dead
+     * @param tls null for plaintext
      */
     public Connector(
             ClientLoop loop,
@@ -47,9 +47,9 @@ public final class Connector {
     }
 
     /**
-     * Connects; call it on the loop. It calls exactly one of the two there within the timeout, though not from within
-     * this call. After the returned handle has been disposed of, it calls none, and closes a connection that was made
-     * anyway.
+     * Connects to a peer; must be called on the event loop. Exactly one of the two callbacks runs on the loop within
+     * the timeout, never from within this call. Disposing the result suppresses both callbacks and closes a connection
+     * that completes afterwards.
      */
     public Disposable connect(Address address, Consumer<Link> connected, Consumer<Throwable> failed) {
         Attempt attempt = new Attempt(address, connected, failed);
@@ -81,12 +81,15 @@ public final class Connector {
                 tls);
     }
 
-    /** The failure of an address that did not answer in time. */
+    /** Returns the error for a connect timeout. */
     public NotReachableException silence(Address address) {
         return new NotReachableException(address + " did not answer within " + connectTimeout.toMillis() + " ms", null);
     }
 
-    /** One attempt, then the connection's listener. Everything but RSocket's signals happens on the loop. */
+    /**
+     * A connection attempt, which then serves as the connection's listener. Everything except RSocket's signals runs on
+     * the event loop.
+     */
     private final class Attempt extends BaseSubscriber<RSocket> implements LiveConnection.Listener {
         private final Address address;
         private final Consumer<Link> connected;
@@ -131,7 +134,7 @@ public final class Connector {
         @Override
         public void garbled(DecoderException why) {
             loop.execute(() -> {
-                if (link != null) { // it was taken for a peer's first word
+                if (link != null) { // the invalid bytes counted as the peer's first response
                     link.violated(why);
                 }
                 fail(why);
@@ -145,7 +148,7 @@ public final class Connector {
             }
         }
 
-        /** After its last frame has been examined, which may be a refusal. */
+        /** Deferred to a later task, so that the received frame, which may be a rejection, is processed first. */
         @Override
         public void heard() {
             loop.execute(() -> {
@@ -168,7 +171,7 @@ public final class Connector {
             }
         }
 
-        /** Has no effect after it has ended. */
+        /** Aborts the attempt, unless it has already finished. */
         void giveUp() {
             if (!over) {
                 end();

@@ -5,27 +5,28 @@ import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
 
 /**
- * A request waiting for its answer. Used on the client's loop only. A cancelled request of the pipeline is still
- * answered, and the answer ignored.
+ * An in-flight request. Confined to the client's event loop. A cancelled pipeline request still gets a response, which
+ * is ignored.
  */
 public class Exchange<R> {
     /**
-     * Takes the place of a handler that has cancelled, so that it can be garbage-collected before the answer arrives.
+     * Replaces the handler of a cancelled request, so that the handler can be garbage-collected before the response
+     * arrives.
      */
     private static final ReplyHandler<Object> NOBODY = new ReplyHandler<>() {
         @Override
         public void onReply(Object reply, int attempt) {
-            // given up
+            // cancelled
         }
 
         @Override
         public void onRefused(ServerReply.Refused refused, int attempt) {
-            // given up
+            // cancelled
         }
 
         @Override
         public void onLost(Throwable cause, int attempt) {
-            // given up
+            // cancelled
         }
     };
 
@@ -42,7 +43,7 @@ public class Exchange<R> {
         this.handler = handler;
     }
 
-    /** Cancels it: the answer will be ignored. */
+    /** Cancels the request; its response will be ignored. */
     public void cancel() {
         over = true;
         handler = NOBODY;
@@ -60,7 +61,7 @@ public class Exchange<R> {
         return route;
     }
 
-    /** The reply's bytes; they may be overwritten afterwards. */
+    /** Decodes and delivers the response. The bytes may be overwritten after this call. */
     final void replied(MessageCodec form, byte[] bytes, int offset, int length) {
         if (over) {
             return;
@@ -87,7 +88,7 @@ public class Exchange<R> {
         }
     }
 
-    /** No answer will come. */
+    /** Notifies the handler that no response will arrive. */
     final void lost(Throwable cause) {
         if (!over) {
             over = true;

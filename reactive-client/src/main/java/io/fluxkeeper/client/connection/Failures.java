@@ -17,16 +17,16 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
-/** Interprets the error of a stream: a refusal by the peer, or the end of the connection. */
+/** Classifies stream errors as error responses from the peer or as connection failures. */
 public final class Failures {
     private static final int APPLICATION_CODE_MIN = ErrorCode.NO_NODE.wireCode();
 
-    /** What a peer says to one who does not introduce itself as another peer. */
+    /** Matches the error that a peer port returns to a client's SETUP frame. */
     private static final Pattern PEERS_PORT = Pattern.compile("wanted \\d+ bytes, \\d+ are left.*");
 
     private Failures() {}
 
-    /** The peer's refusal; null if it is not one of the API's errors. */
+    /** Decodes the peer's error response; null if the error is not an API error. */
     static ServerReply.@Nullable Refused refusal(Throwable error) {
         if (error instanceof CustomRSocketException custom
                 && Integer.compareUnsigned(custom.errorCode(), APPLICATION_CODE_MIN) >= 0) {
@@ -36,7 +36,7 @@ public final class Failures {
         return null;
     }
 
-    /** A description for people, without class names and generated addresses. */
+    /** Describes the error for users, without class names or generated addresses. */
     public static String inWords(Throwable error) {
         String message = error.getMessage();
         if (error instanceof ConnectException) {
@@ -65,7 +65,7 @@ public final class Failures {
         return message == null ? error.getClass().getSimpleName() : message;
     }
 
-    /** Whether retrying at this address can never succeed. */
+    /** Whether the failure is permanent, so that retrying this address cannot succeed. */
     public static boolean isHopeless(Throwable error) {
         return error instanceof SetupException || error instanceof DecoderException || isDistrust(error);
     }
@@ -74,7 +74,9 @@ public final class Failures {
         return error instanceof SSLHandshakeException && error.getCause() instanceof CertificateException;
     }
 
-    /** An ERROR frame that is not a refusal: another protocol, or a server that crashed. */
+    /**
+     * Whether this is an ERROR frame other than an API error, which indicates a different protocol or a server failure.
+     */
     static boolean isViolation(Throwable error) {
         return error instanceof RSocketErrorException;
     }

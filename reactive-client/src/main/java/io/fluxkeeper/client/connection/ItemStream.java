@@ -3,7 +3,10 @@ package io.fluxkeeper.client.connection;
 import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
 
-/** An open stream with the subscriber of its items, whichever way they come. Used on the client's loop only. */
+/**
+ * An open response stream and its handler, on a dedicated RSocket stream or on the pipeline. Confined to the client's
+ * event loop.
+ */
 public abstract class ItemStream<R> {
     private final Link link;
     private final Routes.Route<?, R> route;
@@ -16,10 +19,10 @@ public abstract class ItemStream<R> {
         this.handler = handler;
     }
 
-    /** Lets the peer send more. */
+    /** Grants the peer credit for more items. */
     public abstract void request(int items);
 
-    /** Ends it; no more items are passed on. */
+    /** Cancels the stream; no more items are delivered. */
     public abstract void cancel();
 
     final Link link() {
@@ -30,19 +33,23 @@ public abstract class ItemStream<R> {
         return route;
     }
 
-    /** Whether its subscriber hears no more. */
+    /** Whether the handler gets no more signals. */
     final boolean isOver() {
         return over;
     }
 
-    /** From now on, its subscriber hears no more. @return false if that was so before */
+    /**
+     * Stops signalling the handler.
+     *
+     * @return false if the stream had already ended
+     */
     boolean end() {
         boolean ends = !over;
         over = true;
         return ends;
     }
 
-    /** An item's bytes; they may be overwritten afterwards. */
+    /** Decodes and delivers an item. The bytes may be overwritten after this call. */
     final void arrived(byte[] bytes, int offset, int length) {
         R item;
         try {
@@ -61,7 +68,7 @@ public abstract class ItemStream<R> {
         }
     }
 
-    /** The connection has ended, or the stream without a reason. */
+    /** The connection was lost, or the stream ended without an API error. */
     final void lost(Throwable cause) {
         if (end()) {
             handler.onLost(cause);

@@ -14,8 +14,8 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection to one peer. Requests are sent in the order of the calls. Used on the client's loop only; events on
- * other threads, such as a missed keep-alive, are passed on to it.
+ * A connection to one peer. Requests are sent in call order. Confined to the client's event loop; events from other
+ * threads, such as a keep-alive timeout, are handed to the loop.
  */
 public final class Link {
     static final ApiCodec CODEC = ApiCodec.of(ApiCodec.Format.CBOR);
@@ -26,12 +26,12 @@ public final class Link {
     /** Allowance for the rest of the frame, and for a request that grows when it is resent. */
     private static final int HEADROOM_BYTES = 1_024;
 
-    /** More than any peer accepts. Longer requests are not sent, since no answer would come. */
+    /** Exceeds every peer's request limit. Larger requests fail locally, because they would get no response. */
     private static final int REQUEST_BYTES_MAX = ApiCodec.MESSAGE_BYTES_MAX - HEADROOM_BYTES;
 
     /**
-     * How many streams use an RSocket stream each: as many as peers of all versions accept. The rest share the
-     * pipeline.
+     * Maximum number of dedicated RSocket streams, which is the number that every server version accepts. Further
+     * streams share the pipeline.
      */
     static final int OWN_STREAMS_MAX = 1_000;
 
@@ -40,7 +40,7 @@ public final class Link {
     private final ClientLoop loop;
     private final PipelineRequester pipeline;
 
-    /** Buffer for the reply being read; reused, as replies are read one by one. */
+    /** Buffer for the response being decoded. Reused, because responses are decoded one at a time. */
     private byte[] scratch = new byte[1024];
 
     private int ownStreams;
@@ -59,10 +59,10 @@ public final class Link {
     }
 
     /**
-     * Sends a request for one reply.
+     * Sends a request that has a single response.
      *
-     * @param attempt 1 for the first, or 0 where there is no other; given back with the answer
-     * @throws BadRequestException at the first attempt, if it is longer than any peer takes: nothing was sent
+     * @param attempt 1 for the first attempt, or 0 if the request is never retried; passed back to the handler
+     * @throws BadRequestException on the first attempt, if the request is too large for any peer; nothing is sent
      */
     public <R> Exchange<R> request(
             Routes.Route<?, R> route, ClientRequest request, int attempt, ReplyHandler<? super R> handler) {
@@ -81,9 +81,9 @@ public final class Link {
     }
 
     /**
-     * Opens a stream that may send {@code demand} items at first.
+     * Opens a stream with an initial credit of {@code demand} items.
      *
-     * @throws BadRequestException as {@link #request}
+     * @throws BadRequestException if the request is too large, as in {@link #request}
      */
     public <R> ItemStream<R> stream(
             Routes.Route<?, R> route,
@@ -92,7 +92,7 @@ public final class Link {
             StreamHandler<? super R> handler) {
         Payload payload = encode(route, request, REQUEST_BYTES_MAX, null);
         if (ownStreams >= OWN_STREAMS_MAX / 2) {
-            pipeline.open(); // so that it is ready when it is needed
+            pipeline.open(); // open early, so that it is ready when dedicated streams run out
         }
         if (ownStreams >= OWN_STREAMS_MAX) {
             ItemStream<R> shared = pipeline.streams().open(route, request, payload.sliceData(), demand, handler);
@@ -117,7 +117,7 @@ public final class Link {
         rsocket.onClose().subscribe(done -> {}, failed -> loop.execute(task), () -> loop.execute(task));
     }
 
-    /** Closes it. Pending requests are told that it is lost. */
+    /** Closes the connection. In-flight requests are notified that it was lost. */
     public void close() {
         closed = true;
         rsocket.dispose();
@@ -132,18 +132,18 @@ public final class Link {
         return loop;
     }
 
-    /** The peer sent something that no Fluxkeeper peer sends, so nothing on this connection can be trusted. */
+    /** Closes the connection after a protocol violation, because nothing on it can be trusted any more. */
     void violated(Throwable how) {
         violation = how;
         close();
     }
 
-    /** Whether this side has closed it; anything that still arrives is ignored. */
+    /** Whether this side has closed the connection; anything that still arrives is ignored. */
     boolean isClosed() {
         return closed;
     }
 
-    /** The payload's data, starting at 0; valid until the next payload arrives. */
+    /** Copies the payload's data to offset 0 of a shared buffer, which is valid until the next payload arrives. */
     byte[] bytesOf(Payload payload) {
         ByteBuf data = payload.sliceData();
         int length = data.readableBytes();
@@ -181,7 +181,7 @@ public final class Link {
                 traceParent == null ? RouteMetadata.of(route.name()) : RouteMetadata.of(route.name(), traceParent));
     }
 
-    /** Writing to memory cannot fail, so the request itself is invalid: text that is not Unicode. */
+    /** Writing to memory cannot fail, so an I/O error means that the request contains invalid Unicode. */
     static BadRequestException cannotBeWritten(Routes.Route<?, ?> route, IOException why) {
         return new BadRequestException(
                 ErrorCode.BAD_ARGUMENTS, "a " + route.name() + " cannot be written: " + why.getMessage(), null);

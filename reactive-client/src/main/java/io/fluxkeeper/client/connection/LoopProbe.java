@@ -8,23 +8,23 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out whether one event loop is blocked, by giving it a task and looking at its thread while the task has not run. It
- * counts looks instead of time, so a pause of the whole process is not blamed on whatever code was running.
+ * Detects a blocked event loop by submitting a task and sampling the loop's thread until the task runs. It counts
+ * samples rather than time, so a pause of the whole process is not blamed on the code that happened to be running.
  */
 final class LoopProbe {
-    /** So many looks at a thread that waits show that it is blocked. */
+    /** Number of samples in a waiting state after which the loop is considered blocked. */
     static final int WAITING_LOOKS = 3;
 
-    /** A thread that computes gets longer, since a busy machine looks the same. */
+    /** The same threshold for a running thread. It is higher because an overloaded machine looks the same. */
     static final int BUSY_LOOKS = 20;
 
-    /** The same place is not reported again for so many looks. */
+    /** Number of samples during which the same location is not reported again. */
     static final int QUIET_LOOKS = 600;
 
-    /** Java calls a thread runnable while it waits in these. */
+    /** The JVM reports a thread as runnable while it waits for I/O in these classes. */
     private static final Set<String> WAITING_CLASSES = Set.of("sun.nio.ch.NioSocketImpl", "java.net.InetAddress");
 
-    /** Slow when a process starts, and nobody's mistake. */
+    /** Class loading and linking are slow at startup, which is not the application's fault. */
     private static final Set<String> LOADING_METHODS = Set.of("loadClass", "<clinit>", "linkCallSite");
 
     private static final Pattern JDK_OR_REACTOR = Pattern.compile("(javax?|jdk|sun|reactor)\\..*");
@@ -45,7 +45,11 @@ final class LoopProbe {
         this.thread = thread;
     }
 
-    /** Called at regular intervals, by one thread. @return null unless there is something new to report */
+    /**
+     * Takes one sample. Called at regular intervals by one thread.
+     *
+     * @return a newly detected blockage, or null
+     */
     @Nullable Blockage look() {
         quietLooks = Math.max(0, quietLooks - 1);
         if (answered) {
@@ -53,7 +57,7 @@ final class LoopProbe {
             return null;
         }
         if (isBlocked()) {
-            return null; // still, as was found before
+            return null; // this blockage was already detected
         }
         List<StackTraceElement> stack = List.of(thread.getStackTrace());
         if (stack.isEmpty() || stack.stream().anyMatch(call -> LOADING_METHODS.contains(call.getMethodName()))) {
@@ -78,7 +82,7 @@ final class LoopProbe {
         try {
             loop.execute(() -> answered = true);
         } catch (RejectedExecutionException shutDown) {
-            answered = true; // a loop that has ended is not blocked
+            answered = true; // a loop that has shut down is not blocked
         }
     }
 

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 public final class NullableBytes {
     private NullableBytes() {}
 
-    /** The same bytes, or null. NullAway does not read that array annotation from class files. */
+    /** Returns its argument. Needed because NullAway does not read that array annotation from class files. */
     @SuppressWarnings("NullAway")
     public static byte[] of(byte @Nullable [] bytes) {
         return bytes;

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscription;
 import reactor.core.CoreSubscriber;
 
-/** A stream of RSocket's for one subscriber. Used on the client's loop only, except {@link #onError}. */
+/** A stream that has a dedicated RSocket stream. Confined to the client's event loop, except {@link #onError}. */
 final class OwnStreamRequester<R> extends ItemStream<R> implements CoreSubscriber<Payload> {
     private final int firstDemand;
     private @Nullable Subscription upstream;
@@ -35,7 +35,10 @@ final class OwnStreamRequester<R> extends ItemStream<R> implements CoreSubscribe
         }
     }
 
-    /** On the loop for a refusal; on any thread, and even during sending, when the connection has ended. */
+    /**
+     * Called on the event loop for an error response. After a connection loss, it may be called on any thread, even
+     * during a send.
+     */
     @Override
     public void onError(Throwable error) {
         ServerReply.Refused refused = Failures.refusal(error);

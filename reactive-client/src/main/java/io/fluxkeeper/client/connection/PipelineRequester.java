@@ -31,13 +31,14 @@ import reactor.core.CoreSubscriber;
 import reactor.core.publisher.Sinks;
 
 /**
- * The frequent requests, many per payload ({@link PipelineFormat}): those of one turn of the loop are sent together at
- * its end. The channel is opened with the first one. Used on the client's loop only, unless stated otherwise.
+ * Sends frequent requests in batches, many per payload ({@link PipelineFormat}). Requests made in one event loop
+ * iteration are flushed together at its end. The first request opens the channel. Confined to the client's event loop
+ * unless stated otherwise.
  */
 final class PipelineRequester implements CoreSubscriber<Payload> {
     private static final Logger LOG = LoggerFactory.getLogger(PipelineRequester.class);
 
-    /** Initial size of the buffer in which requests are gathered; it grows when needed. */
+    /** Initial size of the batch buffer, which grows when needed. */
     private static final int BYTES_USUAL = 4 << 10;
 
     private static final int TRACES_BYTES_MAX =
@@ -47,25 +48,31 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
             PipelineFormat.LENGTH_BYTES + PipelineFormat.NUMBER_BYTES + PipelineFormat.CODE_BYTES;
 
     /**
-     * Routes that do not use it, though their messages are compact: peers of earlier versions know only the routes. With
-     * {@code znode.children}, the peer must also be told when its answer is no longer needed, as it may hold a pin for it.
+     * Routes that bypass the pipeline although they have a compact encoding, because older peers accept them only as
+     * separate requests. {@code znode.children} must also be cancellable, because the peer may hold a pin for it.
      */
     private static final Set<Routes.Route<?, ?>> SEPARATE =
             Set.of(Routes.SESSION_HEARTBEAT, Routes.SESSION_CLOSE, Routes.ZNODE_CHILDREN, Routes.ZNODE_UNPIN);
 
-    /** The routes that use it, with the bytes of their tags. */
+    /** The routes that use the pipeline, mapped to their encoded tags. */
     private static final Map<String, byte[]> TAGS = CompactCodec.FIXED.stream()
             .filter(route -> !SEPARATE.contains(route))
             .map(Routes.Route::name)
             .collect(Collectors.toUnmodifiableMap(name -> name, RouteMetadata::tag));
 
-    /** More than a client may have pending, so that only cancelled requests at an unresponsive peer add up to this. */
+    /**
+     * Exceeds a client's pending-call limits, so it is reached only when cancelled requests pile up at an unresponsive
+     * peer.
+     */
     private static final int UNANSWERED_MAX = 65_536;
 
     private final Link link;
     private final RSocket rsocket;
 
-    /** By number, including cancelled ones; at {@link #UNANSWERED_MAX}, requests are sent separately. */
+    /**
+     * In-flight requests by number, including cancelled ones. At {@link #UNANSWERED_MAX}, further requests are sent
+     * separately.
+     */
     private final IntObjectMap<Exchange<?>> unanswered = new IntObjectHashMap<>();
 
     private final SharedStreamsRequester streams;
@@ -74,19 +81,19 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
 
     private @Nullable ByteBuf gathered;
 
-    /** Which of the gathered requests belong to traces; null for none. */
+    /** The trace contexts of the requests in the current batch; null if there are none. */
     private @Nullable ByteBuf traces;
 
     private int lastNumber;
     private boolean opened;
 
     /**
-     * Whether the peer accepts any number of payloads, as it says in response to the first. Until then, a request that
-     * waited could be overtaken by one sent separately, so all are sent separately.
+     * Whether the peer has granted unlimited credit, which it does in response to the first payload. Until then, all
+     * requests are sent separately, because one waiting for credit could be overtaken by a separate request.
      */
     private boolean granted;
 
-    /** Why no more answers will arrive; null while some may. */
+    /** Why the pipeline has ended; null while it is usable. */
     private @Nullable Throwable end;
 
     PipelineRequester(Link link, RSocket rsocket) {
@@ -99,7 +106,7 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
         return streams;
     }
 
-    /** Whether requests added now cannot be overtaken by separate ones. */
+    /** Whether the pipeline has credit, so that requests added now cannot be overtaken by separate ones. */
     boolean isReady() {
         return granted && end == null;
     }
@@ -112,7 +119,9 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
     }
 
     /**
-     * Starts an entry for a stream, once this is ready. @param length of what the caller writes after the tag, at once
+     * Starts an entry for a shared stream. The pipeline must be ready.
+     *
+     * @param length the number of bytes that the caller writes immediately after the tag
      */
     ByteBuf begin(int number, byte[] tag, int length) {
         int size = PipelineFormat.NUMBER_BYTES + tag.length + length;
@@ -125,9 +134,9 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
     }
 
     /**
-     * Null if it must be sent separately: because of its route or its length, or because the peer is not ready. Also
-     * after this has ended: a separate request is then told only when the connection is closed. Failing at once would
-     * let a read retry as fast as the loop can.
+     * Adds a request to the batch. Returns null if the request must be sent separately because of its route or size, or
+     * because the peer is not ready. Also returns null after the pipeline has ended: a separate request fails only once
+     * the connection closes, whereas failing immediately would make reads retry in a busy loop.
      */
     <R> @Nullable Exchange<R> request(
             Routes.Route<?, R> route, ClientRequest request, int attempt, ReplyHandler<? super R> handler) {
@@ -151,14 +160,14 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
         return exchange;
     }
 
-    /** Of the request that was gathered last. */
+    /** Records the trace context of the request added last. */
     private void add(String traceParent) {
         ByteBuf out = traces == null ? link.loop().buffers().buffer(TRACES_BYTES_MAX) : traces;
         traces = out;
         out.writeInt(lastNumber).writeCharSequence(traceParent, US_ASCII);
     }
 
-    /** @return false if it is longer than a payload may be; then nothing of it remains */
+    /** @return false if the request does not fit in a payload, in which case nothing is added */
     private boolean gather(byte[] tag, Routes.Route<?, ?> route, ClientRequest request) {
         ByteBuf out = gathered == null ? begin() : gathered;
         int start = out.writerIndex();
@@ -189,7 +198,7 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
             throw Link.cannotBeWritten(route, impossible);
         } finally {
             if (!written) {
-                out.writerIndex(start); // the others are whole
+                out.writerIndex(start); // discard the partial entry and keep the earlier ones
             }
         }
     }
@@ -207,7 +216,7 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
         return begun;
     }
 
-    /** Sends the gathered requests. */
+    /** Sends the current batch. */
     void flush() {
         ByteBuf data = gathered;
         ByteBuf traced = traces;
@@ -245,7 +254,9 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
         }
     }
 
-    /** Fails if RSocket has cancelled: the connection has ended, or the peer accepts no more requests. */
+    /**
+     * Emitting fails if RSocket has cancelled, because the connection has ended or the peer accepts no more requests.
+     */
     private void emit(Payload payload) {
         if (payloads.tryEmitNext(payload).isFailure()) {
             payload.release();
@@ -306,19 +317,19 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
         });
     }
 
-    /** On any thread, and even during sending, when the connection has ended. */
+    /** After a connection loss, this may be called on any thread, even during a send. */
     @Override
     public void onError(Throwable error) {
         end(error, Failures.isViolation(error));
     }
 
-    /** A Fluxkeeper peer never ends it. */
+    /** A protocol violation: a Fluxkeeper peer never completes the pipeline. */
     @Override
     public void onComplete() {
         end(new IllegalStateException("the peer ended the " + PipelineFormat.COMPACT_ROUTE), true);
     }
 
-    /** Without its pipeline, the connection is useless. */
+    /** Fails the in-flight requests and closes the connection, which is useless without its pipeline. */
     private void end(Throwable why, boolean violation) {
         link.loop().execute(() -> {
             if (end != null) {
@@ -336,7 +347,7 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
         });
     }
 
-    /** An exception of one subscriber must not affect the answers of others. */
+    /** An exception thrown by one subscriber must not affect the responses of others. */
     private static void guarded(Runnable signal) {
         try {
             signal.run();

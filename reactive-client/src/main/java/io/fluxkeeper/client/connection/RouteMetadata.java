@@ -23,7 +23,7 @@ final class RouteMetadata {
 
     private RouteMetadata() {}
 
-    /** A view, with its own indexes, of bytes that are never released. */
+    /** Returns a view of the route's shared, unreleasable metadata, with independent indexes. */
     static ByteBuf of(String route) {
         ByteBuf encoded = BY_ROUTE.get(route);
         if (encoded == null) {
@@ -32,12 +32,12 @@ final class RouteMetadata {
         return encoded.duplicate();
     }
 
-    /** The same with which trace the request belongs to. */
+    /** Returns the route's metadata followed by the trace context. */
     static ByteBuf of(String route, String traceParent) {
         return with(of(route), TraceParent.NAME, ByteBufUtil.writeAscii(ByteBufAllocator.DEFAULT, traceParent));
     }
 
-    /** @param content released here */
+    /** @param content released by this method */
     static ByteBuf with(ByteBuf entries, String name, ByteBuf content) {
         ByteBuf metadata = ByteBufAllocator.DEFAULT.buffer();
         metadata.writeBytes(entries, entries.readerIndex(), entries.readableBytes());
@@ -48,7 +48,7 @@ final class RouteMetadata {
         return metadata;
     }
 
-    /** The name of a route as it stands in an entry of the pipeline. */
+    /** Encodes a route name as the tag of a pipeline entry. */
     static byte[] tag(String route) {
         byte[] name = route.getBytes(US_ASCII);
         byte[] tag = new byte[1 + name.length];

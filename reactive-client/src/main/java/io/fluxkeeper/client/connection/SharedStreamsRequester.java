@@ -16,13 +16,14 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The streams without an RSocket stream of their own, which share the pipeline. Used on the client's loop only. If the
- * pipeline ends, so does the connection, which these streams are told.
+ * Multiplexes streams over the pipeline when they have no dedicated RSocket stream. Confined to the client's event
+ * loop. If the pipeline ends, the connection closes, and the streams learn of it that way.
  */
 final class SharedStreamsRequester {
     /**
-     * How many resumed streams may be unanswered. A returning client opens tens of thousands a few at a time, between
-     * its requests. New streams do not wait, or a later write could overtake them.
+     * Maximum number of resumed streams awaiting their first response. A reconnecting client may resume tens of
+     * thousands, so it interleaves them with its requests. New streams are not throttled, because a later write could
+     * overtake them.
      */
     private static final int OPENING_MAX = 1_000;
 
@@ -35,7 +36,7 @@ final class SharedStreamsRequester {
     private final PipelineRequester pipeline;
     private final IntObjectMap<Shared<?>> streams = new IntObjectHashMap<>();
 
-    /** Not sent yet. */
+    /** Resumed streams that have not been sent yet. */
     private final Queue<Shared<?>> waiting = new ArrayDeque<>();
 
     private int opening;
@@ -51,7 +52,10 @@ final class SharedStreamsRequester {
         return number < 0;
     }
 
-    /** @return null if it cannot be sent here: it is too long, or is new and would have to wait */
+    /**
+     * @return null if the stream cannot use the pipeline: the request is too large, or the stream is new and the
+     *     pipeline is not ready
+     */
     <R> @Nullable ItemStream<R> open(
             Routes.Route<?, R> route,
             ClientRequest.StreamRequest request,
@@ -74,10 +78,10 @@ final class SharedStreamsRequester {
         return stream;
     }
 
-    /** Opens waiting streams if the pipeline is ready and others have been answered. */
+    /** Opens waiting streams if the pipeline is ready, up to {@link #OPENING_MAX} at a time. */
     void sendWaiting() {
         if (!pipeline.isReady()) {
-            return; // it says so when it is
+            return; // the pipeline calls this again when it is ready
         }
         while (opening < OPENING_MAX && !waiting.isEmpty()) {
             Shared<?> next = waiting.remove();
@@ -87,7 +91,11 @@ final class SharedStreamsRequester {
         }
     }
 
-    /** An answer with the number of a stream. @return false if there is no such stream */
+    /**
+     * Dispatches a response to its stream.
+     *
+     * @return false if there is no stream with that number
+     */
     boolean take(int number, int code, byte[] bytes, int offset, int length) {
         Shared<?> stream = streams.get(number);
         if (stream == null) {
@@ -108,7 +116,10 @@ final class SharedStreamsRequester {
 
         private int number;
 
-        /** Before the first answer nothing may be sent about a stream that the peer may not know. */
+        /**
+         * Whether the first response has arrived. Until then the peer may not know the stream, so no credit or
+         * cancellation may be sent.
+         */
         private boolean answered;
 
         private int unasked;
@@ -153,7 +164,7 @@ final class SharedStreamsRequester {
             }
         }
 
-        /** A peer of an earlier version does not support shared streams, so it has no room for them. */
+        /** Reports an older peer's lack of shared streams as a reached watch limit. */
         private static ServerReply.Refused inOurWords(ServerReply.Refused refused) {
             return refused.code() != ErrorCode.UNKNOWN_ROUTE
                     ? refused
@@ -188,7 +199,7 @@ final class SharedStreamsRequester {
             }
         }
 
-        /** Called once; the peer then confirms the end. */
+        /** Sends the cancellation at most once; the peer then confirms the end of the stream. */
         private void sayCancelled(boolean ended) {
             if (!ended && !saidCancelled && !link.isClosed()) {
                 saidCancelled = true;

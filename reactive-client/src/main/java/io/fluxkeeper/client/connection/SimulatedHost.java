@@ -11,13 +11,13 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 
 /**
- * What a simulation gives its clients in place of the machine: thread, clock, network and chance. Clients that connect
- * on the simulation's thread find it by themselves, so applications build them as they always do. Not for applications.
+ * The thread, clock, network and randomness that a simulation provides to its clients. Clients that connect on the
+ * simulation's thread pick it up automatically, so application code builds them as usual. Internal API.
  */
 public abstract class SimulatedHost implements Timer {
     private static final ThreadLocal<Supplier<SimulatedHost>> OF_THREAD = new ThreadLocal<>();
 
-    /** Until the result is disposed of, clients that connect on this thread run on the host that is supplied then. */
+    /** Makes clients that connect on this thread run on the supplied host, until the result is disposed. */
     public static Disposable use(Supplier<SimulatedHost> hosts) {
         OF_THREAD.set(hosts);
         return OF_THREAD::remove;
@@ -34,7 +34,7 @@ public abstract class SimulatedHost implements Timer {
         return OF_THREAD.get() != null;
     }
 
-    /** For a new client: from the simulation's seed, if there is one. */
+    /** Returns a random generator for a new client, seeded by the simulation if there is one. */
     public static Random newRandom() {
         SimulatedHost host = current();
         return host == null ? new Random() : new Random(host.nextSeed());
@@ -44,7 +44,7 @@ public abstract class SimulatedHost implements Timer {
 
     protected abstract EventLoop events();
 
-    /** Of buffers that nobody has to release: a simulated process may end at any moment. */
+    /** Allocates buffers that need no release, because a simulated process may be killed at any moment. */
     protected abstract ByteBufAllocator buffers();
 
     protected abstract ClientTransport transport(

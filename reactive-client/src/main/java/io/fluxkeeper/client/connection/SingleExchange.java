@@ -7,7 +7,9 @@ import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscription;
 import reactor.core.CoreSubscriber;
 
-/** A separate request-response. Used on the client's loop only, except {@link #onError}. */
+/**
+ * A request-response interaction outside the pipeline. Confined to the client's event loop, except {@link #onError}.
+ */
 final class SingleExchange<R> extends Exchange<R> implements CoreSubscriber<Payload> {
     private @Nullable Subscription upstream;
 
@@ -33,7 +35,10 @@ final class SingleExchange<R> extends Exchange<R> implements CoreSubscriber<Payl
         }
     }
 
-    /** On the loop for a refusal; on any thread, and even during sending, when the connection has ended. */
+    /**
+     * Called on the event loop for an error response. After a connection loss, it may be called on any thread, even
+     * during a send.
+     */
     @Override
     public void onError(Throwable error) {
         ServerReply.Refused refused = Failures.refusal(error);

@@ -3,16 +3,16 @@ package io.fluxkeeper.client.connection;
 import io.fluxkeeper.core.protocol.ServerReply;
 
 /**
- * The subscriber of a stream. Called on the client's loop, never from within the call that opened the stream: first
- * items, then one of the others; nothing after it was cancelled.
+ * Receives a stream's items, followed by at most one terminal callback. Called on the client's event loop, never from
+ * within the call that opened the stream, and never after cancellation.
  *
- * @param <R> the route's item
+ * @param <R> the route's item type
  */
 public interface StreamHandler<R> {
     void onItem(R item);
 
     void onRefused(ServerReply.Refused refused);
 
-    /** The connection has ended, or the peer ended the stream without a reason. */
+    /** The connection was lost, or the peer ended the stream without an API error. */
     void onLost(Throwable cause);
 }

@@ -3,7 +3,7 @@ package io.fluxkeeper.client.connection;
 import java.time.Duration;
 import reactor.core.Disposable;
 
-/** A client's clock and timers; tests use one that they move by hand. */
+/** A client's clock and timers. Tests substitute one that they advance manually. */
 public interface Timer {
     /** Monotonic time in nanoseconds, from an arbitrary origin. */
     long nanos();
