@@ -1,22 +1,23 @@
 package io.fluxkeeper.client.watch;
 
 /**
- * How many items the peer may send. Every item costs one, even those the subscriber never sees (the first one,
- * bookmarks, duplicates). So a few more are requested than the subscriber wants, and up to that many wait in a buffer.
+ * Flow control for a watch: tracks how many items the peer may send. Every item costs one credit, including those the
+ * subscriber never sees (the start marker, bookmarks and duplicates). The client therefore requests slightly more than
+ * the subscriber's demand and buffers the surplus.
  *
  * <p>Invariant: outstanding + buffered is at most demand + {@link #HIDDEN_ITEMS}, and never above
  * {@link #OUTSTANDING_MAX} + {@link #HIDDEN_ITEMS}.
  */
 final class Credit {
-    /** Items beyond the subscriber's demand, with room for the first item and a bookmark. The size of the buffer. */
+    /** Credit beyond the subscriber's demand, enough for the start marker and a bookmark. Also the buffer size. */
     static final int HIDDEN_ITEMS = 2;
 
-    /** How many items may be outstanding, whatever the subscriber requests. */
+    /** Maximum outstanding credit, regardless of the subscriber's demand. */
     static final int OUTSTANDING_MAX = 256;
 
     private int outstanding;
 
-    /** Resets it for a new stream. */
+    /** Resets the credit for a new stream. */
     void reset() {
         outstanding = 0;
     }
@@ -26,11 +27,11 @@ final class Credit {
     }
 
     /**
-     * How many items to request now; 0 to wait. Requests are made when half of the items are used up, so that not every
-     * item costs a frame.
+     * Returns how many items to request now, or 0. Credit is replenished once half of it is used, to avoid one frame
+     * per item.
      *
-     * @param demand of the subscriber, not yet fulfilled
-     * @param buffered events waiting for demand
+     * @param demand the subscriber's unfulfilled demand
+     * @param buffered the number of events waiting for demand
      */
     int take(long demand, int buffered) {
         long wanted = Math.min(demand, OUTSTANDING_MAX) + HIDDEN_ITEMS - buffered;

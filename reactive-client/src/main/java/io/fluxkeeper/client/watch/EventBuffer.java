@@ -9,22 +9,28 @@ import java.util.Map;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/** Events received and not yet emitted. Used on the client's loop only. */
+/** Buffers events that were received but not yet emitted. Confined to the client's event loop. */
 sealed interface EventBuffer {
-    /** @param before the place before it; null when that is not known */
+    /** @param before the stream position before the event; null if unknown */
     void add(TreeEvent event, @Nullable ChangePosition before);
 
-    /** Null when there is none. */
+    /** Null if the buffer is empty. */
     @Nullable TreeEvent poll();
 
     boolean isEmpty();
 
     void clear();
 
-    /** How many items may be outstanding. @param demand of the subscriber, not yet fulfilled */
+    /**
+     * Returns how many more items to request from the peer.
+     *
+     * @param demand the subscriber's unfulfilled demand
+     */
     int ask(Credit credit, long demand);
 
-    /** Every event, in order. Limited by {@link Credit}; a {@code Reset} is emitted with the item after it. */
+    /**
+     * Keeps every event, in order. Bounded by {@link Credit}; a {@code Reset} is added together with the item after it.
+     */
     final class Every implements EventBuffer {
         private final Queue<TreeEvent> events = new ArrayDeque<>(Credit.HIDDEN_ITEMS);
 
@@ -55,8 +61,8 @@ sealed interface EventBuffer {
     }
 
     /**
-     * The newest event of each path, in the order in which paths were first added. Its position is before everything
-     * that still waits, so that a watch resumed there misses no path.
+     * Conflates events: keeps the newest event per path, in the order in which the paths were first added. An emitted
+     * event gets a position before all events still buffered, so that a watch resumed there misses no path.
      */
     final class NewestOfPath implements EventBuffer {
         /** How many paths may wait before no more items are requested from the service. */
@@ -64,18 +70,21 @@ sealed interface EventBuffer {
 
         private record Waiting(TreeEvent newest, @Nullable ChangePosition before) {}
 
-        /** By path; events that have none, by their class. */
+        /** Keyed by path, or by class for events without a path. */
         private final Map<Object, Waiting> waiting = new LinkedHashMap<>();
 
         private @Nullable ChangePosition behindAll;
 
-        /** Whether the subscriber has seen a reset but not its end. Meanwhile no change has a position. */
+        /**
+         * Whether the subscriber has received a {@code Reset} but not yet its {@code Exact}. In between, changes have
+         * no position.
+         */
         private boolean tellingState;
 
         @Override
         public void add(TreeEvent event, @Nullable ChangePosition before) {
             if (event instanceof TreeEvent.Reset) {
-                waiting.clear(); // the state that follows says it better
+                waiting.clear(); // superseded by the full state that follows
             }
             behindAll = event.position();
             waiting.merge(

@@ -11,24 +11,28 @@ import io.fluxkeeper.core.protocol.WatchItem;
 import io.fluxkeeper.core.znode.ZnodePath;
 import org.jspecify.annotations.Nullable;
 
-/** A watch or an observation, which can be requested again wherever it left off. */
+/** Describes a watch or an observation, so that it can be resumed from any position. */
 public sealed interface StreamSpec {
     Routes.Route<? extends ClientRequest, WatchItem> route();
 
-    /** Where it begins; null for now, or for the current state. */
+    /** The start position; null to start now, or with the current state. */
     @Nullable ChangePosition from();
 
     /** Whether newer events may replace older ones of the same path. */
     boolean conflated();
 
-    /** The request that continues at that position. @param shown the last znode shown of an incomplete state */
+    /**
+     * Builds the request that resumes at the position.
+     *
+     * @param shown the last znode received of an incomplete full-state transfer, or null
+     */
     ClientRequest.StreamRequest request(
             @Nullable ChangePosition position,
             @Nullable ZnodePath shown,
             @Nullable SessionId session,
             @Nullable Zxid atLeast);
 
-    /** Changes. */
+    /** A watch, which streams changes. */
     record Watched(WatchSpec spec) implements StreamSpec {
         @Override
         public Routes.Route<? extends ClientRequest, WatchItem> route() {
@@ -65,7 +69,7 @@ public sealed interface StreamSpec {
         }
     }
 
-    /** The state, then changes. */
+    /** An observation, which streams the current state and then changes. */
     record Observed(ObserveSpec spec) implements StreamSpec {
         @Override
         public Routes.Route<? extends ClientRequest, WatchItem> route() {

@@ -9,11 +9,11 @@ import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
 import org.jspecify.annotations.Nullable;
 
-/** What a watch needs from its client. Called on the client's loop only, except {@link #loop}. */
+/** The session's services for watches. All methods except {@link #loop} must be called on the client's event loop. */
 public interface WatchHost {
     ClientLoop loop();
 
-    /** The connection the client is attached on; null while there is none. */
+    /** The current connection; null while disconnected. */
     @Nullable Link link();
 
     /** Null for a client without a session. */
@@ -22,29 +22,31 @@ public interface WatchHost {
     /** The highest zxid seen; null for none. */
     @Nullable Zxid atLeast();
 
-    /** A reply, refusal or event showed this zxid. */
+    /** Records a zxid received in a response, error or event. */
     void seen(Zxid zxid);
 
-    /** The service has another history than this client has seen, and is at that zxid. */
+    /** Reports that the service is at this zxid in a different history, for example after a restore from backup. */
     void otherHistory(Zxid zxid);
 
-    /** Drops the current connection, if any, and continues at the next peer. */
+    /** Drops the current connection, if any, and fails over to the next peer. */
     void moveOn(String why);
 
-    /** The service has ended the session, which all calls and watches are told. */
+    /** Reports session expiry, which is propagated to all calls and watches. */
     void expired();
 
-    /** Pauses between attempts, according to the client's options. */
+    /** Creates a backoff from the client's retry options. */
     Backoff newBackoff();
 
-    /** From now on, the watch is told of every connection, and of the client's end. */
+    /** Registers the watch for notifications of connection changes and of the client's termination. */
     void enter(WatchSubscription watch);
 
     void leave(WatchSubscription watch);
 
     /**
-     * Handles errors that are about the session or the peer rather than the request. @return whether it was one; the
-     * request then waits for the next connection, or for the end
+     * Handles errors that concern the session or the peer rather than the request.
+     *
+     * @return whether the error was handled; the request then waits for the next connection or for the client to
+     *     terminate
      */
     default boolean movedOnAfter(ServerReply.Refused refused) {
         ErrorCode code = refused.code();

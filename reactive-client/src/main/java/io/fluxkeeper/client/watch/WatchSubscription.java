@@ -25,15 +25,15 @@ import reactor.core.Disposable;
 import reactor.core.publisher.Operators;
 
 /**
- * A subscriber's stream, across any number of connections. It remembers the position after the last item received, and
- * the last znode shown of a state, and continues from there at any peer, so that no change is missed or repeated. All
- * state belongs to the client's loop, on which events are emitted. {@code demand} and {@code cancelled} are shared with
- * the subscriber, which may call {@link #request} and {@link #cancel} on any thread.
+ * One subscriber's watch, across any number of connections. It tracks the position after the last item received and,
+ * during a full-state transfer, the last znode received. It resumes from there at any peer, so no change is missed or
+ * repeated. All state is confined to the client's event loop, which also emits the events. Only {@code demand} and
+ * {@code cancelled} are shared with the subscriber, which may call {@link #request} and {@link #cancel} on any thread.
  */
 public final class WatchSubscription implements Subscription {
     /**
-     * How long a resumed watch waits at a peer that has reached its limit of watches, since the peer may still count
-     * those of a lost connection. A new watch fails at once.
+     * How long a resumed watch keeps retrying when the peer's watch limit is reached, since the peer may still be
+     * counting the watches of the lost connection. A new watch fails immediately.
      */
     private static final Duration ROOM_PATIENCE = Duration.ofSeconds(30);
 
@@ -50,18 +50,24 @@ public final class WatchSubscription implements Subscription {
 
     private final EventBuffer buffer;
 
-    /** Everything up to here has been received; null while that is "from now" and no peer has said where that is. */
+    /**
+     * The position up to which everything has been received. Null for a watch that starts "now", until a peer reports
+     * that position.
+     */
     private @Nullable ChangePosition position;
 
-    /** While a state is shown, its last znode; else null. */
+    /** The last znode received during a full-state transfer; otherwise null. */
     private @Nullable ZnodePath shown;
 
-    /** Received, and emitted with the first znode shown; until then, an earlier position is as good. */
+    /**
+     * A reset that is held back until the first item of the state arrives. Until then, the watch can still resume from
+     * its old position.
+     */
     private WatchItem.@Nullable Reset resetting;
 
     private boolean showing;
 
-    /** The subscriber's position; null in the middle of a state. */
+    /** The position delivered to the subscriber; null during a full-state transfer. */
     private @Nullable ChangePosition delivered;
 
     private @Nullable Incoming incoming;
@@ -69,10 +75,12 @@ public final class WatchSubscription implements Subscription {
     private boolean emitting;
     private boolean over;
 
-    /** Whether the service has accepted it before, at any peer. */
+    /** Whether any peer has accepted this watch before. */
     private boolean taken;
 
-    /** Since when the service has had no room for it, which is logged once; null if it has. */
+    /**
+     * When the service first rejected this watch for lack of capacity, which is logged once; null if it is not waiting.
+     */
     private @Nullable Long waitsSinceNanos;
 
     WatchSubscription(StreamSpec spec, WatchHost host, CoreSubscriber<? super TreeEvent> actual) {
@@ -104,7 +112,7 @@ public final class WatchSubscription implements Subscription {
         });
     }
 
-    // ---- on the loop from here on ----
+    // ---- everything below runs on the event loop ----
 
     void begin() {
         if (!cancelled) {
@@ -112,7 +120,7 @@ public final class WatchSubscription implements Subscription {
         }
     }
 
-    /** There is a new connection. */
+    /** Opens or resumes the stream on a new connection. */
     public void attached(Link link) {
         if (over) {
             return;
@@ -136,12 +144,16 @@ public final class WatchSubscription implements Subscription {
         }
     }
 
-    /** The connection has ended; {@link #attached} announces the next one. */
+    /** Pauses the watch after a connection loss, until {@link #attached} is called. */
     public void detached() {
         stop();
     }
 
-    /** The client has ended. @param why null if its user closed it; the watch then completes */
+    /**
+     * Terminates the watch.
+     *
+     * @param why the error to signal; null to complete normally, as when the application closes the client
+     */
     public void end(@Nullable Throwable why) {
         if (over) {
             return;
@@ -187,10 +199,10 @@ public final class WatchSubscription implements Subscription {
         });
     }
 
-    /** Emits what the subscriber has requested, then requests as much from the peer. */
+    /** Emits buffered events up to the subscriber's demand, then replenishes the peer's credit. */
     private void emit() {
         if (emitting) {
-            return; // it asked from within onNext; the loop below sees it
+            return; // reentrant request from onNext; the running loop sees the new demand
         }
         emitting = true;
         TreeEvent event = null;
@@ -205,7 +217,10 @@ public final class WatchSubscription implements Subscription {
         askForMore();
     }
 
-    /** An exception counts as cancelling (Reactive Streams, rule 2.13), and does not affect others. */
+    /**
+     * A subscriber that throws is treated as cancelled (Reactive Streams rule 2.13). Other subscribers are not
+     * affected.
+     */
     private void give(TreeEvent event) {
         try {
             actual.onNext(event);
@@ -240,7 +255,7 @@ public final class WatchSubscription implements Subscription {
         emit();
     }
 
-    /** If everything has been emitted, the subscriber is at this position too. */
+    /** Advances the received position and, if nothing is buffered, the delivered position too. */
     private void onBookmark(ChangePosition quietUpTo) {
         advance(quietUpTo);
         if (buffer.isEmpty() && !showing) {
@@ -248,7 +263,7 @@ public final class WatchSubscription implements Subscription {
         }
     }
 
-    /** The peer has said where "now" was. */
+    /** Records the start position that the peer chose for a watch that starts "now". */
     private void onStarted(WatchItem.Started started) {
         if (position == null) {
             position = behind(started);
@@ -262,7 +277,7 @@ public final class WatchSubscription implements Subscription {
 
     private void onState(WatchItem item) {
         if (item instanceof WatchItem.Reset reset) {
-            host.otherHistory(reset.zxid()); // unless it is not older than what was seen
+            host.otherHistory(reset.zxid()); // no effect unless the zxid is older than the last one seen
             resetting = reset;
             return;
         }
@@ -302,7 +317,7 @@ public final class WatchSubscription implements Subscription {
         advance(behind);
     }
 
-    /** A change before our position, as the peer started earlier than requested. */
+    /** Whether the change is a duplicate, sent because the peer started before the requested position. */
     private boolean ignoreSeen(WatchItem.Changed changed) {
         return position != null && position.compareTo(new ChangePosition(changed.zxid(), changed.ordinal())) > 0;
     }
@@ -316,10 +331,10 @@ public final class WatchSubscription implements Subscription {
     private void onRefused(ServerReply.Refused refused) {
         host.seen(refused.zxid());
         if (host.movedOnAfter(refused)) {
-            return; // the next connection, or the end, is announced
+            return; // attached() or end() will be called next
         }
         if (refused.code() == ErrorCode.MALFORMED && forgetHistory()) {
-            retryLater(); // a peer of an earlier version, which knows no such field
+            retryLater(); // an older peer does not know the history field
             return;
         }
         if (refused.code() == ErrorCode.OTHER_HISTORY) {
@@ -351,7 +366,7 @@ public final class WatchSubscription implements Subscription {
         return waitsSinceNanos == null || host.loop().nanos() - waitsSinceNanos < ROOM_PATIENCE.toNanos();
     }
 
-    /** The items of one connection; those of earlier ones are ignored. */
+    /** Handles the items of one connection. Items from earlier connections are ignored. */
     private final class Incoming implements StreamHandler<WatchItem> {
         private @Nullable ItemStream<WatchItem> stream;
 
@@ -372,7 +387,10 @@ public final class WatchSubscription implements Subscription {
             }
         }
 
-        /** If the connection has ended, the next one is announced; if only the stream has, it is opened again. */
+        /**
+         * Reopens the stream after a delay. If the whole connection was lost, the next connection resumes the watch
+         * instead.
+         */
         @Override
         public void onLost(Throwable cause) {
             if (incoming == this) {

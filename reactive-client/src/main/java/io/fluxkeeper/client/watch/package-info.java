@@ -1,6 +1,6 @@
 /**
- * Watches and observations as streams that resume by position at any peer, on demand. Imports {@code client}'s public
- * types, {@code client.connection} and {@code core.protocol}. Start with
+ * Watches and observations: streams with back-pressure that resume from their position at any peer. Depends on the
+ * public types of {@code client}, and on {@code client.connection} and {@code core.protocol}. Start with
  * {@link io.fluxkeeper.client.watch.WatchSubscription}.
  */
 @NullMarked
