@@ -13,8 +13,8 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Lets nobody pass until so many are there at the same time; then all pass, and so does whoever comes later. Known by its path;
- * deleting that makes it new.
+ * A distributed barrier. It opens once the given number of parties are waiting at the same time, and then stays open
+ * for later arrivals. Identified by its path; deleting the path resets it.
  */
 public final class Barrier {
     private final ZnodePath path;
@@ -26,9 +26,9 @@ public final class Barrier {
     }
 
     /**
-     * The barrier of that path.
+     * Returns the barrier at the path.
      *
-     * @param parties 1 or more, the same for all who use it
+     * @param parties at least 1; all users of the barrier must pass the same value
      */
     public static Barrier of(String path, int parties) {
         if (parties < 1) {
@@ -37,7 +37,9 @@ public final class Barrier {
         return new Barrier(ZnodePath.of(path), parties);
     }
 
-    /** Arrives, and completes when it may pass. Whoever cancels, or loses its session, is not there any more. */
+    /**
+     * Arrives at the barrier and completes when it is open. A party that cancels or loses its session no longer counts.
+     */
     public Mono<Void> pass(FluxkeeperClient client) {
         return Mono.defer(() -> {
             String waiting = path.child("waiting").value();
@@ -57,7 +59,10 @@ public final class Barrier {
                 .then();
     }
 
-    /** Whoever sees that all are there opens it for those who look later, when some have gone on. */
+    /**
+     * The first party to see a full group creates the {@code open} znode, so that slower parties still pass after
+     * others have left.
+     */
     private Mono<Void> open(FluxkeeperClient client, String waiting) {
         return Groups.of(client)
                 .members(waiting)

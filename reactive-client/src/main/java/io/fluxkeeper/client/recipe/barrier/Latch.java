@@ -4,7 +4,10 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.config.Counter;
 import reactor.core.publisher.Mono;
 
-/** Opens when it was counted down so often, and stays open. Known by its path; deleting that makes it new. */
+/**
+ * A distributed count-down latch, which stays open once it reaches zero. Identified by its path; deleting the path
+ * resets it.
+ */
 public final class Latch {
     private final Counter counted;
     private final long count;
@@ -15,9 +18,9 @@ public final class Latch {
     }
 
     /**
-     * The latch of that path.
+     * Returns the latch at the path.
      *
-     * @param count 1 or more, the same for all who use it
+     * @param count at least 1; all users of the latch must pass the same value
      */
     public static Latch of(String path, long count) {
         if (count < 1) {
@@ -26,12 +29,12 @@ public final class Latch {
         return new Latch(Counter.of(path), count);
     }
 
-    /** Counts one down, and emits how many are left. */
+    /** Decrements the count and emits the remaining count. */
     public Mono<Long> countDown(FluxkeeperClient client) {
         return counted.add(client, 1).map(now -> Math.max(0, count - now));
     }
 
-    /** Completes when it is open. */
+    /** Completes when the latch is open. */
     public Mono<Void> opened(FluxkeeperClient client) {
         return counted.values(client).filter(now -> now >= count).next().then();
     }

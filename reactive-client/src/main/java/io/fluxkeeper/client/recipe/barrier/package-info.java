@@ -1,6 +1,6 @@
 /**
- * Waiting for others: until something has happened so often, {@link io.fluxkeeper.client.recipe.barrier.Latch}, or until everybody
- * is there, {@link io.fluxkeeper.client.recipe.barrier.Barrier}.
+ * Recipes for waiting on other processes: {@link io.fluxkeeper.client.recipe.barrier.Latch} waits for a number of
+ * events, and {@link io.fluxkeeper.client.recipe.barrier.Barrier} for a number of parties.
  */
 @NullMarked
 package io.fluxkeeper.client.recipe.barrier;

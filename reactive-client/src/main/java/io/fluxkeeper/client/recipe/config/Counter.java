@@ -4,7 +4,7 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** A number that all programs count on, 0 before the first; a {@link Setting} made for it. */
+/** A distributed counter that starts at 0, built on {@link Setting}. */
 public final class Counter {
     private final Setting<Long> number;
 
@@ -12,16 +12,16 @@ public final class Counter {
         this.number = number;
     }
 
-    /** @throws IllegalArgumentException that says what is wrong with the path */
+    /** @throws IllegalArgumentException if the path is invalid */
     public static Counter of(String path) {
         return new Counter(Setting.of(path, Long.class));
     }
 
     /**
-     * Adds to it, and emits the sum. With an {@link io.fluxkeeper.client.OutcomeUnknownException} it may have been added; it never is
-     * twice.
+     * Adds to the counter and emits the new value. After an {@link io.fluxkeeper.client.OutcomeUnknownException}, the
+     * addition may have been applied, but never twice.
      *
-     * @param difference may be negative; a sum that is no {@code long} is an {@link ArithmeticException}
+     * @param difference may be negative; an overflow fails with {@link ArithmeticException}
      */
     public Mono<Long> add(FluxkeeperClient client, long difference) {
         return number.update(client, 0L, now -> Math.addExact(now, difference));
@@ -31,7 +31,10 @@ public final class Counter {
         return number.get(client).defaultIfEmpty(0L);
     }
 
-    /** The number from its first on, and after each change; a slow subscriber gets the latest. */
+    /**
+     * Streams the current value, once the counter has been written, and then every change. A slow subscriber gets the
+     * latest.
+     */
     public Flux<Long> values(FluxkeeperClient client) {
         return number.values(client);
     }

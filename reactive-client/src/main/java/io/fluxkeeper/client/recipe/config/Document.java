@@ -11,7 +11,7 @@ import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Between the data of znodes and an object of one type. */
+/** Converts between znode data and objects of one type. */
 record Document<T>(ZnodePath path, Json<T> json) {
     static <T> Document<T> of(String path, Type type) {
         return new Document<>(ZnodePath.of(path), Json.of(type));
@@ -21,16 +21,16 @@ record Document<T>(ZnodePath path, Json<T> json) {
         return json.write(value);
     }
 
-    /** @throws InvalidSettingException that says why it cannot be read */
+    /** @throws InvalidSettingException if the data does not match the type */
     T read(byte @Nullable [] data) {
         return checked(() -> json.read(data));
     }
 
     /**
-     * An object whose fields are the znodes below the path: those without children have their data for a value, as JSON if it is
-     * that, else as text.
+     * Reads a subtree as an object whose fields are the child znodes. A leaf's data is parsed as JSON if possible, and
+     * otherwise used as text.
      *
-     * @throws InvalidSettingException that says why it cannot be read
+     * @throws InvalidSettingException if the subtree does not match the type
      */
     T readTree(SortedMap<ZnodePath, byte[]> znodes) {
         return checked(() -> json.read(node(path, znodes)));

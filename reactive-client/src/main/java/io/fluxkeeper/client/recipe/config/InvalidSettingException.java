@@ -3,7 +3,7 @@ package io.fluxkeeper.client.recipe.config;
 import io.fluxkeeper.client.UntracedException;
 import org.jspecify.annotations.Nullable;
 
-/** What is stored is not of the type that was asked for. */
+/** The stored data cannot be converted to the requested type. */
 public final class InvalidSettingException extends UntracedException {
     private static final long serialVersionUID = 1L;
 
@@ -14,7 +14,7 @@ public final class InvalidSettingException extends UntracedException {
         this.path = path;
     }
 
-    /** The znode, or the top of the subtree. */
+    /** The path of the znode, or of the subtree's root. */
     public String path() {
         return path;
     }

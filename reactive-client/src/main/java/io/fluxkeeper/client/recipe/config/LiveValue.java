@@ -6,7 +6,7 @@ import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 
-/** What a setting is at this moment, for code that asks for it whenever it needs it. Safe for all threads. */
+/** Holds the latest value of a setting for synchronous access. Thread-safe. */
 public final class LiveValue<T> implements Supplier<T>, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LiveValue.class);
 
@@ -20,13 +20,13 @@ public final class LiveValue<T> implements Supplier<T>, AutoCloseable {
                 failed -> LOG.warn("a setting is not followed any more; its last value stays", failed));
     }
 
-    /** Never waits. */
+    /** Returns the latest value without blocking. */
     @Override
     public T get() {
         return value;
     }
 
-    /** The last value stays. */
+    /** Stops following changes. The last value remains available. */
     @Override
     public void close() {
         following.dispose();

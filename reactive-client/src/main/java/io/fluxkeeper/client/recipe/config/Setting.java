@@ -23,7 +23,7 @@ import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
 /**
- * A value that all programs share, as an object: a znode with JSON in it. Immutable.
+ * A shared, typed configuration value, stored as JSON in a znode. Immutable.
  *
  * <pre>{@code
  * Setting<Limits> limits = Setting.of("/config/limits", Limits.class);
@@ -44,7 +44,7 @@ public final class Setting<T> {
         this.onInvalid = onInvalid;
     }
 
-    /** @throws IllegalArgumentException that says what is wrong with the path */
+    /** @throws IllegalArgumentException if the path is invalid */
     public static <T> Setting<T> of(String path, Class<T> type) {
         return new Setting<>(Document.of(path, type), Setting::log);
     }
@@ -58,23 +58,26 @@ public final class Setting<T> {
         LOG.warn("{}; the last good value stays", invalid.getMessage());
     }
 
-    /** Who is told when {@link #values} or {@link #treeValues} come upon something that is not of the type; the log by default. */
+    /**
+     * Sets the callback for invalid data found by {@link #values} or {@link #treeValues}. The default logs a warning.
+     */
     public Setting<T> whenInvalid(Consumer<InvalidSettingException> told) {
         return new Setting<>(document, told);
     }
 
     /**
-     * The value and each later one. What is not of the type is left out, so the last good value stays; so does it when the znode is
-     * deleted. A slow subscriber gets the latest. An equal value comes again only after something that was not of the type: what
-     * {@link #whenInvalid} was told is over then.
+     * Streams the current value and every later one. Invalid data and deletions are skipped, so the last valid value
+     * stays in effect. A slow subscriber gets the latest. An unchanged value is emitted again only after invalid data,
+     * to signal that the problem reported to {@link #whenInvalid} is resolved.
      */
     public Flux<T> values(FluxkeeperClient client) {
         return values(client, ObserveSpec.znode(document.path().value()), false);
     }
 
     /**
-     * The same of a subtree: an object whose fields are the znodes below the path. A znode with children is an object itself; one
-     * without has its data for a value, as JSON if it is that, else as text. Changes of one transaction come together.
+     * Like {@link #values}, but maps a subtree to an object whose fields are the child znodes. A znode with children
+     * becomes a nested object. A leaf's data is parsed as JSON if possible, and otherwise used as text. The changes of
+     * one transaction are emitted together.
      */
     public Flux<T> treeValues(FluxkeeperClient client) {
         return values(client, ObserveSpec.subtree(document.path().value()), true);
@@ -91,7 +94,11 @@ public final class Setting<T> {
         });
     }
 
-    /** Null when there is nothing to tell. @param last null also after something invalid */
+    /**
+     * Returns the new value, or null if there is nothing to emit.
+     *
+     * @param last the last value emitted; reset to null by invalid data
+     */
     private @Nullable T readNews(SortedMap<ZnodePath, byte[]> znodes, boolean tree, AtomicReference<@Nullable T> last) {
         if (znodes.isEmpty()) {
             return null;
@@ -107,23 +114,26 @@ public final class Setting<T> {
     }
 
     /**
-     * The value for code that does not wait for it: the latest that is known, as {@link #values} emits it. Use one for the whole
-     * program, with a {@linkplain io.fluxkeeper.client.FluxkeeperClientBuilder#lasting lasting} client.
+     * Returns a holder of the latest value emitted by {@link #values}, for synchronous code. Share one instance across
+     * the program, and use a {@linkplain io.fluxkeeper.client.FluxkeeperClientBuilder#lasting lasting} client.
      *
-     * @param initial what it is until the first value has come
+     * @param initial the value to use until the first one has been read
      */
     public LiveValue<T> live(FluxkeeperClient client, T initial) {
         return new LiveValue<>(initial, values(client));
     }
 
-    /** The value now; empty when there is none, and an {@link InvalidSettingException} when it is not of the type. */
+    /**
+     * Reads the current value; empty if there is none. Fails with {@link InvalidSettingException} if the data does not
+     * match the type.
+     */
     public Mono<T> get(FluxkeeperClient client) {
         return client.get(document.path().value())
                 .map(read -> document.read(read.data()))
                 .onErrorComplete(NoNodeException.class);
     }
 
-    /** Replaces the value, whatever it is; creates what is missing of the path. */
+    /** Replaces the value unconditionally, creating the znode and its parents if needed. */
     public Mono<Void> set(FluxkeeperClient client, T value) {
         return Mono.defer(() -> {
                     byte[] data = document.write(value);
@@ -135,10 +145,10 @@ public final class Setting<T> {
     }
 
     /**
-     * Changes the value to what the function makes of it, and emits that. Nobody's change is lost: the function is called again when
-     * somebody else was faster. With an {@link io.fluxkeeper.client.OutcomeUnknownException} the change may have been made.
+     * Updates the value atomically and emits the result. The function is called again after a concurrent change, so no
+     * update is lost. After an {@link io.fluxkeeper.client.OutcomeUnknownException}, the update may have been applied.
      *
-     * @param initial what the function is given when there is no value yet
+     * @param initial the function's input if there is no value yet
      */
     public Mono<T> update(FluxkeeperClient client, T initial, UnaryOperator<T> change) {
         String path = document.path().value();
@@ -164,7 +174,10 @@ public final class Setting<T> {
         return above.then(client.create(document.path().value(), data)).then();
     }
 
-    /** Some client always succeeds, so this ends; how soon is up to chance. */
+    /**
+     * Retries conflicts without limit. Every conflict means that some client succeeded, but one client's wait is not
+     * bounded.
+     */
     private static Retry whileOthersAreFaster() {
         return Chance.backoff(Long.MAX_VALUE, RETRY_MIN)
                 .maxBackoff(RETRY_MAX)

@@ -8,12 +8,12 @@ import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Znodes and their data, as an observation tells them. */
+/** A copy of znode data, built from the events of an observation. */
 final class Stored {
     private final SortedMap<ZnodePath, byte[]> znodes = new TreeMap<>();
     private boolean showing = true;
 
-    /** @return whether this is now what there was after a transaction */
+    /** @return whether the copy is now consistent, that is, complete and at a transaction boundary */
     synchronized boolean take(TreeEvent event) {
         if (event instanceof TreeEvent.Reset) {
             showing = true;

@@ -12,7 +12,7 @@ import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 
 /**
- * The election of one leader among all candidates at a path, with the guarantees of {@link Elections}. Immutable.
+ * Leader election among the candidates at one path, with the guarantees of {@link Elections}. Immutable.
  *
  * <pre>{@code
  * Election.of("/offices/scheduler").lead(client, term -> schedule(term.fence())).subscribe();
@@ -25,7 +25,7 @@ public final class Election {
         this.office = office;
     }
 
-    /** @throws IllegalArgumentException that says what is wrong with the path */
+    /** @throws IllegalArgumentException if the path is invalid */
     public static Election of(String path) {
         return new Election(LockSpec.exclusive(path));
     }
@@ -35,22 +35,28 @@ public final class Election {
         return new Election(office.heldBy(name));
     }
 
-    /** How long before another could lead the work is cancelled; see {@link LockSpec#notice(Duration)}. */
+    /**
+     * Sets the safety margin: how long before another candidate could become leader the work is cancelled. See
+     * {@link LockSpec#notice(Duration)}.
+     */
     public Election notice(Duration ahead) {
         return new Election(office.notice(ahead));
     }
 
-    /** A candidate while subscribed to, which runs the work whenever it leads; see {@link Elections#lead(LockSpec, Function)}. */
+    /**
+     * Joins the election while subscribed, and runs the work whenever this candidate is the leader; see
+     * {@link Elections#lead(LockSpec, Function)}.
+     */
     public <T> Flux<T> lead(FluxkeeperClient client, Function<Term, ? extends Publisher<? extends T>> work) {
         return Flux.defer(() -> Elections.of(client).lead(office, work));
     }
 
-    /** All candidates, the leader first; now and after each change. */
+    /** Streams the list of candidates, leader first: the current list, then every change. */
     public Flux<List<Contender>> candidates(FluxkeeperClient client) {
         return DistributedLock.of(office).line(client);
     }
 
-    /** Who leads, empty for nobody; now and after each change. */
+    /** Streams the leader (empty if there is none): the current one, then every change. */
     public Flux<Optional<Contender>> leader(FluxkeeperClient client) {
         return candidates(client).map(all -> all.stream().findFirst()).distinctUntilChanged();
     }

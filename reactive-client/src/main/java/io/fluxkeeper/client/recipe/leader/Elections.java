@@ -18,8 +18,8 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /**
- * Elections of a leader: the candidates of an office, which is a path, lead in the order in which they came. An office is an
- * exclusive lock, with all that {@link Locks} promises.
+ * Leader election for applications. An election (an "office") is identified by a path, and its candidates become leader
+ * in the order they joined. It is implemented as an exclusive lock and has the guarantees of {@link Locks}.
  *
  * <pre>{@code
  * Elections.of(client).lead("/offices/scheduler", term -> schedule(term.fence())).subscribe();
@@ -32,12 +32,12 @@ public final class Elections {
         this.locks = locks;
     }
 
-    /** @throws IllegalArgumentException for a client without a session, which could not lead */
+    /** @throws IllegalArgumentException if the client has no session */
     public static Elections of(FluxkeeperClient client) {
         return new Elections(Locks.of(client));
     }
 
-    /** As {@link #lead(LockSpec, Function)}, for the office of that path. */
+    /** Like {@link #lead(LockSpec, Function)}, for the election at the path. */
     public <T> Flux<T> lead(String path, Function<Term, ? extends Publisher<? extends T>> work) {
         try {
             return lead(LockSpec.exclusive(path), work);
@@ -48,14 +48,15 @@ public final class Elections {
     }
 
     /**
-     * A candidate for as long as this is subscribed to. Whenever it leads, the work is subscribed to, and cancelled before
-     * anybody else can lead; after that it is a candidate again, with a lasting client also in its next session. When the work
-     * completes or fails, so does this, and the office is free. Nothing else ends it: it outlasts an outage of any length.
+     * Joins the election while subscribed. Subscribes to the work whenever this candidate becomes leader, and cancels
+     * the work before another candidate can take over. It then rejoins the election, in the next session if the client
+     * is lasting. When the work completes or fails, so does the returned stream, and leadership is released. An outage
+     * of any length does not end the stream.
      *
      * @param office an exclusive lock; {@link LockSpec#heldBy} names the candidate
-     * @param work on the client's event loop, where it must not block: what blocks cannot be cancelled, and goes on while somebody
-     *     else leads. Put it on a thread of its own, by {@code subscribeOn(Schedulers.boundedElastic())}: that is interrupted in
-     *     time
+     * @param work runs on the client's event loop and must not block there: blocked work cannot be cancelled and would
+     *     overlap with the next leader. Move blocking work to {@code subscribeOn(Schedulers.boundedElastic())}, where
+     *     it is interrupted in time
      */
     public <T> Flux<T> lead(LockSpec office, Function<Term, ? extends Publisher<? extends T>> work) {
         return Flux.defer(() -> {
@@ -64,7 +65,7 @@ public final class Elections {
         });
     }
 
-    /** @param again set to whether this candidate stays one */
+    /** @param again set to true if the candidate should rejoin after this term */
     private <T> Flux<T> term(
             LockSpec office, Function<Term, ? extends Publisher<? extends T>> work, AtomicBoolean again) {
         again.set(false);
@@ -81,12 +82,12 @@ public final class Elections {
                 .doFinally(end -> over.tryEmitEmpty());
     }
 
-    /** Those who lead or would, in their order: the first one leads. At once, and after each change. */
+    /** Streams the list of candidates, leader first: the current list, then every change. */
     public Flux<List<Contender>> candidates(String path) {
         return locks.line(path);
     }
 
-    /** Who leads, empty for nobody. At once, and after each change. */
+    /** Streams the leader (empty if there is none): the current one, then every change. */
     public Flux<Optional<Contender>> leader(String path) {
         return candidates(path)
                 .map(candidates -> candidates.stream().findFirst())

@@ -4,7 +4,7 @@ import io.fluxkeeper.client.recipe.lock.Fence;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
-/** A time of leading. */
+/** One period of leadership. */
 public final class Term {
     private final Fence fence;
     private final Sinks.Empty<Void> resigned;
@@ -16,14 +16,14 @@ public final class Term {
         this.over = over;
     }
 
-    /** For the writes of a leader: the service refuses those of a deposed one. */
+    /** The fence for the leader's writes. The service rejects fenced writes from a deposed leader. */
     public Fence fence() {
         return fence;
     }
 
     /**
-     * Ends this term: the work is cancelled, and this client is the last of the candidates. Completes when somebody else may
-     * lead. Once subscribed to it goes on, also when it is cancelled, as it is if the work itself does this.
+     * Ends this term: cancels the work and rejoins at the back of the candidate queue. Completes when another candidate
+     * can become leader. Cancelling does not stop a resignation, so the work itself may call this.
      */
     public Mono<Void> resign() {
         return Mono.defer(() -> {

@@ -1,4 +1,4 @@
-/** Leadership: work that one of many does. Begin with {@link io.fluxkeeper.client.recipe.leader.Elections}. */
+/** Leader election for applications. Start with {@link io.fluxkeeper.client.recipe.leader.Elections}. */
 @NullMarked
 package io.fluxkeeper.client.recipe.leader;
 

@@ -23,9 +23,10 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Operators;
 
 /**
- * One call for a lock. It begins anew in the next session when one is lost while it waits, and after a pause when the service
- * cannot be reached or refuses it for now. Its fields are guarded by this object; whoever ends it, by a cancellation, a failure or with the lease, decides what becomes of the places: they go to the
- * subscriber or are left. No signal is given under the guard.
+ * One call to acquire a lock. If the session expires while it waits, it starts over in the next session; after a
+ * transient failure, it starts over after a delay. The fields are guarded by this object's monitor, and no signal is
+ * emitted while holding it. The thread that ends the acquisition (by cancellation, failure or success) either hands the
+ * lock nodes to the subscriber or deletes them.
  */
 final class Acquisition implements Subscription {
     private static final Logger LOG = LoggerFactory.getLogger(Acquisition.class);
@@ -36,20 +37,20 @@ final class Acquisition implements Subscription {
     private final LockSpec spec;
     private final CoreSubscriber<? super Lease> actual;
 
-    /** What may be given up at any moment: everything but taking the places. */
+    /** The steps that can be cancelled at any time, which is all of them except creating the lock nodes. */
     private final Disposable.Composite waiting = Disposables.composite();
 
-    /** The paths at which it has found itself behind Curator. */
+    /** The lock paths at which a Curator node was found ahead in the queue. */
     private final Set<ZnodePath> withCurator = ConcurrentHashMap.newKeySet();
 
     private boolean requested;
     private boolean over;
     private @Nullable Places places;
 
-    /** Why it had to begin anew after a pause; null if it did not. */
+    /** The transient failure that caused the last retry, or null. */
     private @Nullable Throwable hindrance;
 
-    /** Had, and not asked for yet. */
+    /** A lease that was acquired before the subscriber requested it. */
     private @Nullable Lease ready;
 
     Acquisition(FluxkeeperClient client, LockSpec spec, CoreSubscriber<? super Lease> actual) {
@@ -89,19 +90,19 @@ final class Acquisition implements Subscription {
         follow(entering, () -> {});
     }
 
-    /** A step that may be given up; forgotten when it is over, since an outage takes many of them. */
+    /** Runs a cancellable step. Finished steps are removed, because they would pile up during an outage. */
     private void follow(Mono<?> step, Runnable done) {
         Disposable.Swap following = Disposables.swap();
         waiting.add(following);
         following.update(step.doFinally(end -> waiting.remove(following)).subscribe(null, this::failed, done));
     }
 
-    /** The client is over, and says why. */
+    /** The client has terminated; makes a dummy call to obtain the corresponding error. */
     private void failAsAnyCall() {
         client.exists("/").subscribe(there -> {}, this::fail);
     }
 
-    /** From here on there may be znodes: this is never cancelled. */
+    /** Creates the lock nodes. Never cancelled, because that could leak znodes. */
     private void enter(Entrance entrance, Tenure tenure) {
         if (!isOver()) {
             entrance.enter().subscribe(taken -> entered(taken, tenure), this::failed);
@@ -143,7 +144,7 @@ final class Acquisition implements Subscription {
         Lease lease = new Lease(taken, lines, tenure, spec);
         synchronized (this) {
             if (over) {
-                return; // whoever ended it has left the places
+                return; // end() has already deleted the lock nodes
             }
             if (!requested) {
                 ready = lease;
@@ -179,7 +180,10 @@ final class Acquisition implements Subscription {
         end();
     }
 
-    /** Whoever lost its session or its place, without its own doing, begins anew; whoever only tries does not wait for the service. */
+    /**
+     * Starts over if the session or a lock node was lost, and retries transient failures after a delay. A try-lock
+     * fails on transient failures instead.
+     */
     private void failed(Throwable failure) {
         if (failure instanceof Line.BehindCuratorException behind) {
             withCurator.add(behind.path);

@@ -8,18 +8,18 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Somebody who has a lock or waits for it.
+ * A holder of a lock, or a client waiting for it.
  *
- * @param name as given with {@link LockSpec#heldBy}; empty if nothing was
- * @param number as in {@link Fence#number}
+ * @param name the name passed to {@link LockSpec#heldBy}; empty if none
+ * @param number the fencing token, as in {@link Fence#number}
  */
 public record Contender(String name, long number) {
-    /** Who a place in a line is for, by its data; of a place that another program made, that data as text. */
+    /** Extracts the holder's name from a lock node's data. Data written by another library is returned as text. */
     public static String nameIn(byte @Nullable [] data) {
         return Note.holderOf(data);
     }
 
-    /** Several permits of one are one contender. */
+    /** Sorts the lock nodes into queue order. Permits acquired together count as one contender. */
     static List<Contender> inOrder(List<Child> children) {
         Map<Ticket, Contender> places = new LinkedHashMap<>();
         for (Child child : children) {

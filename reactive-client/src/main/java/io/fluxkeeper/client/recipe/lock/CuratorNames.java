@@ -8,16 +8,17 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes one line of our places and those of Curator's {@code LeaderLatch} and {@code InterProcessReadWriteLock}. Each of
- * the two sorts all children by the text after its own mark, which is the number in its own names. Our names without that
- * mark sort last, so Curator would overtake them. One name cannot end with all marks, so a place takes one of two forms:
+ * Lets our lock nodes share one queue with those of Curator's {@code LeaderLatch} and
+ * {@code InterProcessReadWriteLock}. Each of these recipes sorts all children by the text after its own marker, which
+ * in its own names is the sequence number. A name without the marker sorts last, so Curator would overtake it. One name
+ * cannot end with every marker, so our lock nodes take one of two forms:
  *
  * <ul>
- *   <li>Usually it is one znode, whose name has the marks followed by a dash, which sorts before all digits. Curator waits
- *       for it, which is right for all of Curator's places that come later.
- *   <li>A place that waits behind one of Curator's must not sort first, or each would wait for the other. It is taken again,
- *       without marks but with <em>twins</em>: a znode for each mark, whose name ends as Curator's do. One transaction
- *       creates all three, so they have the same rank. Only Curator pays attention to twins.
+ * <li>Normally a single znode, whose name contains each marker followed by a dash, which sorts before all digits.
+ * Curator always waits for such a node, which is correct for all Curator nodes created later.
+ * <li>A node queued behind a Curator node must not sort first, or the two would deadlock. It is recreated without
+ * markers but with <em>twins</em>: one extra znode per marker, named as Curator would name it. One transaction creates
+ * all three, so they have the same position in the queue. Only Curator looks at twins.
  * </ul>
  */
 final class CuratorNames {
@@ -25,7 +26,7 @@ final class CuratorNames {
     private static final String READ = "__READ__";
     private static final String WRITE = "__WRIT__";
 
-    /** Sorts after the names of places, so a twin never hides who is first. */
+    /** Sorts after the names of real lock nodes, so a twin is never the first child. */
     private static final String TWIN = "-twin-";
 
     private static final Pattern PLACE =
@@ -33,12 +34,15 @@ final class CuratorNames {
 
     private CuratorNames() {}
 
-    /** The part of a name that makes Curator sort it first. Permits have no counterpart in these recipes. */
+    /**
+     * The name fragment that makes Curator sort a node first. Empty for permits, which these Curator recipes do not
+     * have.
+     */
     static String sortingFirst(Kind kind) {
         return kind == Kind.PERMIT ? "" : "-" + LATCH + "-" + readOrWrite(kind);
     }
 
-    /** The names of the twins of a place, without their numbers. */
+    /** The names of a lock node's twins, without sequence numbers. */
     static List<String> twins(Zxid directory, Kind kind) {
         String start = Ticket.start(directory) + TWIN;
         return List.of(start + LATCH, start + readOrWrite(kind));
@@ -48,7 +52,7 @@ final class CuratorNames {
         return kind == Kind.SHARED ? READ : WRITE;
     }
 
-    /** Null unless the name is that of a place of one of these two recipes. */
+    /** Parses the name of a node created by one of the two Curator recipes; null for any other name. */
     static @Nullable Ticket ticket(String name) {
         Matcher place = PLACE.matcher(name);
         return place.find()

@@ -8,7 +8,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * A lock that all programs share, with the guarantees of {@link Locks}. Immutable.
+ * A distributed lock, with the guarantees of {@link Locks}. Immutable.
  *
  * <pre>{@code
  * DistributedLock.of("/locks/account-7").using(client, fence -> book(fence)).subscribe();
@@ -21,12 +21,16 @@ public final class DistributedLock {
         this.spec = spec;
     }
 
-    /** An exclusive lock. @throws IllegalArgumentException that says what is wrong with the path */
+    /**
+     * Returns an exclusive lock.
+     *
+     * @throws IllegalArgumentException if the path is invalid
+     */
     public static DistributedLock of(String path) {
         return of(LockSpec.exclusive(path));
     }
 
-    /** A shared lock, permits, several locks at once, or one with options. */
+    /** Returns the lock described by the spec: shared, semaphore permits, several locks at once, or with options. */
     public static DistributedLock of(LockSpec spec) {
         return new DistributedLock(spec);
     }
@@ -36,12 +40,15 @@ public final class DistributedLock {
         return Flux.defer(() -> Locks.of(client).using(spec, work));
     }
 
-    /** The lock, to be released by hand; see {@link Locks#acquire}. */
+    /** Acquires the lock, which the caller must release; see {@link Locks#acquire}. */
     public Mono<Lease> acquire(FluxkeeperClient client) {
         return Mono.defer(() -> Locks.of(client).acquire(spec));
     }
 
-    /** Who holds the lock and who waits, now and after each change. Of several locks at once, that of the first. */
+    /**
+     * Streams the holders and waiters: the current list, then every change. For a multi-lock, covers only the first
+     * lock.
+     */
     public Flux<List<Contender>> line(FluxkeeperClient client) {
         return Locks.line(client, spec.parts().get(0).path());
     }

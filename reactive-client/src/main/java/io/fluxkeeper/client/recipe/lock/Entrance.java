@@ -23,15 +23,15 @@ import java.util.Set;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Takes places, once, and finds them again should the answer not arrive. */
+/** Creates the lock nodes exactly once, and recovers them if the response is lost. */
 final class Entrance {
     private final FluxkeeperClient session;
     private final LockSpec spec;
 
-    /** The transactions that created the paths, in the order of the spec. */
+    /** The czxid of each lock directory, in spec order. */
     private final List<Zxid> directories;
 
-    /** The paths at which a place has twins. */
+    /** The lock paths at which the nodes need twins for Curator. */
     private final Set<ZnodePath> withCurator;
 
     private final byte[] data;
@@ -44,7 +44,7 @@ final class Entrance {
         this.data = Note.newFor(spec.holder()).toBytes();
     }
 
-    /** Makes what is missing of the paths. Takes no place yet, and may be cancelled. */
+    /** Creates any missing lock directories. Creates no lock nodes yet, so it is safe to cancel. */
     static Mono<Entrance> to(LockSpec spec, FluxkeeperClient session, Set<ZnodePath> withCurator) {
         return Flux.fromIterable(spec.parts())
                 .concatMap(part -> Directories.ensure(session, part.path()).map(Stat::czxid))
@@ -52,7 +52,10 @@ final class Entrance {
                 .map(directories -> new Entrance(session, spec, directories, withCurator));
     }
 
-    /** Takes the places. To be heard to its end: whoever does not want them any more has to leave them. */
+    /**
+     * Creates the lock nodes. Must not be cancelled: a caller that no longer wants the nodes must await and delete
+     * them.
+     */
     Mono<Places> enter() {
         List<Operation> creations = new ArrayList<>();
         for (int i = 0; i < directories.size(); i++) {
@@ -64,14 +67,14 @@ final class Entrance {
         }
         return session.multi(creations)
                 .map(this::taken)
-                // Curator's directories are containers, which go whenever they are empty.
+                // Curator creates lock directories as containers, which are deleted whenever they are empty.
                 .onErrorMap(NoNodeException.class, gone -> new Line.PlaceGoneException(spec.toString()))
                 .onErrorResume(
                         OutcomeUnknownException.class,
                         unknown -> whenSettled().then(find()).switchIfEmpty(Mono.defer(this::enter)));
     }
 
-    /** Of the znodes for that part of the spec, without their numbers: one for each permit, then the twins. */
+    /** The node name prefixes for one part of the spec: one per permit, followed by the twins. */
     private List<String> names(int index) {
         LockSpec.Part part = spec.parts().get(index);
         Zxid directory = directories.get(index);
@@ -91,7 +94,7 @@ final class Entrance {
         return placesAt(paths, done.zxid());
     }
 
-    /** @param paths part by part, in the order of {@link #names} */
+    /** @param paths grouped by part, in the order of {@link #names} */
     private Places placesAt(List<ZnodePath> paths, Zxid zxid) {
         List<Place> places = new ArrayList<>();
         int next = 0;
@@ -112,15 +115,18 @@ final class Entrance {
         return new Places(session, List.copyOf(places), data, zxid);
     }
 
-    /** A session's writes are executed in order: when this one is, so is the one before it, or it never will be. */
+    /**
+     * Sends a no-op write as a barrier. A session's writes execute in order, so afterwards the earlier write has either
+     * been applied or never will be.
+     */
     private Mono<Void> whenSettled() {
         return session.multi(List.of(new Operation.Check(ZnodePath.ROOT, Operation.ANY_VERSION)))
-                .onErrorComplete(NoNodeException.class) // a client's root may be deleted
+                .onErrorComplete(NoNodeException.class) // the client's root may have been deleted
                 .then()
                 .retryWhen(Outlasting.of("the answer for the lock of " + spec));
     }
 
-    /** Empty if there are none. */
+    /** Finds this attempt's lock nodes by their unique data; empty if there are none. */
     private Mono<Places> find() {
         return Flux.fromIterable(spec.parts())
                 .concatMap(

@@ -13,9 +13,10 @@ import java.util.function.UnaryOperator;
 import reactor.core.publisher.Mono;
 
 /**
- * The proof that a lock is held. A process may stand still for any length of time between looking at its lock and writing;
- * so the one who takes the write has to check. The service does, for writes that go through {@link #write} or carry the
- * {@link #checks}. Other systems get the {@link #number} along and refuse what comes with a lower one than they have seen.
+ * A fencing token for a lock. A process can pause for any length of time between checking its lock and writing, so the
+ * receiver of the write must do the check. The service does this for writes that use {@link #write} or include the
+ * {@link #checks}. For other systems, send the {@link #number} with each request and have them reject any number lower
+ * than the highest they have seen.
  */
 public final class Fence {
     private final FluxkeeperClient session;
@@ -31,12 +32,12 @@ public final class Fence {
     }
 
     /**
-     * For a right that is no lock, but lasts as long as certain znodes exist.
+     * Creates a fence for any kind of ownership that lasts as long as certain znodes exist.
      *
-     * @param session the client, in the session that has the right
-     * @param right what it is called in messages
-     * @param taken the transaction with which it began
-     * @param znodes one or more, whose names never come again once they are deleted
+     * @param session the client, bound to the owning session
+     * @param right a description of what is owned, for messages
+     * @param taken the zxid at which ownership began
+     * @param znodes at least one; their names must never be reused after deletion
      */
     public static Fence of(FluxkeeperClient session, String right, Zxid taken, List<ZnodePath> znodes) {
         return new Fence(
@@ -47,15 +48,18 @@ public final class Fence {
         return new Operation.Check(path, Operation.ANY_VERSION);
     }
 
-    /** Grows with each holder of a lock. Those who share a lock, or hold permits of a semaphore, have each their own. */
+    /**
+     * The fencing token, which increases with each holder of the lock. Concurrent holders of a shared lock or semaphore
+     * each have their own.
+     */
     public long number() {
         return taken.value();
     }
 
     /**
-     * Writes as one transaction, if the lock is still held; else nothing is applied and it fails with
-     * {@link LeaseLostException}. The results are those of the caller's operations. Of a refusal,
-     * {@link RefusedException#failedOperation} counts the {@link #checks} too, which come first.
+     * Applies the operations in one transaction if the lock is still held; otherwise applies nothing and fails with
+     * {@link LeaseLostException}. The results cover only the caller's operations, but
+     * {@link RefusedException#failedOperation} also counts the {@link #checks}, which come first.
      *
      * <pre>{@code fence.write(multi -> multi.set("/balance", data, version))}</pre>
      */
@@ -80,8 +84,8 @@ public final class Fence {
     }
 
     /**
-     * For a {@link FluxkeeperClient#multi(List)} of one's own, also of another process with the same root: refused with
-     * {@link io.fluxkeeper.client.NoNodeException} once the lock is not held any more.
+     * The check operations to include in your own {@link FluxkeeperClient#multi(List)}, also from another process with
+     * the same root. They fail with {@link io.fluxkeeper.client.NoNodeException} once the lock is no longer held.
      */
     public List<Operation> checks() {
         return checks;

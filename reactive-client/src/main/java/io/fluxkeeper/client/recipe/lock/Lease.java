@@ -9,8 +9,8 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /**
- * A lock that is held, by whoever has this object; no thread owns it. It is held until it is released or its session ends.
- * {@link Locks#using} does all this by itself.
+ * An acquired lock. It belongs to this object rather than to a thread, and is held until it is released or its session
+ * ends. {@link Locks#using} manages the lease automatically.
  */
 public final class Lease {
     private final Places places;
@@ -19,13 +19,13 @@ public final class Lease {
     private final AtomicBoolean releasing = new AtomicBoolean();
     private final Sinks.Empty<Void> released = Sinks.empty();
 
-    /** Its znodes were deleted by somebody else. */
+    /** Completes when another client has deleted the lock nodes. */
     private final Sinks.Empty<Void> gone = Sinks.empty();
 
     private final Disposable presence;
     private volatile boolean taken = true;
 
-    /** @param lines of the places, which have had their turn */
+    /** @param lines the wait queues in which the lock was granted */
     Lease(Places places, List<Line> lines, Tenure tenure, LockSpec spec) {
         this.places = places;
         this.tenure = tenure;
@@ -35,7 +35,7 @@ public final class Lease {
                 .subscribe(null, ended -> lose(), this::lose);
     }
 
-    /** Also called when the session is over, which its tenure has told before. */
+    /** Marks the lock as lost. Also called when the session ends, which {@code tenure} has already signalled. */
     private void lose() {
         taken = false;
         gone.tryEmitEmpty();
@@ -45,28 +45,30 @@ public final class Lease {
         return fence;
     }
 
-    /** For how long one may certainly go on should nothing more be heard from the service; zero when it is time to stop. */
+    /**
+     * How long the lock is guaranteed to be held without further contact with the service; zero when work must stop.
+     */
     public Duration left() {
         return releasing.get() || !taken ? Duration.ZERO : tenure.left();
     }
 
     /**
-     * Completes when it is time to stop, early enough that nobody else has the lock yet ({@link LockSpec#notice}), and when it
-     * is released. Also as soon as the client hears that somebody has deleted its znode: then others may have the lock already.
-     * Signals on a thread of Reactor's parallel scheduler or of the client.
+     * Completes when work must stop: shortly before another client could acquire the lock ({@link LockSpec#notice}), or
+     * when the lock is released. Also completes when the client learns that the lock node was deleted, in which case
+     * another client may already hold the lock. Signals on Reactor's parallel scheduler or the client's event loop.
      */
     public Mono<Void> over() {
         return Mono.firstWithSignal(tenure.over(), gone.asMono(), released.asMono());
     }
 
     /**
-     * Gives it back, behind the writes made before. Completes when the next one may have it, and cannot fail. Once subscribed
-     * to it goes on, also when it is cancelled; again it does nothing.
+     * Releases the lock after all earlier writes. Completes when the next waiter can acquire it, and never fails.
+     * Idempotent; cancelling does not stop the release.
      */
     public Mono<Void> release() {
         return Mono.defer(() -> {
             if (releasing.compareAndSet(false, true)) {
-                presence.dispose(); // before its znodes go
+                presence.dispose(); // stop watching before deleting the lock nodes
                 places.leave().subscribe(null, released::tryEmitError, released::tryEmitEmpty);
             }
             return released.asMono();

@@ -4,8 +4,8 @@ import io.fluxkeeper.client.UntracedException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lock is not held any more, or is about to be somebody else's. Work under it was cancelled; a write that failed with
- * this was not applied.
+ * The lock is no longer held, or is about to be lost. Work running under it was cancelled. A write that fails with this
+ * exception was not applied.
  */
 public final class LeaseLostException extends UntracedException {
     private static final long serialVersionUID = 1L;

@@ -16,22 +16,25 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
- * The line that a place is in. A place waits for one znode: the last one before it that stands in its way. When that one
- * goes it looks again, since that one may have given up without ever having had its turn. Whoever was before a place was so
- * when it was taken, so what is read may be old: who has nobody before it never will have.
+ * The wait queue of a lock, as seen by one lock node. The node watches only its nearest conflicting predecessor. When
+ * that predecessor is deleted, the queue is read again, because the predecessor may have given up without holding the
+ * lock. Stale reads are safe: predecessors are only ever removed, so a node without any never gains one.
  *
- * <p>Permits are given in the order of the places too. Whoever got its permits changes the data of its last znode. By that
- * the next one learns that it is the first of those who wait, and it alone watches for permits that come back.
+ * <p>Semaphore permits are granted in queue order too. A client that obtains its permits updates the data of its last
+ * node. This tells its successor that it is now the first waiter, and only the first waiter watches for released
+ * permits.
  */
 final class Line {
     private final FluxkeeperClient client;
     private final Place place;
     private final String path;
 
-    /** When the place was seen last. */
+    /** The zxid at which the lock node was last seen. */
     private volatile Zxid seen;
 
-    /** Whether all who are before the place are known to be so by name too, so that the first name tells its turn. */
+    /**
+     * Whether all predecessors are known to sort before this node by name, so that reading the first child is enough.
+     */
     private volatile boolean namesInOrder;
 
     Line(FluxkeeperClient client, Place place) {
@@ -45,12 +48,12 @@ final class Line {
         return place;
     }
 
-    /** The place was there then, by the last look. */
+    /** The zxid at which the lock node was last known to exist. */
     Zxid seen() {
         return seen;
     }
 
-    /** The place, or its whole line, was deleted by somebody. */
+    /** The lock node or the whole lock directory was deleted externally. */
     static final class PlaceGoneException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -59,7 +62,7 @@ final class Line {
         }
     }
 
-    /** The place has to be taken again, with twins; see {@link CuratorNames}. */
+    /** The lock node must be recreated with twins; see {@link CuratorNames}. */
     static final class BehindCuratorException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -72,9 +75,9 @@ final class Line {
     }
 
     /**
-     * Completes when it is the place's turn. May be cancelled at any moment.
+     * Completes when this node holds the lock. Safe to cancel at any time.
      *
-     * @param busy what to do instead of waiting, for somebody who does not want to; null to wait
+     * @param busy runs instead of waiting, for a try-lock; null to wait
      */
     Mono<Void> turn(@Nullable Mono<Void> busy) {
         return Mono.defer(this::obstacle)
@@ -85,7 +88,7 @@ final class Line {
                 .then();
     }
 
-    /** One change of what is watched; what was shown of a state counts as one, since nobody knows what lies before it. */
+    /** Waits for one matching change. A full-state resync counts too, because it may hide missed changes. */
     private Mono<Void> happens(WatchSpec change) {
         return client.watch(change)
                 .filter(event -> event instanceof TreeEvent.Changed || event instanceof TreeEvent.Exact)
@@ -93,7 +96,7 @@ final class Line {
                 .then();
     }
 
-    /** What has to happen before it can be the place's turn; empty if it is. */
+    /** Returns the change to wait for before checking again; empty if this node holds the lock. */
     private Mono<WatchSpec> obstacle() {
         Mono<WatchSpec> thorough = Mono.defer(this::lookAtAll);
         Mono<WatchSpec> obstacle = place.part().kind() == Kind.EXCLUSIVE
@@ -102,7 +105,7 @@ final class Line {
         return obstacle.onErrorMap(NoNodeException.class, gone -> new PlaceGoneException(path));
     }
 
-    /** The usual case when a lock is free or handed over: told by one name, however many wait. */
+    /** Fast path for a free or just released lock: reads only the first child, regardless of the queue's length. */
     private Mono<Boolean> isFirstOfAll() {
         return client.children(path, null, 1).map(page -> {
             requireSameLine(page);
@@ -115,12 +118,12 @@ final class Line {
         return client.childPages(ChildrenSpec.of(path))
                 .doOnNext(this::requireSameLine)
                 .takeUntil(page -> place.part().kind() == Kind.PERMIT
-                        && page.names().contains(place.last().name())) // those behind do not count
+                        && page.names().contains(place.last().name())) // successors are irrelevant
                 .collect(() -> new Look(place), Look::add)
                 .flatMap(this::verdict);
     }
 
-    /** Names from another life of the directory say nothing about the order. */
+    /** Fails if the lock directory was recreated, because its sequence numbers have then restarted. */
     private void requireSameLine(ServerReply.ChildNames page) {
         if (!page.stat().czxid().equals(place.directory())) {
             throw new PlaceGoneException(path);
@@ -146,12 +149,14 @@ final class Line {
                 : Mono.just(WatchSpec.znode(before).only(EventType.DELETED).after(look.zxid));
     }
 
-    /** Whoever is behind somebody with permits waits for any permit, all others for the one before them. */
+    /**
+     * If the predecessor already holds permits, waits for any release. Otherwise waits for the predecessor to change.
+     */
     private Mono<WatchSpec> permitObstacle(String before, Zxid looked) {
         return client.existence(before, Freshness.local()).map(there -> {
             Stat stat = there.stat();
             if (stat == null) {
-                return WatchSpec.znode(before).after(looked); // it was there then, so this tells its end at once
+                return WatchSpec.znode(before).after(looked); // deleted since the listing, so this watch fires at once
             }
             return stat.version() > 0
                     ? WatchSpec.children(path).only(EventType.DELETED).after(looked)
@@ -159,12 +164,12 @@ final class Line {
         });
     }
 
-    /** What the names say. */
+    /** The result of scanning the child names. */
     private static final class Look {
         private final Place place;
         private Zxid zxid = Zxid.ZERO;
 
-        /** The last one before the place that stands in its way. */
+        /** The nearest conflicting predecessor. */
         private @Nullable Ticket nearest;
 
         private int before;
@@ -176,7 +181,10 @@ final class Line {
             this.place = place;
         }
 
-        /** Changes are asked for from the first page on; those that later pages show already do no harm. */
+        /**
+         * Keeps the first page's zxid as the start of the watch. Seeing a change both in a later page and in the watch
+         * is harmless.
+         */
         void add(ServerReply.ChildNames page) {
             zxid = zxid.equals(Zxid.ZERO) ? page.zxid() : zxid;
             for (String name : page.names()) {

@@ -12,11 +12,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What to lock, and how. A lock is a path: its places are znodes below it, and what is missing of the path is created.
- * Immutable.
+ * Specifies what to lock, and how. A lock is identified by a path, which is created if missing; holders and waiters are
+ * lock nodes below it. Immutable.
  */
 public final class LockSpec {
-    /** @param permits wanted, of so many; 1 of 1 for a lock */
+    /** @param permits how many of the {@code permitsMax} permits to acquire; 1 of 1 for a lock */
     record Part(ZnodePath path, Kind kind, int permits, int permitsMax) {}
 
     private final List<Part> parts;
@@ -32,27 +32,31 @@ public final class LockSpec {
         this.holder = holder;
     }
 
-    /** Nobody else may have it meanwhile. @throws IllegalArgumentException that says what is wrong with the path */
+    /**
+     * Specifies an exclusive (write) lock.
+     *
+     * @throws IllegalArgumentException if the path is invalid
+     */
     public static LockSpec exclusive(String path) {
         return of(new Part(ZnodePath.of(path), Kind.EXCLUSIVE, 1, 1));
     }
 
     /**
-     * Others may share it, and nobody may have it exclusively meanwhile. Whoever wants it exclusively waits for those who
-     * were there before, and lets nobody by.
+     * Specifies a shared (read) lock, which excludes only exclusive holders. An exclusive request waits for earlier
+     * holders and blocks later shared requests, so it cannot starve.
      *
-     * @throws IllegalArgumentException that says what is wrong with the path
+     * @throws IllegalArgumentException if the path is invalid
      */
     public static LockSpec shared(String path) {
         return of(new Part(ZnodePath.of(path), Kind.SHARED, 1, 1));
     }
 
     /**
-     * So many permits of a semaphore, all at once. Each is a znode.
+     * Specifies semaphore permits, which are acquired atomically. Each permit is one znode.
      *
-     * @param permits how many, 1 to 900
-     * @param permitsMax how many there are; everybody who uses this semaphore should say the same
-     * @throws IllegalArgumentException that says what is wrong
+     * @param permits the number to acquire, 1 to 900
+     * @param permitsMax the semaphore's total; all its users should pass the same value
+     * @throws IllegalArgumentException if an argument is invalid
      */
     public static LockSpec permits(String path, int permits, int permitsMax) {
         if (permits < 1 || permits > PLACES_MAX) {
@@ -64,7 +68,7 @@ public final class LockSpec {
         return of(new Part(ZnodePath.of(path), Kind.PERMIT, permits, permitsMax));
     }
 
-    /** Znodes taken at once: they are made by one transaction, and checked by each write under the lock. */
+    /** Maximum lock nodes per acquisition. One multi creates them all, and every fenced write checks them all. */
     static final int PLACES_MAX = ClientRequest.MULTI_OPERATIONS_MAX * 9 / 10;
 
     private static LockSpec of(Part part) {
@@ -72,10 +76,10 @@ public final class LockSpec {
     }
 
     /**
-     * Both, at once: the places are taken by one transaction, so nobody who locks several things like this ever waits in a
-     * circle. All else stays as it is here.
+     * Combines two specs into a multi-lock. All lock nodes are created in one transaction, so multi-locks cannot
+     * deadlock with each other. The options of this spec apply.
      *
-     * @throws IllegalArgumentException if a path is there twice, which would wait for itself
+     * @throws IllegalArgumentException if a path occurs twice, which would deadlock
      */
     public LockSpec and(LockSpec other) {
         List<Part> both = Stream.concat(parts.stream(), other.parts.stream()).collect(Collectors.toUnmodifiableList());
@@ -94,26 +98,26 @@ public final class LockSpec {
     }
 
     /**
-     * After so long without the lock it is given up with a {@link java.util.concurrent.TimeoutException}; zero to try: it is
-     * to be had now, or not at all. Without this it waits as long as it takes.
+     * Sets the acquisition timeout, after which the call fails with {@link java.util.concurrent.TimeoutException}. Zero
+     * makes it a try-lock. By default there is no timeout.
      *
-     * @throws IllegalArgumentException if it is negative
+     * @throws IllegalArgumentException if the duration is negative
      */
     public LockSpec waitAtMost(Duration longest) {
         return new LockSpec(parts, notNegative("waitAtMost", longest), notice, holder);
     }
 
     /**
-     * How long before somebody else could have the lock the work under it is cancelled, for what takes a while to stop. A
-     * tenth of the session's timeout unless said otherwise, half of it at most.
+     * Sets the safety margin: how long before another client could acquire the lock the work is cancelled. Increase it
+     * for work that is slow to stop. The default is a tenth of the session timeout, and the maximum is half.
      *
-     * @throws IllegalArgumentException if it is negative
+     * @throws IllegalArgumentException if the duration is negative
      */
     public LockSpec notice(Duration ahead) {
         return new LockSpec(parts, patience, notNegative("notice", ahead), holder);
     }
 
-    /** Who it is for; others read it in the data of the place, as {@code holder}. */
+    /** Sets the holder's name, which other clients see in the {@code holder} field of the lock node's data. */
     public LockSpec heldBy(String name) {
         return new LockSpec(parts, patience, notice, name);
     }
@@ -129,12 +133,12 @@ public final class LockSpec {
         return parts;
     }
 
-    /** Null for any length of time. */
+    /** The acquisition timeout; null for none. */
     @Nullable Duration patience() {
         return patience;
     }
 
-    /** Null for the usual share of the session's timeout. */
+    /** The safety margin; null for the default. */
     @Nullable Duration notice() {
         return notice;
     }
@@ -143,7 +147,7 @@ public final class LockSpec {
         return holder;
     }
 
-    /** The paths. */
+    /** Lists the lock paths. */
     @Override
     public String toString() {
         return parts.stream().map(part -> part.path().value()).collect(Collectors.joining(" and "));

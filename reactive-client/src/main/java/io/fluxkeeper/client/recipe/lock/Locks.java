@@ -15,11 +15,11 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Locks of an ensemble: exclusive, shared, permits of a semaphore, and several at once. Fair, in the order in which they were
- * asked for. A lock belongs to whoever subscribed, not to a thread, and is not reentrant.
+ * Distributed locks: exclusive locks, shared locks, semaphores and multi-locks. Locks are fair (granted in request
+ * order). A lock belongs to a subscription rather than a thread, and is not reentrant.
  *
- * <p>Everything may be cancelled at any moment, and leaves no znode behind. With a lasting client whoever waits outlives its
- * session, at the end of the line.
+ * <p>Every call can be cancelled at any time without leaking znodes. With a lasting client, a waiter survives session
+ * expiry and rejoins at the back of the queue.
  *
  * <pre>{@code
  * Locks.of(client)
@@ -34,7 +34,7 @@ public final class Locks {
         this.client = client;
     }
 
-    /** @throws IllegalArgumentException for a client without a session, which could not hold anything */
+    /** @throws IllegalArgumentException if the client has no session */
     public static Locks of(FluxkeeperClient client) {
         if (client.sessionTimeout().isZero()) {
             throw new IllegalArgumentException("a lock needs a session; this client has none");
@@ -42,7 +42,7 @@ public final class Locks {
         return new Locks(client);
     }
 
-    /** As {@link #using}, with the exclusive lock of that path. */
+    /** Like {@link #using}, with an exclusive lock on the path. */
     public <T> Flux<T> usingLock(String path, Function<Fence, ? extends Publisher<? extends T>> work) {
         try {
             return using(LockSpec.exclusive(path), work);
@@ -53,13 +53,13 @@ public final class Locks {
     }
 
     /**
-     * Subscribes to the work once the lock is had, and releases it when the work ends or is cancelled. When the lock may soon
-     * be somebody else's, because the service was not heard for almost the session's timeout, the work is cancelled first and
-     * this fails with {@link LeaseLostException}.
+     * Subscribes to the work once the lock is acquired, and releases the lock when the work ends or is cancelled. If
+     * the service has been unreachable for almost the session timeout, the work is cancelled before another client can
+     * acquire the lock, and the stream fails with {@link LeaseLostException}.
      *
-     * @param work on the client's event loop, where it must not block: what blocks cannot be cancelled, and goes on while somebody
-     *     else has the lock. Put it on a thread of its own, by {@code subscribeOn(Schedulers.boundedElastic())}: that is
-     *     interrupted in time
+     * @param work runs on the client's event loop and must not block there: blocked work cannot be cancelled and would
+     *     overlap with the next holder. Move blocking work to {@code subscribeOn(Schedulers.boundedElastic())}, where
+     *     it is interrupted in time
      */
     public <T> Flux<T> using(LockSpec spec, Function<Fence, ? extends Publisher<? extends T>> work) {
         return Flux.usingWhen(
@@ -69,7 +69,7 @@ public final class Locks {
                 Lease::release,
                 (lease, failure) -> {
                     Mono<Void> release = lease.release();
-                    if (failure instanceof LeaseLostException) { // the service may be out of reach: tell it now
+                    if (failure instanceof LeaseLostException) { // may be disconnected, so fail without waiting
                         release.subscribe();
                         return Mono.empty();
                     }
@@ -78,7 +78,9 @@ public final class Locks {
                 Lease::release);
     }
 
-    /** The work is cancelled before this fails: an error that ends it from outside would leave it running. */
+    /**
+     * Cancels the work before signalling the error. Merely injecting an error downstream would leave the work running.
+     */
     private static <T> Flux<T> whileHeld(Lease lease, LockSpec spec, Flux<T> work) {
         AtomicBoolean lost = new AtomicBoolean();
         return work.takeUntilOther(lease.over().doOnSuccess(over -> lost.set(true)))
@@ -87,8 +89,8 @@ public final class Locks {
     }
 
     /**
-     * The lock, to be released by hand. Give the time to wait in the {@link LockSpec}: a {@code timeout} behind this, which
-     * strikes at the very moment the lock comes, would drop it unreleased.
+     * Acquires the lock, which the caller must release. Set the timeout in the {@link LockSpec} rather than with the
+     * {@code timeout} operator, which would leak the lock if it fired just as the lock was granted.
      */
     public Mono<Lease> acquire(LockSpec spec) {
         return new Mono<>() {
@@ -101,7 +103,7 @@ public final class Locks {
         };
     }
 
-    /** Those who have the lock or wait for it, in the order of their calls. At once, and after each change. */
+    /** Streams the holders and waiters in queue order: the current list, then every change. */
     public Flux<List<Contender>> line(String path) {
         return Flux.defer(() -> line(client, ZnodePath.of(path)))
                 .onErrorMap(
@@ -110,7 +112,7 @@ public final class Locks {
                                 ErrorCode.BAD_ARGUMENTS, String.valueOf(wrong.getMessage()), wrong));
     }
 
-    /** Needs no session. */
+    /** Also works for a client without a session. */
     static Flux<List<Contender>> line(FluxkeeperClient client, ZnodePath path) {
         return Children.of(client, path).map(Contender::inOrder).distinctUntilChanged();
     }

@@ -11,10 +11,10 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data of a place in a line, as JSON.
+ * The JSON data of a lock node.
  *
- * @param holder who it is for; null for nobody in particular
- * @param id tells it from all others
+ * @param holder the holder's name, or null
+ * @param id a random id that identifies this acquisition
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 @JsonIgnoreProperties(ignoreUnknown = true)
@@ -35,7 +35,7 @@ record Note(
         }
     }
 
-    /** Who a place is for; of a place that another program made, its data. */
+    /** Extracts the holder's name. Data written by another library is returned as text. */
     static String holderOf(byte @Nullable [] data) {
         if (data == null) {
             return "";

@@ -5,14 +5,14 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
 
 /**
- * A place in the line of one path.
+ * One acquisition's entry in the wait queue of one lock path.
  *
- * @param directory the transaction that created the path
- * @param tickets its znodes, in their order: one, or as many as permits were wanted
- * @param twins its znodes for Curator, see {@link CuratorNames}; usually none
+ * @param directory the czxid of the lock directory
+ * @param tickets the znodes in order: one for a lock, or one per permit
+ * @param twins extra znodes for Curator, usually none; see {@link CuratorNames}
  */
 record Place(LockSpec.Part part, Zxid directory, List<Ticket> tickets, List<ZnodePath> twins) {
-    /** Whether Curator takes it to be before all its own places, whatever their numbers. */
+    /** Whether Curator sorts this node before all of its own, regardless of sequence numbers. */
     boolean sortsFirstForCurator() {
         return twins.isEmpty() && part.kind() != Ticket.Kind.PERMIT;
     }

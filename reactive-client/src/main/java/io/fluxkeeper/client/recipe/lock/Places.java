@@ -18,11 +18,11 @@ import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
 /**
- * What one call has taken, all by one transaction.
+ * All lock nodes of one acquisition, created in one transaction.
  *
- * @param session the client, in the session that the znodes go with
- * @param data of each znode
- * @param taken the transaction
+ * @param session the client, bound to the session that owns the znodes
+ * @param data the data of each znode
+ * @param taken the zxid of that transaction
  */
 record Places(FluxkeeperClient session, List<Place> all, byte[] data, Zxid taken) {
     private static final Duration RETRY_MIN = Duration.ofMillis(50);
@@ -34,20 +34,20 @@ record Places(FluxkeeperClient session, List<Place> all, byte[] data, Zxid taken
                 .toList();
     }
 
-    /** To be called with permits in hand: the next one in that line now waits for those that come back. */
+    /** Called after acquiring permits. Tells the next waiter to start watching for released permits. */
     void tellThoseBehind() {
         for (Place place : all) {
             if (place.part().kind() == Ticket.Kind.PERMIT) {
                 session.set(place.pathOf(place.last()).value(), data)
                         .retryWhen(untilItIsTaken())
-                        .subscribe(told -> {}, gone -> {}); // and so are those who would have to know
+                        .subscribe(told -> {}, gone -> {}); // if the node is gone, the waiter sees its deletion
             }
         }
     }
 
     /**
-     * Deletes the znodes. Completes when they are certainly gone, or certainly going: with their session, or by a write that
-     * is sent as long as that lives.
+     * Deletes the lock nodes. Completes when they are gone or certain to go, either with their session or by a write
+     * that is resent for as long as the session lives.
      */
     Mono<Void> leave() {
         List<Operation> deletions = Stream.concat(

@@ -16,15 +16,15 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Whether the znodes of a holder are still there. Somebody may delete them by hand, or restore a service that never had them:
- * then others get the lock although the session lives.
+ * Detects the deletion of a holder's lock nodes. An operator may delete them, or restore a backup that lacks them;
+ * another client can then acquire the lock although the holder's session is alive.
  */
 final class Presence {
     private final FluxkeeperClient session;
     private final Place place;
     private final Set<ZnodePath> znodes;
 
-    /** They were there then. */
+    /** The zxid at which the nodes were last known to exist. */
     private volatile Zxid seen;
 
     private Presence(FluxkeeperClient session, Line line) {
@@ -34,7 +34,7 @@ final class Presence {
         this.seen = line.seen();
     }
 
-    /** Completes when one of them is gone. One watch for each path that is locked. */
+    /** Completes when any of the lock nodes is gone. Uses one watch per lock path. */
     static Mono<Void> over(FluxkeeperClient session, List<Line> lines) {
         return Flux.fromIterable(lines)
                 .flatMap(line -> new Presence(session, line).over().thenReturn(true), LockSpec.PLACES_MAX)
@@ -51,7 +51,10 @@ final class Presence {
                 .then();
     }
 
-    /** What was shown of a state counts, since nobody knows what lies before it; so does a history that never had them. */
+    /**
+     * Completes when a node may have been deleted: on a deletion, on a full-state resync (which may hide one), or after
+     * a restore from backup.
+     */
     private Mono<Void> mayBeOver() {
         WatchSpec deletions = znodes.size() == 1
                 ? WatchSpec.znode(place.pathOf(place.first()).value())

@@ -4,18 +4,18 @@ import io.fluxkeeper.core.Zxid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The name of a place in a line: {@code in100000000a2-latch--__WRIT__-sole-lock-0000000007}. It begins with the
- * transaction that created the directory, so no name ever comes again, also when the directory was deleted and its numbers
- * begin anew: a check that the znode exists is a check that the lock is still held.
+ * The name of a lock node: {@code in100000000a2-latch--__WRIT__-sole-lock-0000000007}. It starts with the czxid of the
+ * lock directory, so names are never reused, even if the directory is recreated and its sequence numbers restart.
+ * Checking that the znode exists therefore proves that the lock is still held.
  *
- * <p>Its end is what all versions of this client read, and Curator's {@code InterProcessMutex} and {@code LeaderSelector}
- * too. Its middle is for Curator's other recipes; see {@link CuratorNames}.
+ * <p>The suffix is read by all versions of this client and by Curator's {@code InterProcessMutex} and
+ * {@code LeaderSelector}. The middle part is for Curator's other recipes; see {@link CuratorNames}.
  *
- * @param number the end of the name; after 2^31 - 1 comes -2^31
- * @param needsTwins whether it belongs to a recipe of Curator that cannot read the number in our names
+ * @param number the sequence number, which wraps from 2^31 - 1 to -2^31
+ * @param needsTwins whether the node belongs to a Curator recipe that cannot parse the sequence number in our names
  */
 record Ticket(String name, Kind kind, int number, boolean needsTwins) {
-    /** What a place in a line is for, and what the names of such places have before their number. */
+    /** The type of a lock node, with the marker that precedes the sequence number in its name. */
     enum Kind {
         EXCLUSIVE("-sole-lock-"),
         SHARED("-shared-lock-"),
@@ -30,17 +30,21 @@ record Ticket(String name, Kind kind, int number, boolean needsTwins) {
 
     private static final String ANY_LOCK = "lock-";
 
-    /** The name without the number that the service gives it. @param twins whether the place has them */
+    /**
+     * Returns the name without the sequence number, which the service appends.
+     *
+     * @param twins whether the node has twins
+     */
     static String prefix(Zxid directory, Kind kind, boolean twins) {
         return start(directory) + (twins ? "" : CuratorNames.sortingFirst(kind)) + kind.mark;
     }
 
-    /** What all our names in that directory begin with. */
+    /** The prefix of all our node names in that lock directory. */
     static String start(Zxid directory) {
         return "in" + Long.toHexString(directory.value());
     }
 
-    /** Null for a name that is no place in a line. */
+    /** Parses a child name; null if it is not a lock node. */
     static @Nullable Ticket of(String name) {
         for (Kind kind : new Kind[] {Kind.SHARED, Kind.PERMIT}) {
             int at = name.lastIndexOf(kind.mark);
@@ -54,7 +58,7 @@ record Ticket(String name, Kind kind, int number, boolean needsTwins) {
                 : numbered(name, Kind.EXCLUSIVE, name.substring(at + ANY_LOCK.length()), false);
     }
 
-    /** Null if that is no number. */
+    /** Null if {@code number} is not an integer. */
     static @Nullable Ticket numbered(String name, Kind kind, String number, boolean needsTwins) {
         try {
             return new Ticket(name, kind, Integer.parseInt(number), needsTwins);
@@ -63,7 +67,9 @@ record Ticket(String name, Kind kind, int number, boolean needsTwins) {
         }
     }
 
-    /** Whether it was taken before the other one; their difference, since numbers begin again below zero. */
+    /**
+     * Whether this node was created before the other. Compares by subtraction, because sequence numbers wrap around.
+     */
     boolean isBefore(Ticket other) {
         return number - other.number < 0;
     }

@@ -1,9 +1,9 @@
 /**
- * Locks that the service checks. {@link io.fluxkeeper.client.recipe.lock.DistributedLock} is the way in.
+ * Distributed locks with fencing. Start with {@link io.fluxkeeper.client.recipe.lock.DistributedLock}.
  *
- * <p>Whoever wants a lock takes a {@code Place} in its line, an ephemeral sequential znode, by way of the {@code Entrance}.
- * The {@code Line} says when it is its turn. {@code Acquisition} leads one call through this, and gives up its place
- * whenever it is cancelled.
+ * <p>To acquire a lock, {@link io.fluxkeeper.client.recipe.lock.Entrance} creates an ephemeral sequential lock node,
+ * and {@link io.fluxkeeper.client.recipe.lock.Line} waits until no conflicting node precedes it. {@code Acquisition}
+ * drives one call through these steps and deletes the node on cancellation.
  */
 @NullMarked
 package io.fluxkeeper.client.recipe.lock;

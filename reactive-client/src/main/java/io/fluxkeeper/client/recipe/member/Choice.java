@@ -1,11 +1,11 @@
 package io.fluxkeeper.client.recipe.member;
 
-/** Which instance of a service takes the next call. */
+/** The load-balancing strategy that picks a service instance for each call. */
 public enum Choice {
-    /** Each in its turn. */
+    /** Each instance in turn. */
     ROUND_ROBIN,
-    /** Any, by chance. */
+    /** A random instance. */
     RANDOM,
-    /** The one with the fewest calls of this {@link ServicePicker} under way; of several, each in its turn. */
+    /** The instance with the fewest in-flight calls from this {@link ServicePicker}. Ties are broken round-robin. */
     LEAST_LOADED
 }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** The processes that are present at a path, with the guarantees of {@link Groups}. Immutable. */
+/** Group membership at one path, with the guarantees of {@link Groups}. Immutable. */
 public final class Group {
     private final ZnodePath path;
 
@@ -15,17 +15,17 @@ public final class Group {
         this.path = path;
     }
 
-    /** @throws IllegalArgumentException that says what is wrong with the path */
+    /** @throws IllegalArgumentException if the path is invalid */
     public static Group of(String path) {
         return new Group(ZnodePath.of(path));
     }
 
-    /** Joins until the membership is left or the client is closed; see {@link Groups#join}. */
+    /** Joins the group until {@link Membership#leave} is called or the client is closed; see {@link Groups#join}. */
     public Mono<Membership> join(FluxkeeperClient client, String name, byte @Nullable [] data) {
         return Groups.of(client).join(path.value(), name, data);
     }
 
-    /** All members in the order of their names, now and after each change. */
+    /** Streams the members, sorted by name: the current list, then every change. */
     public Flux<List<Member>> members(FluxkeeperClient client) {
         return Groups.of(client).members(path.value());
     }

@@ -13,7 +13,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Groups of whoever is there. A group is a path, and a member an ephemeral znode below it, by its name.
+ * Group membership. A group is a path, and each member is an ephemeral child znode named after the member.
  *
  * <pre>{@code
  * Groups groups = Groups.of(client);
@@ -33,12 +33,12 @@ public final class Groups {
     }
 
     /**
-     * Joins a group, until the membership is left or the client is closed: with a lasting client also in its next sessions.
-     * Emits when the member can be seen. Where a member of that name is there already, such as an earlier run of this program
-     * that was killed, it waits until that one is gone. Cancelling it before leaves nothing behind.
+     * Joins a group until {@link Membership#leave} is called or the client is closed. A lasting client rejoins in each
+     * new session. Emits once the member is visible. If the name is taken, for example by a killed earlier run of this
+     * program, waits until that member is gone. Cancelling before then leaves no znode behind.
      *
-     * @param name of the member, as the last part of a path
-     * @param data what others see of it; must not be changed afterwards
+     * @param name the member's name, a single path segment
+     * @param data the data that other clients see; must not be modified afterwards
      */
     public Mono<Membership> join(String path, String name, byte @Nullable [] data) {
         return Mono.from(checked(() -> {
@@ -54,8 +54,8 @@ public final class Groups {
     }
 
     /**
-     * All members in the order of their names: at once, and after each change. A slow subscriber gets the latest. Empty while
-     * there is no such group.
+     * Streams the members, sorted by name: the current list, then every change. A slow subscriber gets the latest. The
+     * list is empty while the group does not exist.
      */
     public Flux<List<Member>> members(String path) {
         return Flux.from(checked(() -> Children.of(client, ZnodePath.of(path)).map(Groups::members)));

@@ -8,10 +8,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * A member of a group.
  *
- * @param name the only one of its name
- * @param data what it says of itself; null if nothing
- * @param session which it is there for as long as it lives
- * @param joined grows with each one that joins, and tells one time of being there from another
+ * @param name unique within the group
+ * @param data the data that the member publishes, or null
+ * @param session the session that owns the member's znode
+ * @param joined the czxid of that znode, which increases with every join and so distinguishes a rejoin
  */
 public record Member(String name, byte @Nullable [] data, SessionId session, long joined) implements WithData {
     @Override

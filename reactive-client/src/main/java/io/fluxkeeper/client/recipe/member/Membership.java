@@ -30,8 +30,8 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /**
- * Being a member of a group until it is left: an ephemeral znode, made again in each session, and when somebody deletes it or
- * its group.
+ * This client's membership in a group. It is an ephemeral znode that is recreated in each new session, and whenever the
+ * znode or its group is deleted, until {@link #leave} is called.
  */
 public final class Membership {
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
@@ -46,13 +46,13 @@ public final class Membership {
 
     private volatile byte @Nullable [] data;
 
-    /** The last data that the service has taken, which later sessions begin with if it does not take newer ones; null before. */
+    /** The last data that the service accepted, used as a fallback if it rejects newer data; initially null. */
     private volatile @Nullable Shown shown;
 
-    /** The last one; null before the first. */
+    /** The latest session; null before the first. */
     private volatile @Nullable SessionId session;
 
-    /** The client in the session that has the znode; null while there is none. */
+    /** The client, bound to the session that owns the znode; null until the znode is created. */
     private volatile @Nullable FluxkeeperClient home;
 
     private record Shown(byte @Nullable [] data) {}
@@ -74,36 +74,35 @@ public final class Membership {
         });
     }
 
-    /** The only one of its name in the group. */
+    /** The member's name, which is unique within the group. */
     public String name() {
         return path.name();
     }
 
     /**
-     * Tells others something else from now on, also in later sessions. Completes when they can see it; between two sessions,
-     * at once.
+     * Replaces the member's data, for later sessions too. Completes when the data is visible, or immediately if the
+     * client is between sessions.
      *
-     * @param changed must not be changed afterwards
+     * @param changed must not be modified afterwards
      */
     public Mono<Void> update(byte @Nullable [] changed) {
         return Mono.defer(() -> {
             data = changed;
-            FluxkeeperClient where = home; // read after the data are written: else the znode is made with them
+            FluxkeeperClient where = home; // read after setting data: if null, create() will use the new data
             return where == null ? Mono.empty() : tell(where, changed);
         });
     }
 
     /**
-     * Completes when the group was left. Fails when the member is gone for good because its client is over, as an ordinary one is
-     * with its session.
+     * Completes when the member leaves the group. Fails if the client terminates, as a non-lasting client does on
+     * session expiry.
      */
     public Mono<Void> over() {
         return over.asMono();
     }
 
     /**
-     * Leaves the group. Completes when nobody sees the member any more. Once subscribed to it goes on, also when it is
-     * cancelled; again it does nothing.
+     * Leaves the group, and completes when the member is no longer visible. Idempotent; cancelling does not stop it.
      */
     public Mono<Void> leave() {
         return Mono.defer(() -> {
@@ -132,7 +131,7 @@ public final class Membership {
         over.tryEmitError(why);
     }
 
-    /** For as long as the session lives. */
+    /** Keeps the znode in existence for as long as the session lives. */
     private Mono<Void> beThere(FluxkeeperClient here, SessionId id) {
         return Directories.ensure(here, parent())
                 .then(Mono.defer(() -> create(here, id)))
@@ -148,7 +147,7 @@ public final class Membership {
         return parent == null ? ZnodePath.ROOT : parent;
     }
 
-    /** Emits the transaction from which on the znode is there with the latest data. */
+    /** Creates the znode with the latest data and emits the zxid of its creation. */
     private Mono<Zxid> create(FluxkeeperClient here, SessionId id) {
         return Mono.defer(() -> {
                     byte[] told = data;
@@ -166,7 +165,11 @@ public final class Membership {
                         BadRequestException.class, wrong -> goBack(wrong) ? create(here, id) : Mono.error(wrong));
     }
 
-    /** Data that were given between two sessions may be too large. @return whether there are earlier ones to go on with */
+    /**
+     * Falls back to the last accepted data, because data set between sessions may turn out to be too large.
+     *
+     * @return whether there is earlier data to fall back to
+     */
     private boolean goBack(BadRequestException wrong) {
         Shown before = shown;
         if (before == null || before.data() == data) {
@@ -177,7 +180,10 @@ public final class Membership {
         return true;
     }
 
-    /** Another session's znode has to go first. This session's is from an attempt whose answer was lost: it is made again. */
+    /**
+     * Handles an existing znode. If another session owns it, waits for its deletion. If this session owns it, a
+     * response was lost, so it is deleted and recreated.
+     */
     private Mono<Zxid> replace(FluxkeeperClient here, SessionId id) {
         return here.existence(path.value(), Freshness.local())
                 .flatMap(there -> {
@@ -211,8 +217,8 @@ public final class Membership {
     }
 
     /**
-     * The znode may be about to be made by a write that is under way: one more write comes behind it, and what is read then
-     * shows it. Another session's is not touched.
+     * Deletes the znode if this session owns it. A create may still be in flight, so a no-op write is sent first as a
+     * barrier.
      */
     private Mono<Void> delete() {
         SessionId last = session;
@@ -221,7 +227,7 @@ public final class Membership {
         }
         FluxkeeperClient here = client.inSession(last);
         return here.multi(List.of(new Operation.Check(ZnodePath.ROOT, Operation.ANY_VERSION)))
-                .onErrorComplete(NoNodeException.class) // a client's root may be deleted
+                .onErrorComplete(NoNodeException.class) // the client's root may have been deleted
                 .then(here.exists(path.value()))
                 .filter(stat -> stat.ephemeralOwner().equals(last))
                 .flatMap(ours -> here.delete(path.value()))

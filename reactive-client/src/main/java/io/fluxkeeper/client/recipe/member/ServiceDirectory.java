@@ -17,27 +17,27 @@ public final class ServiceDirectory {
         this.payloadClass = payloadClass;
     }
 
-    /** @throws IllegalArgumentException that says what is wrong with the path */
+    /** @throws IllegalArgumentException if the path is invalid */
     public static ServiceDirectory of(String path) {
         return new ServiceDirectory(ZnodePath.of(path), null);
     }
 
-    /** For services that other programs read with Curator; see {@link Services#payloadsOf}. */
+    /** Sets the payload class for services that other programs read with Curator; see {@link Services#payloadsOf}. */
     public ServiceDirectory payloadsOf(String className) {
         return new ServiceDirectory(base, className);
     }
 
-    /** Registers an instance until its membership is left or the client is closed. */
+    /** Registers an instance until {@link Membership#leave} is called or the client is closed. */
     public Mono<Membership> register(FluxkeeperClient client, ServiceInstance instance) {
         return services(client).register(instance);
     }
 
-    /** The instances of a service, now and after each change. */
+    /** Streams the instances of a service: the current list, then every change. */
     public Flux<List<ServiceInstance>> instances(FluxkeeperClient client, String service) {
         return services(client).instances(service);
     }
 
-    /** Spreads calls over the instances of a service, until it is disposed of. */
+    /** Returns a load balancer over the instances of a service. Dispose of it when done. */
     public ServicePicker picker(FluxkeeperClient client, String service, Choice choice) {
         return services(client).picker(service, choice);
     }

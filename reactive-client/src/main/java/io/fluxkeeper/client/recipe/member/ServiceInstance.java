@@ -7,14 +7,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An instance of a service, with the names that Curator's service discovery gives its fields.
+ * An instance of a service. The field names match Curator's service discovery.
  *
- * @param name of the service
- * @param id of the instance: the only one of its service
+ * @param name the service's name
+ * @param id the instance's id, unique within the service
  * @param port null for none
  * @param sslPort null for none
- * @param payload whatever else callers should know; null for nothing. Where Curator reads it too, see {@link Services#payloadsOf}
- * @param enabled whether callers should take it
+ * @param payload additional metadata for callers, or null. If Curator reads it too, see {@link Services#payloadsOf}
+ * @param enabled whether the instance should receive calls
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -33,7 +33,7 @@ public record ServiceInstance(
         enabled = enabled == null || enabled; // absent in older data
     }
 
-    /** An instance that callers may take, without a payload. */
+    /** Creates an enabled instance without a payload. */
     public static ServiceInstance of(String name, String id, String address, int port) {
         return new ServiceInstance(name, id, address, port, null, null, true);
     }

@@ -14,7 +14,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
-/** Spreads calls over the instances of a service, which it follows until it is disposed of. For any thread. */
+/** A client-side load balancer over the instances of a service, which it tracks until it is disposed. Thread-safe. */
 public final class ServicePicker implements Disposable {
     private final Choice choice;
     private final Sinks.Many<List<ServiceInstance>> instances =
@@ -22,7 +22,7 @@ public final class ServicePicker implements Disposable {
     private final Disposable following;
     private final AtomicInteger turn = new AtomicInteger();
 
-    /** Calls under way, by the id of their instance; those without any are left out. */
+    /** The number of in-flight calls by instance id. Idle instances have no entry. */
     private final Map<String, Integer> load = new ConcurrentHashMap<>();
 
     ServicePicker(Choice choice, Flux<List<ServiceInstance>> source) {
@@ -30,7 +30,9 @@ public final class ServicePicker implements Disposable {
         this.following = source.subscribe(instances::tryEmitNext, instances::tryEmitError, instances::tryEmitComplete);
     }
 
-    /** An instance to call. While there is none it waits: bound it by a {@code timeout}. Empty once this is disposed of. */
+    /**
+     * Picks an instance. Waits while none is available, so apply a {@code timeout}. Empty once this picker is disposed.
+     */
     public Mono<ServiceInstance> pick() {
         return instances
                 .asFlux()
@@ -41,7 +43,7 @@ public final class ServicePicker implements Disposable {
                 .map(this::pickOf);
     }
 
-    /** Calls an instance, and counts the call as its load until it has ended or is cancelled. */
+    /** Calls an instance, and counts the call towards its load until the call ends or is cancelled. */
     public <T> Flux<T> call(Function<ServiceInstance, ? extends Publisher<? extends T>> call) {
         return pick().flatMapMany(instance -> Flux.using(
                 () -> load.merge(instance.id(), 1, Integer::sum),

@@ -16,20 +16,20 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Service discovery in Curator's layout: below a base path a znode for each service, and below that one for each instance, as
- * JSON. So it reads what Curator's {@code ServiceDiscovery} has registered there.
+ * Service discovery, compatible with Curator's {@code ServiceDiscovery}: the base path has one znode per service, which
+ * has one JSON znode per instance.
  */
 public final class Services {
     private static final Logger LOG = LoggerFactory.getLogger(Services.class);
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** Where Curator looks for the class of a payload. */
+    /** The JSON field from which Curator reads a payload's class. */
     private static final String CLASS = "@class";
 
     private final ZnodePath base;
     private final Groups groups;
 
-    /** Of payloads; null where nobody reads them with Curator. */
+    /** The payload class for Curator readers; null if there are none. */
     private final @Nullable String payloadClass;
 
     private Services(Groups groups, ZnodePath base, @Nullable String payloadClass) {
@@ -38,31 +38,31 @@ public final class Services {
         this.payloadClass = payloadClass;
     }
 
-    /** @throws IllegalArgumentException that says what is wrong with the path */
+    /** @throws IllegalArgumentException if the path is invalid */
     public static Services of(FluxkeeperClient client, String base) {
         return new Services(Groups.of(client), ZnodePath.of(base), null);
     }
 
     /**
-     * For services that other programs read with Curator. These know one class of payloads, and a single instance whose payload is
-     * none makes Curator's {@code queryForInstances} fail for all of that service. So what is registered by this has that class, or
-     * no payload.
+     * Sets the payload class for services that other programs read with Curator. Curator expects one payload class, and
+     * a single instance with a different payload makes {@code queryForInstances} fail for the whole service. Instances
+     * registered through the result therefore have either that class or no payload.
      *
-     * @param name as in {@code ServiceDiscoveryBuilder.builder(…)}, such as {@code com.example.Details}
+     * @param name the class passed to {@code ServiceDiscoveryBuilder.builder(…)}, such as {@code com.example.Details}
      */
     public Services payloadsOf(String name) {
         return new Services(groups, base, name);
     }
 
-    /** Registers an instance until its membership is left or the client is closed; as {@link Groups#join}. */
+    /**
+     * Registers an instance until {@link Membership#leave} is called or the client is closed, like {@link Groups#join}.
+     */
     public Mono<Membership> register(ServiceInstance instance) {
         return Mono.from(Groups.checked(
                 () -> groups.join(pathOf(instance.name()), instance.id(), toJson(forCurator(instance)))));
     }
 
-    /**
-     * The instances of a service: at once, and after each change. What cannot be read as an instance is left out.
-     */
+    /** Streams the instances of a service: the current list, then every change. Unparsable znodes are skipped. */
     public Flux<List<ServiceInstance>> instances(String service) {
         return Flux.defer(() -> groups.members(pathOf(service)))
                 .map(members -> members.stream()
@@ -71,7 +71,7 @@ public final class Services {
                         .toList());
     }
 
-    /** Follows the instances of a service, to spread calls over them; to be disposed of when it is not needed any more. */
+    /** Returns a load balancer over the instances of a service. Dispose of it when done. */
     public ServicePicker picker(String service, Choice choice) {
         return new ServicePicker(choice, instances(service));
     }

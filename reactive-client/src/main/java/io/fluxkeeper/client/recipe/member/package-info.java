@@ -1,6 +1,6 @@
 /**
- * Who is there: members of groups, and instances of services. Begin with {@link io.fluxkeeper.client.recipe.member.Groups}, or
- * with {@link io.fluxkeeper.client.recipe.member.Services}.
+ * Group membership and service discovery. Start with {@link io.fluxkeeper.client.recipe.member.Groups} or
+ * {@link io.fluxkeeper.client.recipe.member.Services}.
  */
 @NullMarked
 package io.fluxkeeper.client.recipe.member;

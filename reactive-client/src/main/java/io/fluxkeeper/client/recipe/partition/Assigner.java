@@ -17,11 +17,12 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Gives partitions to workers while it leads. What it writes is refused once it does not lead any more, and where a worker has
- * changed its entry meanwhile; it keeps nothing that the next leader would need.
+ * Assigns partitions to workers while this worker is the leader. Its writes are fenced and conditional on each entry's
+ * version, so they fail after a leader change or a concurrent update by a worker. It holds no state that the next
+ * leader needs.
  */
 final class Assigner {
-    /** Entries changed by one transaction; the others follow in the next. */
+    /** Maximum entries changed per transaction; the rest follow in the next. */
     private static final int CHANGES_MAX = 100;
 
     private final FluxkeeperClient client;
@@ -46,7 +47,7 @@ final class Assigner {
                 .concatMap(event -> assign(), 1);
     }
 
-    /** What is refused because a worker was faster is looked at again when the worker's change is shown. */
+    /** A write that loses a race with a worker is recomputed when the worker's change is observed. */
     private Mono<Void> assign() {
         List<Map.Entry<String, Entry>> changes = next();
         if (changes.isEmpty()) {

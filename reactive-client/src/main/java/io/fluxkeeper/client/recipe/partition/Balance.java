@@ -9,8 +9,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Who should have how much, and the next steps towards it. Each worker gets its part by weight, rounded up or down; up for those
- * who have that much already, so that nothing is moved for the sake of rounding.
+ * Computes each worker's target number of partitions and the next steps towards it. Targets are proportional to weight.
+ * Rounding up favours workers that already hold the extra partition, so that rounding never moves a partition.
  */
 final class Balance {
     private final int partitions;
@@ -22,8 +22,8 @@ final class Balance {
     }
 
     /**
-     * The entries to change, by worker; none when all is as it should be, or waits for workers to stop. Follows from the
-     * arguments alone.
+     * Returns the entries to change, by worker; empty if the assignment is balanced or waiting for workers to release
+     * partitions. A pure function.
      */
     static SortedMap<String, Entry> changes(int partitions, SortedMap<String, Entry> workers) {
         return new Balance(partitions, workers).changes();
@@ -77,7 +77,10 @@ final class Balance {
         return entry != null && entry.has().cardinality() > quota;
     }
 
-    /** Gives what nobody has, most to those who want most, in one piece each. */
+    /**
+     * Distributes unassigned partitions in proportion to each worker's deficit, as one run of free partitions per
+     * worker.
+     */
     private void give(Map<String, Integer> wanting, SortedMap<String, Entry> changes) {
         BitSet free = free();
         int left = free.cardinality();

@@ -20,8 +20,9 @@ import reactor.core.publisher.FluxSink;
 import reactor.core.publisher.Mono;
 
 /**
- * One worker, for as long as it is subscribed, over all sessions of its client. Compares what it is assigned with what it was
- * told, and tells the difference. All fields change in turns.
+ * Runs one worker for as long as it is subscribed, across all sessions of its client. Compares the worker's assignment
+ * with the partitions it holds and emits the difference as events. All fields are modified serially, through
+ * {@link Turns}.
  */
 final class Enrolment {
     private static final BitSet NONE = new BitSet();
@@ -29,7 +30,7 @@ final class Enrolment {
     private final FluxkeeperClient client;
     private final ZnodePath directory;
 
-    /** Makes it, should somebody delete it. */
+    /** Recreates the directory if it has been deleted. */
     private final Mono<Void> makingDirectory;
 
     private final int partitions;
@@ -38,7 +39,10 @@ final class Enrolment {
     private final Turns turns = new Turns();
     private final Disposable.Composite following = Disposables.composite();
 
-    /** What was gained and is not released yet. Read by any thread: whoever sees that the time is over ends all of them. */
+    /**
+     * Partitions gained and not yet released. Read on any thread, so that the thread that detects lease expiry can end
+     * them all.
+     */
     private final Map<Integer, Holding> holdings = new ConcurrentHashMap<>();
 
     /** The partitions of {@link #holdings}. */
@@ -50,7 +54,7 @@ final class Enrolment {
     private Disposable clock = Disposables.disposed();
     private SessionEvent.@Nullable Lost lost;
 
-    /** Whether what is assigned is certainly this worker's, by its clock. */
+    /** Whether the session lease is still valid by the local clock, so that the assignment can be trusted. */
     private boolean certain;
 
     private boolean draining;
@@ -103,7 +107,7 @@ final class Enrolment {
                 .then(Mono.fromRunnable(() -> turns.take(() -> setCertain(true))))
                 .then(Mono.defer(tenure::over))
                 .then(Mono.fromRunnable(() -> {
-                    holdings.values().forEach(Holding::end); // at once, whatever a subscriber does in its turn
+                    holdings.values().forEach(Holding::end); // now, even if a subscriber is blocking
                     turns.take(() -> setCertain(false));
                 }))
                 .repeat()
@@ -124,7 +128,7 @@ final class Enrolment {
         next.start();
     }
 
-    /** The end of a session, or of the client, is told by its events. */
+    /** Ignores session expiry and client closure, which are handled through the session events. */
     private void registrationFailed(Throwable failure) {
         if (!(failure instanceof SessionExpiredException || failure instanceof ClientClosedException)) {
             finish(failure);
@@ -151,7 +155,7 @@ final class Enrolment {
         compare();
     }
 
-    /** Tells what was lost and what was gained since the last time. */
+    /** Emits the partitions lost and gained since the last comparison. */
     private void compare() {
         Registration mine = registration;
         if (over) {
@@ -190,7 +194,7 @@ final class Enrolment {
 
     private void gain(int partition, Registration mine) {
         Tenure tenure = currentTenure;
-        if (tenure != null && tenure.left().isZero()) { // after a pause, an assignment may overtake the clock's timer
+        if (tenure != null && tenure.left().isZero()) { // after a pause, an assignment may beat the lease timer
             laterGain.dispose();
             laterGain = tenure.certain().subscribe(null, null, () -> turns.take(this::compare));
             return;
@@ -248,7 +252,7 @@ final class Enrolment {
         }
     }
 
-    /** Work has stopped, or stops now: whoever works hears it before the service does. */
+    /** Stops the work on all partitions before deregistering from the service. */
     void cancel() {
         holdings.values().forEach(Holding::end);
         turns.take(this::leave);

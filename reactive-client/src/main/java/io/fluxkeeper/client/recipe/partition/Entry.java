@@ -7,16 +7,16 @@ import java.io.IOException;
 import java.util.BitSet;
 
 /**
- * What a worker's znode says. No partition is in two entries, nor twice in one. The sets are not changed.
+ * The content of a worker's znode. A partition appears in at most one set of one entry. The sets must not be modified.
  *
- * @param weight 0 for a worker that is to have nothing
- * @param has what it works on
- * @param leaving what it is to stop working on, until it says that it has
+ * @param weight 0 for a worker that is draining
+ * @param has the partitions assigned to the worker
+ * @param leaving revoked partitions that the worker has not released yet
  */
 record Entry(String worker, int weight, BitSet has, BitSet leaving) {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** The data. */
+    /** The JSON representation. */
     @JsonIgnoreProperties(ignoreUnknown = true)
     private record Stored(String worker, int weight, String has, String leaving) {}
 
@@ -41,7 +41,7 @@ record Entry(String worker, int weight, BitSet has, BitSet leaving) {
         return has.isEmpty() && leaving.isEmpty();
     }
 
-    /** With so many partitions of those it has, the highest ones, among those that it is leaving. */
+    /** Returns a copy with the given number of partitions, highest first, moved from {@code has} to {@code leaving}. */
     Entry takingAway(int partitions) {
         BitSet less = (BitSet) has.clone();
         BitSet more = (BitSet) leaving.clone();

@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
-/** A partition in the hands of one worker, from its gain until it is released. */
+/** A worker's ownership of one partition, from when it is gained until it is released. */
 public final class Holding {
     private final int partition;
     private final Fence fence;
@@ -16,7 +16,7 @@ public final class Holding {
     private final Sinks.Empty<Void> leaving = Sinks.empty();
     private final Sinks.Empty<Void> over = Sinks.empty();
 
-    /** Whether its loss was told; known to the enrolment alone. */
+    /** Whether the {@code Lost} event was emitted. Accessed only by {@link Enrolment}. */
     private boolean lost;
 
     Holding(int partition, Fence fence, Consumer<Holding> onRelease) {
@@ -25,35 +25,37 @@ public final class Holding {
         this.onRelease = onRelease;
     }
 
-    /** From 0. */
+    /** The zero-based partition number. */
     public int partition() {
         return partition;
     }
 
-    /** For what is written under this right: the service refuses it once this worker's session is over. */
+    /**
+     * The fence for writes on this partition. The service rejects fenced writes once this worker's session has ended.
+     */
     public Fence fence() {
         return fence;
     }
 
     /**
-     * Completes when another worker is to have the partition. It waits until this one has released it, so there is time to
-     * finish what was begun, unless {@link #over} comes first.
+     * Completes when the partition is being reassigned. The next worker waits for the release, so there is time to
+     * finish work in progress, unless {@link #over} completes first.
      */
     public Mono<Void> leaving() {
         return leaving.asMono();
     }
 
     /**
-     * Completes when work on the partition must have stopped: the service was not heard for so long that somebody else may
-     * soon have it, or it was released. May signal on a thread of Reactor's parallel scheduler.
+     * Completes when work on the partition must stop: the session lease is about to run out, or the partition was
+     * released. May signal on Reactor's parallel scheduler.
      */
     public Mono<Void> over() {
         return over.asMono();
     }
 
     /**
-     * To be called when work on the partition has stopped after its loss. Called earlier, it lets a later loss pass at once.
-     * {@link Partitions#work} does this by itself.
+     * Call this once work has stopped after the partition was lost. If it is called earlier, a later reassignment
+     * proceeds immediately. {@link Partitions#work} calls it automatically.
      */
     public void release() {
         if (released.compareAndSet(false, true)) {
@@ -61,7 +63,9 @@ public final class Holding {
         }
     }
 
-    /** @return whether work may begin: neither has it, nor was the partition lost while it waited for its turn */
+    /**
+     * @return true if work may start: it has not started already, and the partition was not lost while it was queued
+     */
     boolean begin() {
         return begun.compareAndSet(false, true);
     }
@@ -74,7 +78,7 @@ public final class Holding {
         return lost;
     }
 
-    /** @return false if it was lost before */
+    /** @return false if the partition was already lost */
     boolean lose() {
         boolean first = !lost;
         lost = true;

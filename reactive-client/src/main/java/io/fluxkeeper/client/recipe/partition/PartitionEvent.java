@@ -1,8 +1,8 @@
 package io.fluxkeeper.client.recipe.partition;
 
-/** That a worker has a partition, or is to stop working on it. */
+/** A worker has gained or lost a partition. */
 public sealed interface PartitionEvent {
-    /** The partition: its number and its right. The same object when it is gained and when it is lost. */
+    /** The partition's number and fence. The matching {@code Gained} and {@code Lost} events carry the same object. */
     Holding holding();
 
     /** The number of the partition, from 0. */
@@ -10,9 +10,9 @@ public sealed interface PartitionEvent {
         return holding().partition();
     }
 
-    /** Nobody else works on it; begin. */
+    /** This worker now owns the partition exclusively and may start work. */
     record Gained(Holding holding) implements PartitionEvent {}
 
-    /** Stop, and call {@link Holding#release} when you have: until then nobody gets it. */
+    /** Stop working on the partition, then call {@link Holding#release}. The partition is not reassigned until then. */
     record Lost(Holding holding) implements PartitionEvent {}
 }

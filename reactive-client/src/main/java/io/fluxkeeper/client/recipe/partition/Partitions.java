@@ -32,8 +32,8 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Partitions 0 to n - 1 of something, spread over the workers that there are: each partition is with one worker at most, and as
- * few as possible are moved when workers come and go.
+ * Distributes partitions 0 to n - 1 over the live workers. Each partition has at most one owner, and as few partitions
+ * as possible move when workers join or leave.
  *
  * <pre>{@code
  * Partitions.of("/crawler", 1000)
@@ -45,7 +45,10 @@ public final class Partitions {
     private static final Logger LOG = LoggerFactory.getLogger(Partitions.class);
     private static final int PARTITIONS_MAX = 100_000;
 
-    /** How often each partition may come and go while none gets its turn; after that the work fails. */
+    /**
+     * Bounds the backlog of gained partitions waiting to start, as a multiple of the partition count. An overflow fails
+     * the work.
+     */
     private static final int WAITING_ROUNDS_MAX = 10;
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -63,10 +66,10 @@ public final class Partitions {
     }
 
     /**
-     * So many partitions, which are known by a path. What is missing of it is created.
+     * Returns the set of partitions identified by the path, which is created if missing.
      *
-     * @param count 1 to 100,000; the same for all who use the path
-     * @throws IllegalArgumentException that says what is wrong
+     * @param count 1 to 100,000; all users of the path must pass the same value
+     * @throws IllegalArgumentException if an argument is invalid
      */
     public static Partitions of(String path, int count) {
         if (count < 1 || count > PARTITIONS_MAX) {
@@ -76,15 +79,15 @@ public final class Partitions {
     }
 
     /**
-     * Subscribes to the work on each partition that this worker gets, and cancels it when another worker is to have it, or may
-     * soon have it because the service cannot be reached; {@link Worker#grace} gives it time to end by itself. The partition
-     * passes on once that has happened. Work that completes earlier leaves the partition where it is, at rest; work that fails
-     * ends all of this with its error.
+     * Subscribes to the work for each partition that this worker gains. The work is cancelled when the partition is
+     * reassigned, or when the session lease is about to run out; {@link Worker#grace} gives it time to finish on
+     * reassignment. The partition moves only after that. If the work completes earlier, the partition stays with this
+     * worker, idle. If the work fails, the returned stream fails with the same error.
      *
-     * <p>With a lasting client this goes on in the next session. When somebody deletes the path it is made again, with all that
-     * belongs to it. Cancelling hands over everything.
+     * <p>A lasting client continues in its next session. If the path is deleted, it is recreated with its contents.
+     * Cancelling releases all partitions.
      *
-     * @param work on the client's event loop, where it must not block
+     * @param work runs on the client's event loop and must not block there
      */
     public <T> Flux<T> work(
             FluxkeeperClient client, Worker worker, Function<Holding, ? extends Publisher<? extends T>> work) {
@@ -115,9 +118,9 @@ public final class Partitions {
     }
 
     /**
-     * The same as a stream of gains and losses, for those who start and stop the work themselves: they have to
-     * {@link Holding#release} each partition that they lose. A partition is gained again only after that. Cancelling says that
-     * all work has stopped.
+     * Like {@link #work}, but emits gains and losses for callers that start and stop the work themselves. The caller
+     * must {@link Holding#release} each lost partition, which cannot be gained again until then. Cancelling declares
+     * that all work has stopped.
      */
     public Flux<PartitionEvent> join(FluxkeeperClient client, Worker worker) {
         if (client.sessionTimeout().isZero()) {
@@ -133,7 +136,10 @@ public final class Partitions {
         }));
     }
 
-    /** One of the workers leads. Whatever ends its term, it is a candidate again as long as it is a worker. */
+    /**
+     * Joins the election of the worker that assigns partitions, and rejoins after any failure for as long as the worker
+     * runs.
+     */
     private Flux<Void> candidacy(FluxkeeperClient client, Worker worker) {
         LockSpec office = LockSpec.exclusive(path.child("leader").value()).heldBy(worker.name());
         return Flux.defer(() -> Elections.of(client)
@@ -149,7 +155,10 @@ public final class Partitions {
                 .onErrorComplete(ClientClosedException.class);
     }
 
-    /** Who has what, now and after each change; a slow subscriber gets the latest. */
+    /**
+     * Streams the assignment of partitions to workers: the current one, then every change. A slow subscriber gets the
+     * latest.
+     */
     public Flux<List<Share>> shares(FluxkeeperClient client) {
         return Children.of(client, workers)
                 .map(children -> children.stream().flatMap(this::shareOf).toList());
@@ -159,7 +168,7 @@ public final class Partitions {
         try {
             return Stream.of(share(Entry.of(child.data() == null ? new byte[0] : child.data(), count)));
         } catch (IOException | RuntimeException notOurs) {
-            return Stream.empty(); // whoever assigns logs it
+            return Stream.empty(); // the leader logs invalid entries
         }
     }
 
@@ -171,7 +180,7 @@ public final class Partitions {
         return new Share(entry.worker(), partitions);
     }
 
-    /** Makes what is missing, also when it was deleted; the first one to come says how many partitions there are. */
+    /** Creates any missing znodes. The first worker stores the partition count, and later workers verify it. */
     private Mono<Void> prepare(FluxkeeperClient client) {
         byte[] data = ("{\"partitions\":" + count + "}").getBytes(StandardCharsets.UTF_8);
         return Mono.defer(() -> Directories.ensure(client, path))
@@ -188,7 +197,7 @@ public final class Partitions {
             JsonNode json = JSON.readTree(data == null ? new byte[0] : data);
             there = json.path("partitions").asInt();
         } catch (IOException notJson) {
-            // Then it says no number either.
+            // Reported below as a count mismatch.
         }
         return there == count
                 ? Mono.empty()

@@ -18,7 +18,7 @@ final class Ranges {
         return text.toString();
     }
 
-    /** @throws IllegalArgumentException for what {@link #text} does not write of partitions below {@code count} */
+    /** @throws IllegalArgumentException if the text is malformed or names a partition outside 0 to {@code count - 1} */
     static BitSet parse(String text, int count) {
         BitSet set = new BitSet();
         if (text.isEmpty()) {

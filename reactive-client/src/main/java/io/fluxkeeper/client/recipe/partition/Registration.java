@@ -22,7 +22,10 @@ import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
 
-/** A worker's znode in one session: what it is given appears there, and it strikes off what it has left. Used in turns. */
+/**
+ * A worker's znode in one session. The leader writes assignments to it, and the worker removes the partitions it has
+ * released. Accessed serially, through {@link Turns}.
+ */
 final class Registration {
     private static final Duration RETRY = Duration.ofMillis(50);
     private static final BitSet NONE = new BitSet();
@@ -35,28 +38,28 @@ final class Registration {
     private final Runnable onChange;
     private final Consumer<Throwable> onFailure;
 
-    /** Never comes again, so that the znode's existence proves something. */
+    /** Unique and never reused, so that the znode's existence can serve as a fence. */
     private final ZnodePath path;
 
     private final Disposable.Composite following = Disposables.composite();
 
-    /** What the znode says, with its version and the transaction that made it so; null before it is known. */
+    /** The znode's content; null until it is known. {@code version} and {@code since} hold its version and mzxid. */
     private @Nullable Entry entry;
 
     private int version = -1;
 
-    /** Since the last reset: what is not by the end of the state is gone. */
+    /** Whether the znode has been seen since the last reset. If not by the end of the resync, it was deleted. */
     private boolean shown;
 
     private Zxid since = Zxid.ZERO;
 
-    /** What is not to be struck off yet. */
+    /** Partitions with work still running, which must not be reported as released. */
     private BitSet inUse = NONE;
 
     private int weight;
     private boolean writing;
 
-    /** Deleted by somebody, in a session that lives. */
+    /** Whether the znode was deleted or corrupted while the session is still alive. */
     private boolean gone;
 
     Registration(
@@ -80,12 +83,12 @@ final class Registration {
                 directory.child("worker-" + Long.toHexString(Chance.current().nextLong()));
     }
 
-    /** Creates the znode and follows it. */
+    /** Creates the znode and observes it. */
     void start() {
         byte[] data = new Entry(worker.name(), weight, NONE, NONE).data();
         following.add(session.create(path.value(), data, CreateMode.EPHEMERAL)
                 .then()
-                .onErrorComplete(NodeExistsException.class) // by a try whose answer was lost
+                .onErrorComplete(NodeExistsException.class) // created by an attempt whose response was lost
                 .onErrorResume(NoNodeException.class, deleted -> makingDirectory.then(Mono.error(deleted)))
                 .retryWhen(Outlasting.of("the worker " + path))
                 .thenMany(Outlasting.observe(
@@ -100,7 +103,7 @@ final class Registration {
                 || event instanceof TreeEvent.Exact && !shown;
         if (event instanceof TreeEvent.Reset) {
             shown = false;
-            version = -1; // a service restored from a copy has an earlier one
+            version = -1; // the version may go backwards after a restore from backup
         } else if (deleted) {
             gone = true;
             entry = null;
@@ -131,7 +134,7 @@ final class Registration {
         since = stat.mzxid();
     }
 
-    /** What the worker is to work on. */
+    /** The partitions assigned to the worker. */
     BitSet assigned() {
         return entry == null ? NONE : entry.has();
     }
@@ -152,16 +155,16 @@ final class Registration {
         return gone;
     }
 
-    /** Whether it has nothing and will get nothing any more. */
+    /** Whether the worker has no partitions and will not be assigned any. */
     boolean isDrained() {
         return entry != null && entry.weight() == 0 && entry.isEmpty();
     }
 
     /**
-     * Writes what has changed on this side.
+     * Publishes the worker's released partitions and its weight.
      *
-     * @param inUse partitions that work has not stopped on
-     * @param weight 0 to be given nothing any more
+     * @param inUse the partitions with work still running
+     * @param weight 0 to drain the worker
      */
     void tell(BitSet inUse, int weight) {
         this.inUse = inUse;
@@ -186,7 +189,7 @@ final class Registration {
                         done -> turns.take(() -> written(wanted, done.stat())),
                         failure -> following.add(Mono.delay(RETRY)
                                 .subscribe(later -> turns.take(() -> {
-                                    writing = false; // the leader was faster, or no peer answered
+                                    writing = false; // version conflict with the leader, or timeout
                                     write();
                                 })))));
     }
@@ -199,12 +202,12 @@ final class Registration {
         onChange.run();
     }
 
-    /** No further change is told. */
+    /** Stops observing the znode. */
     void stop() {
         following.dispose();
     }
 
-    /** Deletes the znode, behind all writes made before; should that not be possible, it goes with its session. */
+    /** Deletes the znode after all earlier writes. If that fails, the znode is deleted when the session ends. */
     void leave() {
         stop();
         session.delete(path.value())

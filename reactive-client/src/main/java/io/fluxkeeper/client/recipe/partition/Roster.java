@@ -10,18 +10,21 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** All workers' entries, as an observation tells them. Safe for any thread. */
+/** The entries of all workers, built from the events of an observation. Thread-safe. */
 final class Roster {
     private static final Logger LOG = LoggerFactory.getLogger(Roster.class);
 
-    /** @param version of its znode */
+    /** @param version the version of the worker's znode */
     private record Known(Entry entry, int version) {}
 
     private final ZnodePath directory;
     private final int partitions;
     private SortedMap<String, Known> workers = new TreeMap<>();
 
-    /** While a state is shown, what it has shown so far: it replaces the others at its end. Else the same as they. */
+    /**
+     * During a resync, the entries received so far, which replace {@code workers} at its end. Otherwise the same map as
+     * {@code workers}.
+     */
     private SortedMap<String, Known> shown = workers;
 
     private boolean showing = true;
@@ -31,10 +34,10 @@ final class Roster {
         this.partitions = partitions;
     }
 
-    /** @return whether this is now what there is */
+    /** @return whether the entries are complete, that is, no resync is in progress */
     synchronized boolean take(TreeEvent event) {
         if (event instanceof TreeEvent.Reset) {
-            shown = new TreeMap<>(); // a restored service has earlier versions
+            shown = new TreeMap<>(); // versions may go backwards after a restore from backup
             showing = true;
         } else if (event instanceof TreeEvent.Exact) {
             workers = shown;
@@ -64,7 +67,7 @@ final class Roster {
         }
     }
 
-    /** Whoever writes knows it before the observation says so. */
+    /** Records the leader's own write without waiting for the observation to report it. */
     synchronized void written(String id, Entry entry, int version) {
         if (workers.containsKey(id)) {
             put(workers, id, entry, version);
@@ -84,7 +87,7 @@ final class Roster {
         return entries;
     }
 
-    /** -1 for one that is gone. */
+    /** The version of the worker's znode; -1 if the worker is gone. */
     synchronized int version(String id) {
         Known known = workers.get(id);
         return known == null ? -1 : known.version;

@@ -3,9 +3,9 @@ package io.fluxkeeper.client.recipe.partition;
 import java.util.Set;
 
 /**
- * What one worker has.
+ * The partitions of one worker.
  *
- * @param worker its name
- * @param partitions those it works on or may begin to, also those that it is about to hand over
+ * @param worker the worker's name
+ * @param partitions its assigned partitions, including those it is about to hand over
  */
 public record Share(String worker, Set<Integer> partitions) {}

@@ -4,7 +4,7 @@ import java.time.Duration;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Mono;
 
-/** Who works on partitions, and how. Immutable. */
+/** A worker's name and options. Immutable. */
 public final class Worker {
     private static final int NAME_CHARACTERS_MAX = 1_000;
     private static final int WEIGHT_MAX = 1_000;
@@ -23,7 +23,7 @@ public final class Worker {
         this.drain = drain;
     }
 
-    /** @param name for people to read, of up to 1,000 characters; two workers may have the same */
+    /** @param name a display name of up to 1,000 characters, which need not be unique */
     public static Worker named(String name) {
         if (name.length() > NAME_CHARACTERS_MAX) {
             throw new IllegalArgumentException(
@@ -45,8 +45,8 @@ public final class Worker {
     }
 
     /**
-     * On how many of its partitions {@link Partitions#work} works at a time: for work that comes to an end. The others wait for
-     * their turn. All at a time unless said otherwise.
+     * Limits how many partitions {@link Partitions#work} processes at a time; the others wait. Useful only for work
+     * that completes. Unlimited by default.
      */
     public Worker concurrency(int partitions) {
         if (partitions < 1) {
@@ -56,8 +56,8 @@ public final class Worker {
     }
 
     /**
-     * How long {@link Partitions#work} lets the work on a partition go on once another worker is to have it; the work sees
-     * {@link Holding#leaving} and can come to an end by itself. Zero, the default, cancels it at once.
+     * Sets how long {@link Partitions#work} lets work continue after its partition is reassigned. The work can watch
+     * {@link Holding#leaving} and finish cleanly. With the default of zero, it is cancelled immediately.
      */
     public Worker grace(Duration longest) {
         if (longest.isNegative()) {
@@ -67,8 +67,8 @@ public final class Worker {
     }
 
     /**
-     * Once this emits something or completes, the worker hands over all its partitions, and its stream completes when it has
-     * none left.
+     * Drains the worker when the signal emits or completes: the worker hands over all its partitions, and then its
+     * stream completes.
      */
     public Worker drainWhen(Publisher<?> signal) {
         return new Worker(name, weight, concurrency, grace, signal);

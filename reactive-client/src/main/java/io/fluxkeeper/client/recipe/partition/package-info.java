@@ -1,11 +1,11 @@
 /**
- * Partitions spread over workers. {@link io.fluxkeeper.client.recipe.partition.Partitions} is the way in.
+ * Partition assignment across workers. Start with {@link io.fluxkeeper.client.recipe.partition.Partitions}.
  *
- * <p>A worker's {@code Enrolment} follows its {@code Registration}, an ephemeral znode that says what the worker has. One of the
- * workers leads: its {@code Assigner} looks at all registrations, asks {@code Balance} what should change, and writes it into
- * them. It takes partitions only from a worker's list of what it has to its list of what it is leaving; the worker itself strikes
- * them off there when it has stopped, and only then, or when the znode is gone with its session, are they given to somebody
- * else.
+ * <p>Each worker observes its {@code Registration}, an ephemeral znode that lists its partitions. One worker is elected
+ * leader. Its {@code Assigner} reads all registrations, computes the changes with {@code Balance}, and writes them
+ * back. To revoke a partition, the leader moves it from the worker's {@code has} set to its {@code leaving} set. The
+ * worker removes it from there once its work has stopped. Only then, or after the worker's session has ended, is the
+ * partition assigned to another worker.
  */
 @NullMarked
 package io.fluxkeeper.client.recipe.partition;

@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
- * An element in the hands of one consumer.
+ * A queue element claimed by one consumer.
  *
- * @param session the client, in the session that has it
- * @param created the transaction that put the element where it is
+ * @param session the client, bound to the session that owns the claim
+ * @param created the czxid of the element's znode
  */
 record Claim(Shelf shelf, String name, FluxkeeperClient session, SessionId id, Zxid created, byte @Nullable [] data) {
     private static final Duration PAUSE_MIN = Duration.ofSeconds(1);
@@ -46,7 +46,10 @@ record Claim(Shelf shelf, String name, FluxkeeperClient session, SessionId id, Z
                         .modifyErrorFilter(passes -> passes.and(failure -> !(failure instanceof NotEmptyException))));
     }
 
-    /** A try whose answer was lost has removed both, or somebody has deleted the claim by hand. */
+    /**
+     * Handles a missing znode: either an attempt whose response was lost removed both, or the claim was deleted
+     * manually.
+     */
     private Mono<Void> removeUnclaimed() {
         return session.exists(element().value())
                 .filter(stat -> stat.czxid().equals(created))
@@ -55,12 +58,15 @@ record Claim(Shelf shelf, String name, FluxkeeperClient session, SessionId id, Z
                 .onErrorComplete(NoNodeException.class);
     }
 
-    /** Has the element wait for its next attempt, longer each time; after the last one it is put where the failed are. */
+    /**
+     * Schedules a retry with exponential backoff or, after the last attempt, moves the element to {@code failed} (the
+     * dead-letter directory).
+     */
     Mono<Void> failed(Throwable why, int attemptsMax) {
         String next = Shelf.afterFailure(name, created);
         int failures = Shelf.failures(next);
         return Mono.defer(() -> failures < attemptsMax ? putOff(next, pause(failures)) : giveUp(next, why))
-                .onErrorComplete(NoNodeException.class) // by a try whose answer was lost, or by hand
+                .onErrorComplete(NoNodeException.class) // lost response, or deleted manually
                 .retryWhen(Outlasting.of(this));
     }
 

@@ -28,17 +28,20 @@ import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Takes elements for one subscriber: claims the first that nobody has, and removes it together with the claim. */
+/**
+ * Consumes elements for one subscriber: claims the first unclaimed element, runs the work, and then deletes the element
+ * and its claim together.
+ */
 final class Consumer {
     private static final Logger LOG = LoggerFactory.getLogger(Consumer.class);
 
     private final FluxkeeperClient client;
     private final Shelf shelf;
 
-    /** Makes the queue, should somebody delete it. */
+    /** Recreates the queue if it has been deleted. */
     private final Mono<Void> preparing;
 
-    /** How often the work on an element may fail. */
+    /** Maximum number of attempts per element. */
     private final int attempts;
 
     /** Elements that are claimed, or about to be. */
@@ -52,10 +55,11 @@ final class Consumer {
     }
 
     /**
-     * Waits for an element, and completes when the work on it is done, or was cancelled because its session may be over. Also
-     * when the element cannot be read: that is no failure of the work.
+     * Waits for an element and processes it. Completes when the work is done, or was cancelled because the session may
+     * have expired. An unparsable element counts as a failed attempt, but does not fail the stream.
      *
-     * @param reading null for JSON's null; fails with {@link IllegalArgumentException}
+     * @param reading the decoder, which returns null for JSON null and throws {@link IllegalArgumentException} for
+     *     invalid data
      */
     <T, R> Flux<R> takeOne(
             Function<byte @Nullable [], @Nullable T> reading,
@@ -84,7 +88,7 @@ final class Consumer {
                         this.<R>failed(claim, failure).takeUntilOther(over).concatWith(Mono.error(failure)));
     }
 
-    /** Completes when the element has made room for others. */
+    /** Records a failed attempt, and completes once the element has been moved out of the ready queue. */
     private <R> Flux<R> failed(Claim claim, Throwable why) {
         return claim.failed(why, attempts)
                 .doOnSuccess(moved -> claimed.remove(claim.name()))
@@ -104,7 +108,7 @@ final class Consumer {
                         SessionExpiredException.class, over -> over.session() == null ? Mono.error(over) : next());
     }
 
-    /** The first element that can be had; empty after something has changed since there was none. */
+    /** Claims the first available element. If there is none, waits for a change and completes empty. */
     private Mono<Claim> look(FluxkeeperClient session, SessionId id) {
         Zxid seen = client.lastSeen();
         return names(shelf.later())
@@ -139,7 +143,9 @@ final class Consumer {
                         Mono.delay(Duration.ofMillis(waitMillis)).then());
     }
 
-    /** Moves an element whose time has come, by one transaction; nothing happens when somebody else has. */
+    /**
+     * Atomically moves a delayed element that is due to the ready queue. Does nothing if another consumer was faster.
+     */
     private Mono<Void> makeReady(FluxkeeperClient session, String name) {
         String place = shelf.later().child(name).value();
         String before = Shelf.nameBefore(name);
@@ -156,7 +162,7 @@ final class Consumer {
                 .onErrorComplete(NoNodeException.class);
     }
 
-    /** Empty if somebody else has it. */
+    /** Empty if the element is already claimed or gone. */
     private Mono<Claim> claim(FluxkeeperClient session, SessionId id, String name) {
         if (!claimed.add(name)) {
             return Mono.empty();
@@ -175,12 +181,12 @@ final class Consumer {
                 .doOnError(failure -> giveBack(name));
     }
 
-    /** To be called when all work has stopped. */
+    /** Releases all claims. Call this only after all work has stopped. */
     void giveBackAll() {
         List.copyOf(claimed).forEach(this::giveBack);
     }
 
-    /** Behind all writes made before; should it not succeed, the claim goes with its session. */
+    /** Deletes the claim after all earlier writes. If that fails, the claim is deleted when the session ends. */
     private void giveBack(String name) {
         if (claimed.remove(name)) {
             client.delete(shelf.claims().child(name).value())

@@ -5,11 +5,11 @@ import io.fluxkeeper.core.znode.ZnodeData;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An element that was given up.
+ * A dead-lettered element, which has used up its attempts.
  *
- * @param name of its znode below {@code failed}
- * @param data as they were put: JSON, unless another program wrote them
- * @param reason of the last failure
+ * @param name the name of its znode below {@code failed}
+ * @param data the original data, which is JSON unless another program wrote it
+ * @param reason the last failure
  */
 public record FailedElement(String name, byte @Nullable [] data, String reason) implements WithData {
     @Override

@@ -2,11 +2,11 @@ package io.fluxkeeper.client.recipe.queue;
 
 import io.fluxkeeper.client.UntracedException;
 
-/** Not put: there is no room. */
+/** The element was not added because the queue is at capacity. */
 public final class QueueFullException extends UntracedException {
     private static final long serialVersionUID = 1L;
 
-    /** @param failed how many of them were given up, and wait for somebody to look at them */
+    /** @param failed the number of dead-lettered elements, which count towards the capacity */
     QueueFullException(String path, int capacity, int failed) {
         super(
                 "the queue " + path + " is full: it has " + capacity + " elements"

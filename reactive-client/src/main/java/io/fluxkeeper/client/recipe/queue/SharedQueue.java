@@ -20,8 +20,8 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * A queue of small values that programs share. An element is removed when its consumer is done with it; if the consumer dies before,
- * another one gets it. Known by its path. Immutable.
+ * A distributed queue of small values, with at-least-once delivery. An element is removed when its consumer has
+ * finished with it; if the consumer dies first, another consumer gets it. Identified by its path. Immutable.
  *
  * <pre>{@code
  * SharedQueue<Mail> outbox = SharedQueue.of("/queues/outbox", Mail.class);
@@ -30,7 +30,7 @@ import reactor.core.publisher.Mono;
  * }</pre>
  */
 public final class SharedQueue<T> {
-    /** What {@link #put(FluxkeeperClient, Object)} gives an element. */
+    /** The default priority, used by {@link #put(FluxkeeperClient, Object)}. */
     public static final int USUAL_PRIORITY = 500;
 
     private static final int PRIORITY_MAX = 999;
@@ -50,7 +50,7 @@ public final class SharedQueue<T> {
         this.attempts = attempts;
     }
 
-    /** @throws IllegalArgumentException that says what is wrong with the path */
+    /** @throws IllegalArgumentException if the path is invalid */
     public static <T> SharedQueue<T> of(String path, Class<T> type) {
         return new SharedQueue<>(new Shelf(ZnodePath.of(path)), Json.of(type), CAPACITY, ATTEMPTS);
     }
@@ -61,8 +61,8 @@ public final class SharedQueue<T> {
     }
 
     /**
-     * How many elements it may have, those that were given up included; 10,000 unless said otherwise. Puts at the same moment may
-     * exceed it by their number.
+     * Sets the maximum number of elements, including failed ones; 10,000 by default. Concurrent puts may each exceed it
+     * by one.
      */
     public SharedQueue<T> capacity(int most) {
         if (most < 1) {
@@ -72,8 +72,9 @@ public final class SharedQueue<T> {
     }
 
     /**
-     * For {@link #consume}: an element that could not be read, or whose work failed, so often is given up. 5 unless said otherwise.
-     * Between two attempts it waits, from a second up to a minute, and others are taken.
+     * Sets how many times {@link #consume} tries an element that is unparsable or whose work fails, before moving it to
+     * {@link #failed}; 5 by default. The delay between attempts grows from a second to a minute, and other elements are
+     * consumed in the meantime.
      */
     public SharedQueue<T> attempts(int most) {
         if (most < 1) {
@@ -82,16 +83,16 @@ public final class SharedQueue<T> {
         return new SharedQueue<>(shelf, elements, capacity, most);
     }
 
-    /** Puts a value behind those that are there; {@link QueueFullException} if there is no room. */
+    /** Appends a value. Fails with {@link QueueFullException} if the queue is full. */
     public Mono<Void> put(FluxkeeperClient client, T value) {
         return put(client, value, USUAL_PRIORITY, Duration.ZERO);
     }
 
     /**
-     * Puts a value in its place.
+     * Adds a value with a priority and a delay.
      *
      * @param priority 0 to 999, lowest first
-     * @param delay for so long nobody gets it; by the clocks of this machine and the consumers'
+     * @param delay how long the element is withheld from consumers, by the producer's and the consumers' wall clocks
      */
     public Mono<Void> put(FluxkeeperClient client, T value, int priority, Duration delay) {
         if (priority < 0 || priority > PRIORITY_MAX) {
@@ -114,7 +115,7 @@ public final class SharedQueue<T> {
         return client.exists(shelf.failed().value()).map(Stat::numChildren).defaultIfEmpty(0);
     }
 
-    /** The elements that were given up, in the order in which they would have been taken. */
+    /** Lists the elements that have used up their attempts (dead letters), in queue order. */
     public Flux<FailedElement> failed(FluxkeeperClient client) {
         return client.childNames(ChildrenSpec.of(shelf.failed().value()))
                 .flatMapSequential(name -> failed(client, name), READS_AT_ONCE)
@@ -135,7 +136,7 @@ public final class SharedQueue<T> {
         return data == null ? "" : new String(data, UTF_8);
     }
 
-    /** Puts what was given up back, with all its attempts before it; emits how many elements that were. */
+    /** Requeues all failed elements with a fresh attempt count, and emits how many were requeued. */
     public Mono<Long> retryFailed(FluxkeeperClient client) {
         return failed(client)
                 .concatMap(element -> {
@@ -148,12 +149,12 @@ public final class SharedQueue<T> {
                                     element.data(),
                                     CreateMode.PERSISTENT_SEQUENTIAL)
                             .commit()
-                            .onErrorComplete(NoNodeException.class); // somebody else was faster
+                            .onErrorComplete(NoNodeException.class); // another client requeued it first
                 })
                 .count();
     }
 
-    /** How many elements there are, with those that are delayed or being consumed. */
+    /** Counts the elements, including those that are delayed or being consumed. */
     public Mono<Integer> size(FluxkeeperClient client) {
         return prepare(client)
                 .then(Mono.zip(
@@ -163,14 +164,14 @@ public final class SharedQueue<T> {
     }
 
     /**
-     * Takes elements, in the order of their priority and then of their arrival, for as long as this is subscribed. When the work
-     * on one completes, the element is removed, and then what the work has emitted is emitted here. When it fails, so does this,
-     * and the element waits for its next attempt, by anybody ({@link #attempts}). One that cannot be read waits too, and this goes
-     * on. An element stays where it is when the work is cancelled, as it is if the service was not heard for so long that somebody
-     * else may soon get the element.
+     * Consumes elements while subscribed, ordered by priority and then by arrival. When the work on an element
+     * completes, the element is removed, and the work's results are then emitted. If the work fails, the returned
+     * stream fails too, and the element is retried later by any consumer ({@link #attempts}). An unparsable element is
+     * also retried later, but does not fail the stream. If the work is cancelled, for example because the session lease
+     * is about to run out, the element stays in the queue.
      *
-     * @param concurrency how many at a time
-     * @param work on the client's event loop, where it must not block
+     * @param concurrency the number of elements to process at a time
+     * @param work runs on the client's event loop and must not block there
      */
     public <R> Flux<R> consume(
             FluxkeeperClient client, int concurrency, Function<? super T, ? extends Publisher<? extends R>> work) {

@@ -9,12 +9,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Schedulers;
 
-/** Where a queue keeps what. The order of names is the order in which elements are taken. */
+/** The znode layout of a queue. Elements are consumed in name order. */
 record Shelf(ZnodePath path) {
     private static final int DUE_DIGITS = 13;
     private static final int PRIORITY_DIGITS = 3;
 
-    /** What names have before the number of failures; those without any do not have it. */
+    /** Precedes the failure count in a name. Absent from elements that have never failed. */
     private static final String FAILURES = "-failed-";
 
     private static final Pattern FAILED_NAME = Pattern.compile(".*" + FAILURES + "(\\d{1,9})");
@@ -26,22 +26,22 @@ record Shelf(ZnodePath path) {
         return path.child("ready");
     }
 
-    /** Elements whose time has not come. */
+    /** The parent of delayed elements that are not due yet. */
     ZnodePath later() {
         return path.child("later");
     }
 
-    /** Of each element that is being consumed an ephemeral znode of its name. */
+    /** The parent of the claims: one ephemeral znode per element being consumed, with the element's name. */
     ZnodePath claims() {
         return path.child("claims");
     }
 
-    /** Elements that were given up, each with a child that says why. */
+    /** The parent of dead-lettered elements, each with a child that holds the reason. */
     ZnodePath failed() {
         return path.child("failed");
     }
 
-    /** Without the number that the service adds. */
+    /** The path prefix of a new element; the service appends the sequence number. */
     String readyPlace(int priority) {
         return ready().value() + "/" + digits(priority, PRIORITY_DIGITS) + "-";
     }
@@ -50,12 +50,19 @@ record Shelf(ZnodePath path) {
         return later().value() + "/" + digits(dueMillis, DUE_DIGITS) + "-" + digits(priority, PRIORITY_DIGITS) + "-";
     }
 
-    /** Of an element that waits for its next attempt. Its name keeps its place in the order, and comes only once. */
+    /**
+     * The path of an element awaiting a retry. It embeds the element's unique name, which preserves its position in the
+     * queue.
+     */
     ZnodePath laterPlace(long dueMillis, String name) {
         return later().child(digits(dueMillis, DUE_DIGITS) + "-" + name);
     }
 
-    /** The name of an element after one more failure. @param created the transaction that created it */
+    /**
+     * Returns the element's name after one more failure.
+     *
+     * @param created the element's czxid
+     */
     static String afterFailure(String name, Zxid created) {
         int failures = failures(name);
         String first = failures == 0
@@ -64,13 +71,13 @@ record Shelf(ZnodePath path) {
         return first + FAILURES + (failures + 1);
     }
 
-    /** How often the work on an element has failed, as its name says. */
+    /** Parses the failure count from an element's name. */
     static int failures(String name) {
         Matcher failed = FAILED_NAME.matcher(name);
         return failed.matches() ? Integer.parseInt(failed.group(1)) : 0;
     }
 
-    /** The name that an element had before it had to wait; null if it never had one. */
+    /** The name to restore when a retry is due; null for a delayed element that has never been ready. */
     static @Nullable String nameBefore(String laterName) {
         return failures(laterName) == 0 ? null : laterName.substring(DUE_DIGITS + 1);
     }
@@ -79,12 +86,12 @@ record Shelf(ZnodePath path) {
         return String.format(Locale.ROOT, "%0" + length + "d", number);
     }
 
-    /** Where the reason is told why an element has failed. */
+    /** The znode that holds a failed element's reason. */
     static ZnodePath reason(ZnodePath failed) {
         return failed.child("reason");
     }
 
-    /** Whether it is the name of a delayed element, and not of something that was left there by hand. */
+    /** Whether the name is that of a delayed element, as opposed to a manually created znode. */
     static boolean isLaterName(String name) {
         return LATER_NAME.matcher(name).matches();
     }
@@ -93,7 +100,7 @@ record Shelf(ZnodePath path) {
         return Long.parseLong(laterName.substring(0, DUE_DIGITS));
     }
 
-    /** Of an element that is or was ready; the usual one for a name that does not tell it. */
+    /** Parses the priority from the name of a ready or failed element; the default if the name has none. */
     static int readyPriority(String readyName) {
         return READY_NAME.matcher(readyName).matches()
                 ? Integer.parseInt(readyName.substring(0, PRIORITY_DIGITS))
@@ -104,7 +111,7 @@ record Shelf(ZnodePath path) {
         return Integer.parseInt(laterName.substring(DUE_DIGITS + 1, DUE_DIGITS + 1 + PRIORITY_DIGITS));
     }
 
-    /** The time of day by the clock that times the waits, which tests may replace. */
+    /** The wall-clock time of the scheduler that times the delays, which tests can replace. */
     static long nowMillis() {
         return Schedulers.parallel().now(TimeUnit.MILLISECONDS);
     }

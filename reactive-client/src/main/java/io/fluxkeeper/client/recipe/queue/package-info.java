@@ -1,4 +1,4 @@
-/** A queue that programs share: {@link io.fluxkeeper.client.recipe.queue.SharedQueue}. */
+/** A distributed queue: {@link io.fluxkeeper.client.recipe.queue.SharedQueue}. */
 @NullMarked
 package io.fluxkeeper.client.recipe.queue;
 

@@ -7,25 +7,28 @@ import reactor.core.Disposable;
 import reactor.util.retry.Retry;
 import reactor.util.retry.RetryBackoffSpec;
 
-/** All that recipes leave to chance, so that a simulation can replay it from a seed. */
+/** The source of all randomness in recipes, so that a simulation can replay them from a seed. */
 public final class Chance {
     private static final ThreadLocal<RandomGenerator> SEEDED = new ThreadLocal<>();
 
     private Chance() {}
 
-    /** For a simulation: until the result is disposed of, recipes on this thread draw from that. */
+    /** Makes recipes on this thread use the seeded generator until the result is disposed. For simulations. */
     public static Disposable use(RandomGenerator seeded) {
         SEEDED.set(seeded);
         return SEEDED::remove;
     }
 
-    /** For this thread only. */
+    /** Returns the current thread's generator, which must not be shared with other threads. */
     public static RandomGenerator current() {
         RandomGenerator seeded = SEEDED.get();
         return seeded == null ? ThreadLocalRandom.current() : seeded;
     }
 
-    /** As {@link Retry#backoff}. Reactor's jitter has no seed, so a simulation varies the first pause instead. */
+    /**
+     * Like {@link Retry#backoff}. Reactor's jitter cannot be seeded, so a simulation randomises the first delay
+     * instead.
+     */
     public static RetryBackoffSpec backoff(long retriesMax, Duration pauseMin) {
         RandomGenerator seeded = SEEDED.get();
         if (seeded == null) {

@@ -13,18 +13,18 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 
-/** The children of a znode as lists: how they are, then how they are after each change. */
+/** Streams the children of a znode as lists: the current list, then a new list after each change. */
 public final class Children {
-    /** @param data null if null */
+    /** @param data null if the znode's data is null */
     public record Child(String name, Stat stat, byte @Nullable [] data) {}
 
     private final ZnodePath parent;
     private TreeMap<String, Child> children = new TreeMap<>();
 
-    /** While a state is shown, nobody is told of it. */
+    /** Whether a resync is in progress, during which no list is emitted. */
     private boolean showing;
 
-    /** Since somebody was told. */
+    /** Whether the children have changed since the last list was emitted. */
     private boolean changed;
 
     private Children(ZnodePath parent) {
@@ -32,8 +32,8 @@ public final class Children {
     }
 
     /**
-     * In the order of their names; empty while there is no such znode. What a transaction changes comes in one list. A slow
-     * subscriber gets the latest one. Ends with the client.
+     * Streams the children, sorted by name; the list is empty while the parent does not exist. The changes of one
+     * transaction arrive in one list. A slow subscriber gets the latest list. Terminates with the client.
      */
     public static Flux<List<Child>> of(FluxkeeperClient client, ZnodePath parent) {
         return Flux.defer(() -> {
@@ -46,7 +46,7 @@ public final class Children {
         });
     }
 
-    /** Null when there is nothing to tell yet. */
+    /** Applies the event and returns the list to emit, or null if there is none yet. */
     private @Nullable List<Child> after(TreeEvent event) {
         if (event instanceof TreeEvent.Reset) {
             children = new TreeMap<>();

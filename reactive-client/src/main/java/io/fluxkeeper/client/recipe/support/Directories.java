@@ -9,11 +9,11 @@ import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
 import reactor.core.publisher.Mono;
 
-/** Persistent znodes that recipes keep theirs below. */
+/** Creates the persistent parent znodes that recipes need. */
 public final class Directories {
     private Directories() {}
 
-    /** Creates what is missing of the path, from the top; emits the stat of its last znode. */
+    /** Creates the znode and any missing ancestors, and emits the znode's stat. */
     public static Mono<Stat> ensure(FluxkeeperClient client, ZnodePath path) {
         return client.exists(path.value()).switchIfEmpty(Mono.defer(() -> create(client, path)));
     }

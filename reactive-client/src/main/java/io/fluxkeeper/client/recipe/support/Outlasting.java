@@ -14,31 +14,32 @@ import reactor.core.publisher.Flux;
 import reactor.util.retry.RetryBackoffSpec;
 
 /**
- * How recipes outlast what happens to the service: an outage of any length, a path that is deleted, another history, a full
- * tree. What they need is made again once that is possible. Only a mistake of the caller and the end of the client end them.
+ * The retry policy of the recipes. They survive an outage of any length, a deleted path, a restore from backup and a
+ * full tree, and recreate their znodes as soon as possible. Only a caller's error or the client's termination ends
+ * them.
  */
 public final class Outlasting {
     private static final Logger LOG = LoggerFactory.getLogger(Outlasting.class);
     private static final Duration PAUSE_MIN = Duration.ofMillis(50);
     private static final Duration PAUSE_MAX = Duration.ofSeconds(2);
 
-    /** What is over after so many tries is not worth a line in the log. */
+    /** A warning is logged only after this many consecutive retries. */
     private static final int QUIET_TRIES = 3;
 
     private Outlasting() {}
 
-    /** Whether the same may succeed later, without anything that the caller would have to do. */
+    /** Whether the failure is transient, so that a retry may succeed without any action by the caller. */
     public static boolean passes(Throwable failure) {
         return failure instanceof RetryableException
                 || failure instanceof OutcomeUnknownException
                 || failure instanceof RefusedException refused
-                        && refused.code() != ErrorCode.NO_CHILDREN_FOR_EPHEMERALS; // a path that was never meant for it
+                        && refused.code() != ErrorCode.NO_CHILDREN_FOR_EPHEMERALS; // the caller chose an unusable path
     }
 
     /**
-     * Tries again for as long as it takes, with a pause that grows.
+     * Retries transient failures indefinitely, with exponential backoff.
      *
-     * @param what has to wait, for the log
+     * @param what describes the operation in the log
      */
     public static RetryBackoffSpec of(Object what) {
         return Chance.backoff(Long.MAX_VALUE, PAUSE_MIN)
@@ -52,7 +53,7 @@ public final class Outlasting {
                 });
     }
 
-    /** As {@link FluxkeeperClient#observe(ObserveSpec)}; begins anew, with a reset, should the service end it. */
+    /** Like {@link FluxkeeperClient#observe(ObserveSpec)}, but restarts with a reset after a transient failure. */
     public static Flux<TreeEvent> observe(FluxkeeperClient client, ObserveSpec spec) {
         return client.observe(spec).retryWhen(of("an observation of " + spec.path()));
     }

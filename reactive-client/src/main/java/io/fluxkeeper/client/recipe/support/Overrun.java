@@ -11,18 +11,19 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Notices work that goes on although its right is over. What blocks its thread cannot be cancelled, so others may be at the same
- * work by then; all that can be done is to say so, from another thread, and where it blocks.
+ * Detects work that keeps running after its lock, partition or claim was lost. Work that blocks its thread cannot be
+ * cancelled and may overlap with the next owner. All that can be done is to log, from another thread, where it is
+ * blocked.
  */
 public final class Overrun {
     private static final Logger LOG = LoggerFactory.getLogger(Overrun.class);
 
-    /** For work that is about to return when it is cancelled. */
+    /** Time allowed for cancelled work to return before it is reported. */
     private static final Duration GRACE = Duration.ofMillis(500);
 
     private final String right;
 
-    /** In the midst of beginning the work, from where it should have returned at once; null before and after. */
+    /** The thread that is currently subscribing to the work, which should return immediately; otherwise null. */
     private volatile @Nullable Thread inside;
 
     private Overrun(String right) {
@@ -30,9 +31,9 @@ public final class Overrun {
     }
 
     /**
-     * The same work, looked at when it is cancelled.
+     * Wraps the work so that it is checked for blocking after cancellation.
      *
-     * @param right under which it is done, for the log
+     * @param right describes what the work owns, for the log
      */
     public static <T> Flux<T> noticed(String right, Supplier<? extends Publisher<? extends T>> work) {
         return Flux.defer(() -> {
@@ -40,7 +41,7 @@ public final class Overrun {
             Flux<T> begun =
                     Flux.from(subscriber -> overrun.begin(Flux.defer(() -> Flux.<T>from(work.get())), subscriber));
             return Mono.just(begun)
-                    .hide() // so that it can be cancelled before the work has said that it begins
+                    .hide() // allows cancellation before the work has called onSubscribe
                     .flatMapMany(each -> each)
                     .doOnCancel(() -> Mono.delay(GRACE).subscribe(late -> overrun.look()));
         });

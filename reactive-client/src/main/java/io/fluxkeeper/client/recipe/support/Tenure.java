@@ -8,28 +8,31 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
- * How long what belongs to a session is certainly ours: by this machine's clock, from the sending of the last confirmed
- * heartbeat, less the notice that work needs to stop. Its timers run beside the client's event loop: work that blocks that is
- * told in time all the same.
+ * Tracks how long it is safe to act on a session's locks: the session lease minus a safety margin ({@code notice}) in
+ * which work can stop. The lease is measured by the local clock from when the last acknowledged heartbeat was sent. The
+ * timers run outside the client's event loop, so they fire even if work blocks that loop.
  *
- * @param client the client, in that session
+ * @param client the client, bound to the session
  */
 public record Tenure(FluxkeeperClient client, SessionId session, Duration notice) {
-    /** The notice when nothing was said, as a part of the session's timeout. */
+    /** The default margin is the session timeout divided by this. */
     private static final int NOTICE_SHARE = 10;
 
-    /** Heartbeats go every third of the timeout, so with more than this nothing would ever be certain for long. */
+    /**
+     * Caps the margin at half the timeout. Heartbeats are sent every third of it, so a larger margin would keep running
+     * out between them.
+     */
     private static final int NOTICE_SHARE_MAX = 2;
 
-    /** How often it is asked whether the session is confirmed again, by somebody who cannot begin before. */
+    /** The polling interval while waiting for the lease to be renewed. */
     private static final Duration ASK_AGAIN = Duration.ofMillis(50);
 
     /**
-     * The tenure of what belongs to that session.
+     * Creates a timer for the session.
      *
-     * @param client the client, in that session
-     * @param wanted the notice; null for a tenth of the session's timeout
-     * @throws IllegalArgumentException if the notice is too long for this session
+     * @param client the client, bound to the session
+     * @param wanted the safety margin; null for a tenth of the session timeout
+     * @throws IllegalArgumentException if the margin exceeds half the session timeout
      */
     public static Tenure of(FluxkeeperClient client, SessionId session, @Nullable Duration wanted) {
         Duration timeout = client.sessionTimeout();
@@ -42,18 +45,18 @@ public record Tenure(FluxkeeperClient client, SessionId session, Duration notice
         return new Tenure(client, session, notice);
     }
 
-    /** Zero when it is time to stop. */
+    /** The remaining lease minus the margin; zero when work must stop. */
     public Duration left() {
         Duration left = client.leaseLeft().minus(notice);
         return left.isNegative() ? Duration.ZERO : left;
     }
 
-    /** Completes when it is time to stop. */
+    /** Completes when work must stop. */
     public Mono<Void> over() {
         return Mono.firstWithSignal(sessionOver(), runsOut());
     }
 
-    /** Completes when the client knows that the session is over. */
+    /** Completes when the client learns that the session has ended. */
     public Mono<Void> sessionOver() {
         return client.sessionEvents()
                 .filter(event -> !(event instanceof SessionEvent.Opened
@@ -62,14 +65,17 @@ public record Tenure(FluxkeeperClient client, SessionId session, Duration notice
                 .then();
     }
 
-    /** Each confirmed heartbeat adds to what is left, so it is asked again when that much time has passed. */
+    /** Sleeps for the remaining time and checks again, because each acknowledged heartbeat extends the lease. */
     private Mono<Void> runsOut() {
         return Mono.defer(() -> Mono.delay(left()))
                 .repeat(() -> !left().isZero())
                 .then();
     }
 
-    /** Completes when something is left: at once, unless this process stood still or is cut off. */
+    /**
+     * Completes once the remaining time is positive, which is immediately unless this process was paused or is
+     * disconnected.
+     */
     public Mono<Void> certain() {
         return Mono.defer(() -> left().isZero() ? Mono.delay(ASK_AGAIN).then() : Mono.empty())
                 .repeat(() -> left().isZero())

@@ -8,14 +8,14 @@ import reactor.core.publisher.Operators;
 import reactor.util.context.Context;
 
 /**
- * Runs one thing after the other, in the order in which they come, on the thread of whoever comes when none is running: for
- * state that several threads change, without a lock held while subscribers are called.
+ * Runs tasks serially in submission order, on whichever submitting thread finds no task running. Protects state shared
+ * between threads without holding a lock while subscribers are called.
  */
 public final class Turns {
     private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicInteger count = new AtomicInteger();
 
-    /** Runs it now, or leaves it to the thread that is running something. */
+    /** Runs the task now, or queues it for the thread that is currently running tasks. */
     public void take(Runnable turn) {
         waiting.add(turn);
         if (count.getAndIncrement() == 0) {
@@ -25,7 +25,7 @@ public final class Turns {
         }
     }
 
-    /** A subscriber that throws must not stop the turns behind it. */
+    /** An exception from one task must not prevent later tasks from running. */
     private static void run(@Nullable Runnable turn) {
         try {
             if (turn != null) {

@@ -1,4 +1,4 @@
-/** What the recipes share; not for applications. */
+/** Internal utilities shared by the recipes. */
 @NullMarked
 package io.fluxkeeper.client.recipe.support;
 

@@ -2,11 +2,11 @@ package io.fluxkeeper.client.recipe.task;
 
 import io.fluxkeeper.core.znode.ZnodePath;
 
-/** Where a run keeps what. */
+/** The znode layout of a run. */
 record Layout(ZnodePath run) {
     static final String PLAN = "plan";
 
-    /** Its data are a {@link Plan}; it is written last, so what there is of a run without it does not count. */
+    /** The znode that holds the {@link Plan}. It is written last, so a run without it is incomplete and ignored. */
     String plan() {
         return run.child(PLAN).value();
     }

@@ -22,12 +22,14 @@ import org.reactivestreams.Publisher;
 import reactor.core.publisher.Mono;
 
 /**
- * One page in the hands of this worker: its tasks one after the other. A result, what that changes in the state of the page, and
- * that the next task begins are one transaction, with the version of the state that this worker knows and under its fence: so a
- * result counts once.
+ * Runs the tasks of one page sequentially on this worker. One fenced transaction, conditional on the page state's
+ * version, stores a task's result, updates the page state and marks the next task as started. Each result is therefore
+ * recorded exactly once.
  */
 final class Page<I, R> {
-    /** As often may a task be begun without an end: it may be what its workers die of. */
+    /**
+     * How many times a task may start without finishing before it is treated as a poison task that kills its workers.
+     */
     private static final int BEGUN_MAX = 20;
 
     static final Json<PageState> STATES = Json.of(PageState.class);
@@ -42,7 +44,7 @@ final class Page<I, R> {
     private PageState state;
     private int version;
 
-    /** The task that was begun; null when there is none. */
+    /** The task in progress, or null. */
     private @Nullable Integer current;
 
     private volatile boolean leaving;
@@ -66,7 +68,7 @@ final class Page<I, R> {
         this.version = stored.stat().version();
     }
 
-    /** Completes when the page is done, or after the present task once another worker is to have the page. */
+    /** Completes when the page is done or, if the page is being reassigned, after the current task. */
     static <I, R> Mono<Void> run(
             FluxkeeperClient client,
             Layout layout,
@@ -85,7 +87,7 @@ final class Page<I, R> {
 
     private Mono<Void> goOn() {
         holding.leaving()
-                .subscribe(null, null, () -> leaving = true); // it always comes, with the release at the latest
+                .subscribe(null, null, () -> leaving = true); // always completes, at the latest on release
         return record(state, multi -> multi)
                 .then(Mono.defer(this::attempt).repeat(() -> current != null).then());
     }
@@ -117,7 +119,7 @@ final class Page<I, R> {
         return record(after, multi -> multi);
     }
 
-    /** Writes what has become of a task, and begins the next one. */
+    /** Stores a task's outcome and marks the next task as started. */
     private Mono<Void> record(PageState after, UnaryOperator<MultiBuilder> result) {
         PageState now = withoutPoison(after);
         Integer next = leaving ? null : nextOf(now);
@@ -139,7 +141,7 @@ final class Page<I, R> {
                 .then();
     }
 
-    /** Certainly not written: the same can be written later, without the task being done again. */
+    /** Whether the write was definitely not applied and can be retried without rerunning the task. */
     private static boolean isRefusedForNow(Throwable failure) {
         return failure instanceof RetryableException
                 || failure instanceof RefusedException refused
@@ -159,7 +161,7 @@ final class Page<I, R> {
         return now;
     }
 
-    /** Those that have failed least come first: what they failed of may pass. */
+    /** Picks the task with the fewest failures, which gives transient failures time to clear. */
     private @Nullable Integer nextOf(PageState now) {
         int first = plan.firstOf(holding.partition());
         return IntStream.range(first, first + inputs.size())

@@ -8,12 +8,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What has become of the tasks of a page; tasks that nothing has happened to are not in it. Not changed.
+ * The status of a page's tasks. Tasks that have not started are absent. Must not be modified.
  *
- * @param done tasks with a result
- * @param failed tasks that were given up, with the reason
- * @param failures how often a task has failed
- * @param begun how often a task was begun and neither ended nor failed: its worker died, or had to give up the page
+ * @param done the tasks that have a result
+ * @param failed the tasks that have used up their attempts, with the reason
+ * @param failures the failure count per task
+ * @param begun per task, how many times it started without finishing, because its worker died or lost the page
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 record PageState(

@@ -3,14 +3,14 @@ package io.fluxkeeper.client.recipe.task;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 
 /**
- * What a run consists of.
+ * The definition of a run.
  *
- * @param attempts how often a task may fail before it is given up
- * @param submission tells its inputs from those of a submission that was not completed
+ * @param attempts the maximum number of attempts per task
+ * @param submission a random id that separates these inputs from those of an incomplete submission
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 record Plan(int tasks, int pages, int attempts, String submission) {
-    /** The first task of a page; for the page behind the last one, the number of tasks. */
+    /** The number of a page's first task. For {@code page == pages}, the total number of tasks. */
     int firstOf(int page) {
         return (int) ((long) page * tasks / pages);
     }

@@ -1,11 +1,11 @@
 package io.fluxkeeper.client.recipe.task;
 
 /**
- * How far a run is.
+ * The progress of a run.
  *
- * @param tasks how many there are
- * @param done those with a result
- * @param failed those that were given up
+ * @param tasks the total number of tasks
+ * @param done the number that have a result
+ * @param failed the number that have used up their attempts
  */
 public record Progress(int tasks, int done, int failed) {
     /** Whether nothing is left to do. */

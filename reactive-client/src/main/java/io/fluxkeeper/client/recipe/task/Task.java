@@ -3,10 +3,10 @@ package io.fluxkeeper.client.recipe.task;
 import io.fluxkeeper.client.recipe.lock.Fence;
 
 /**
- * A task that is to be done now.
+ * A task to execute.
  *
- * @param number from 0, in the order of the inputs
- * @param failures how often it has failed before
- * @param fence for what the task writes itself: refused once the task may be with somebody else
+ * @param number the zero-based index of its input
+ * @param failures the number of earlier failed attempts
+ * @param fence for the task's own writes, which are rejected once another worker may own the task
  */
 public record Task<I>(int number, I input, int failures, Fence fence) {}

@@ -2,7 +2,7 @@ package io.fluxkeeper.client.recipe.task;
 
 import io.fluxkeeper.client.UntracedException;
 
-/** A run is over, and not all of its tasks have a result. */
+/** A run has finished, but some of its tasks failed permanently. */
 public final class TaskFailedException extends UntracedException {
     private static final long serialVersionUID = 1L;
 
@@ -13,7 +13,7 @@ public final class TaskFailedException extends UntracedException {
         this.task = task;
     }
 
-    /** The number of the first one. */
+    /** The number of the first failed task. */
     public int task() {
         return task;
     }

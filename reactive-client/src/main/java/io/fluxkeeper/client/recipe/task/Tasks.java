@@ -30,8 +30,9 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * A run of tasks: each has an input, is done by one of the workers, and has one result that counts. Inputs and results are JSON.
- * A run is known by its path and lives there until it is deleted, whoever submitted it.
+ * A batch of tasks (a run) distributed over workers. Each task has an input, and exactly one result is recorded for it.
+ * Inputs and results are JSON. A run is identified by its path and persists until it is deleted, independently of the
+ * client that submitted it.
  *
  * <pre>{@code
  * Tasks<String, Integer> pages = Tasks.of("/runs/pages", String.class, Integer.class);
@@ -65,9 +66,9 @@ public final class Tasks<I, R> {
     }
 
     /**
-     * The run of that path, whether it was submitted already or not.
+     * Returns the run at the path, which need not have been submitted yet.
      *
-     * @throws IllegalArgumentException that says what is wrong with the path
+     * @throws IllegalArgumentException if the path is invalid
      */
     public static <I, R> Tasks<I, R> of(String path, Class<I> input, Class<R> result) {
         return new Tasks<>(ZnodePath.of(path), Json.of(input), Json.of(result), ATTEMPTS);
@@ -78,7 +79,7 @@ public final class Tasks<I, R> {
         return new Tasks<>(ZnodePath.of(path), Json.of(input.getType()), Json.of(result.getType()), ATTEMPTS);
     }
 
-    /** What is submitted by this: a task that has failed so often is given up. 3 unless said otherwise. */
+    /** Sets the maximum number of attempts per task for runs submitted through the result; 3 by default. */
     public Tasks<I, R> attempts(int most) {
         if (most < 1) {
             throw new IllegalArgumentException("attempts is 1 or more, not " + most);
@@ -87,7 +88,7 @@ public final class Tasks<I, R> {
     }
 
     /**
-     * Submits the run, whole or not at all: {@link NodeExistsException} says that somebody did already.
+     * Submits the run atomically. Fails with {@link NodeExistsException} if it was already submitted.
      *
      * @param tasks 1 to 100,000 inputs
      */
@@ -113,17 +114,18 @@ public final class Tasks<I, R> {
         return client.create(layout.inputs(plan.submission(), page), data)
                 .then(client.create(layout.state(page), Page.STATES.write(PageState.NEW)))
                 .then()
-                .onErrorComplete(NodeExistsException.class); // the state, of another submission: it is new too
+                .onErrorComplete(NodeExistsException.class); // another submission created the same initial state
     }
 
     /**
-     * Works on the run until it is over; waits for it if it was not submitted yet, or was deleted. May be called by any number of
-     * workers, at any time. A task that fails, or whose result is too large for a znode, is tried again, also by others; the last
-     * failure counts as its result.
+     * Works on the run until it finishes, first waiting for it if it has not been submitted or was deleted. Any number
+     * of workers may join at any time. A task that fails, or whose result is too large for a znode, is retried,
+     * possibly by another worker; after the last attempt, the failure is recorded as its outcome.
      *
-     * @param worker its {@link Worker#grace} is what a task has to come to its end when another worker is to go on;
-     *     {@link Worker#concurrency} says how many tasks are done at a time
-     * @param work gives the result, or nothing; a result is a small value: of a large one store it elsewhere and return where
+     * @param worker {@link Worker#grace} is the time a task has to finish when it is reassigned, and
+     *     {@link Worker#concurrency} is the number of tasks run at a time
+     * @param work emits the result, or nothing. Results must be small; store a large one elsewhere and return its
+     *     location
      */
     public Mono<Void> work(
             FluxkeeperClient client, Worker worker, Function<? super Task<I>, ? extends Publisher<? extends R>> work) {
@@ -143,11 +145,11 @@ public final class Tasks<I, R> {
             Function<? super Task<I>, ? extends Publisher<? extends R>> work,
             Holding holding) {
         return Mono.defer(() -> Page.run(client, layout, plan, inputs.list(), results, work, holding))
-                .retryWhen(Outlasting.of("page " + holding.partition() + " of " + layout.run())) // which is read again
-                .onErrorComplete(LeaseLostException.class); // somebody else goes on
+                .retryWhen(Outlasting.of("page " + holding.partition() + " of " + layout.run())) // rereads the page
+                .onErrorComplete(LeaseLostException.class); // another worker takes over
     }
 
-    /** How far the run is, from when it was submitted, and after each change until it is over. A slow subscriber gets the latest. */
+    /** Streams the run's progress from submission until it finishes. A slow subscriber gets the latest. */
     public Flux<Progress> progress(FluxkeeperClient client) {
         return whilePlanned(client, plan -> progress(client, plan)).takeUntil(Progress::isOver);
     }
@@ -173,15 +175,15 @@ public final class Tasks<I, R> {
                         .toList());
     }
 
-    /** Who works on what: shares of pages, which are parts of the run of about equal size. */
+    /** Streams the assignment of pages to workers. Pages are roughly equal slices of the run's tasks. */
     public Flux<List<Share>> shares(FluxkeeperClient client) {
         return whilePlanned(
                 client, plan -> Partitions.of(layout.workers(), plan.pages()).shares(client));
     }
 
     /**
-     * The results in the order of their inputs, once all are there; tasks that gave nothing are left out. Fails with
-     * {@link TaskFailedException} if a task was given up.
+     * Waits for the run to finish and emits the results in input order, skipping tasks without a result. Fails with
+     * {@link TaskFailedException} if a task failed permanently.
      */
     public Flux<R> results(FluxkeeperClient client) {
         return whilePlanned(client, plan -> isOver(client, plan).thenReturn(plan))
@@ -205,7 +207,10 @@ public final class Tasks<I, R> {
                 : Flux.error(new TaskFailedException(first.getKey(), failed.size() - 1, first.getValue()));
     }
 
-    /** Waits until the run is submitted, and does that until the run is deleted; then it waits for the next one. */
+    /**
+     * Subscribes to {@code then} once the run is submitted. If the run is deleted, cancels it and waits for the next
+     * submission.
+     */
     private <T> Flux<T> whilePlanned(FluxkeeperClient client, Function<Plan, Publisher<T>> then) {
         return Children.of(client, layout.run())
                 .map(children -> children.stream()
@@ -216,7 +221,7 @@ public final class Tasks<I, R> {
                 .switchMap(plan -> plan.map(then).orElseGet(Flux::never));
     }
 
-    /** Deletes all there is of the run. Its workers wait for the next one that is submitted there, if they have not ended. */
+    /** Deletes the run and all its znodes. Workers that are still running wait for the next run at this path. */
     public Mono<Void> delete(FluxkeeperClient client) {
         return client.delete(layout.plan())
                 .then()
@@ -228,13 +233,13 @@ public final class Tasks<I, R> {
                         .onRetryExhaustedThrow((spec, last) -> last.failure()));
     }
 
-    /** Somebody else may delete it too, or a worker may be about to leave it. */
+    /** May race with another deletion or with a worker that is leaving; the caller retries. */
     private Mono<Void> deleteRest(FluxkeeperClient client) {
         return client.observe(ObserveSpec.subtree(layout.run().value()))
                 .takeUntil(TreeEvent.Exact.class::isInstance)
                 .ofType(TreeEvent.Present.class)
                 .map(TreeEvent.Present::path)
-                .collectSortedList((one, other) -> other.compareTo(one)) // what lies below comes first
+                .collectSortedList((one, other) -> other.compareTo(one)) // children before parents
                 .flatMapIterable(paths -> paths)
                 .buffer(DELETIONS_AT_ONCE)
                 .concatMap(paths -> {

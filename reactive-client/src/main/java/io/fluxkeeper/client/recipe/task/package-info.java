@@ -1,8 +1,9 @@
 /**
- * Tasks with an input each, spread over workers. {@link io.fluxkeeper.client.recipe.task.Tasks} is the way in.
+ * Distributed task execution. Start with {@link io.fluxkeeper.client.recipe.task.Tasks}.
  *
- * <p>Tasks are worked on page by page; a page is a partition. {@code Page} leads one page through its tasks, and writes down in a
- * {@code PageState} what has become of them, by one transaction with each result.
+ * <p>Tasks are grouped into pages, which are assigned to workers as partitions.
+ * {@link io.fluxkeeper.client.recipe.task.Page} runs the tasks of one page and updates its {@code PageState} in the
+ * same transaction as each result.
  */
 @NullMarked
 package io.fluxkeeper.client.recipe.task;
