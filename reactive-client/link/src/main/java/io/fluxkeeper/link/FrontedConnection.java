@@ -8,7 +8,7 @@ import java.net.SocketAddress;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** A connection that stands in front of another one, and does as that does unless it is told otherwise. */
+/** A connection decorator that forwards every call to another connection unless overridden. */
 public abstract class FrontedConnection implements DuplexConnection {
     protected final DuplexConnection source;
 

@@ -12,8 +12,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The system's hosts file, which is the name service of containers and small clusters and may change at any time. It is
- * read for every lookup, so once per connection.
+ * The system's hosts file. Containers and small clusters use it as their name service, and it may change at any time,
+ * so it is reread for every lookup (once per connection).
  */
 public final class HostsFile {
     private final @Nullable File file;
@@ -26,12 +26,12 @@ public final class HostsFile {
         return new HostsFile(null);
     }
 
-    /** Another file than the system's. */
+    /** Uses the given file instead of the system's. */
     public static HostsFile at(File file) {
         return new HostsFile(file);
     }
 
-    /** All addresses of that name, in their order, IPv4 first; empty if the file does not have it. Reads the file. */
+    /** Reads the file and returns the name's addresses in file order, IPv4 first; empty if the name is not listed. */
     List<InetAddress> addressesOf(String name) {
         HostsFileEntriesProvider entries = read();
         String key = name.toLowerCase(Locale.ENGLISH);
@@ -40,7 +40,7 @@ public final class HostsFile {
         return addresses;
     }
 
-    /** Treats an unreadable file as empty. The encoding of the Windows file is unknown. */
+    /** Treats an unreadable file as empty. Tries several charsets, because the encoding on Windows is unknown. */
     private HostsFileEntriesProvider read() {
         Charset[] charsets = {Charset.defaultCharset(), StandardCharsets.UTF_16, StandardCharsets.UTF_8};
         HostsFileEntriesProvider.Parser parser = HostsFileEntriesProvider.parser();

@@ -3,17 +3,17 @@ package io.fluxkeeper.link;
 import java.time.Duration;
 
 /**
- * How each end of a connection notices that the other one is gone, as stated in a SETUP and so unchecked.
+ * The keep-alive parameters of a connection. They may come from a remote SETUP frame and are not validated here.
  *
- * @param interval silence after which the other end is asked for a sign of life
- * @param lifetime silence after which, if two such questions have gone unanswered, it counts as dead; this is noticed
- *     within an interval
+ * @param interval idle time after which a KEEPALIVE is sent
+ * @param lifetime idle time, of at least two intervals, after which the connection is considered dead; this is detected
+ *     within one interval
  */
 public record KeepAlive(Duration interval, Duration lifetime) {
-    /** The time in which a question must be answered. */
+    /** Gives the remote end at least one full interval to respond to a KEEPALIVE. */
     private static final int SILENT_INTERVALS_MIN = 2;
 
-    /** Whole intervals of silence. */
+    /** The lifetime in intervals, rounded up. */
     long silentIntervalsMax() {
         long rounded = (lifetime.toNanos() + interval.toNanos() - 1) / interval.toNanos();
         return Math.max(SILENT_INTERVALS_MIN, rounded);

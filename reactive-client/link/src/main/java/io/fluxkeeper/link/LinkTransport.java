@@ -29,13 +29,12 @@ import reactor.netty.resources.LoopResources;
 import reactor.netty.tcp.TcpClient;
 
 /**
- * Dials a host for RSocket over TCP, trying its addresses side by side. The attempts and the connection run on one
- * event loop.
+ * An RSocket TCP transport that races a host's addresses (Happy Eyeballs). The attempts and the resulting connection
+ * run on one event loop.
  */
 public final class LinkTransport implements ClientTransport {
     /**
-     * Head start of an address before the next is tried (RFC 8305, section 8). A healthy host's kernel answers sooner,
-     * anywhere.
+     * Delay before the next address is tried in parallel (RFC 8305, section 8). A healthy host normally accepts sooner.
      */
     static final Duration HEAD_START = Duration.ofMillis(250);
 
@@ -48,11 +47,11 @@ public final class LinkTransport implements ClientTransport {
     private final Function<Connection, DuplexConnection> asLiving;
 
     /**
-     * @param host unresolved, so that its name is looked up for each connection
-     * @param names finds a host's addresses
-     * @param loops the group of the loop
-     * @param connectTimeout for each address; the caller limits the whole
-     * @param keepAlive monitors a dialled connection; see {@link LiveConnection#dialled}
+     * @param host unresolved, so that the name is looked up for each connection
+     * @param names resolves a host to its addresses
+     * @param loops the group that {@code loop} belongs to
+     * @param connectTimeout per address; the caller limits the total time
+     * @param keepAlive the keep-alive parameters; see {@link LiveConnection#dialled}
      */
     public LinkTransport(
             InetSocketAddress host,
@@ -66,7 +65,7 @@ public final class LinkTransport implements ClientTransport {
         this(host, names, loop, loops, connectTimeout, frameBytesMax, keepAlive, listener, null);
     }
 
-    /** @param tls null for none */
+    /** @param tls null for plaintext */
     public LinkTransport(
             InetSocketAddress host,
             Function<InetSocketAddress, Mono<List<InetSocketAddress>>> names,
@@ -83,7 +82,8 @@ public final class LinkTransport implements ClientTransport {
         this.frameBytesMax = frameBytesMax;
         this.tls = tls;
         this.client = TcpClient.newConnection()
-                // What is dialled are addresses. Said before the loops: they would get a resolver, which nobody closes.
+                // Addresses are already resolved. Set this before runOn, which would otherwise create a resolver that
+                // is never closed.
                 .resolver(NoopAddressResolverGroup.INSTANCE)
                 .runOn(loops)
                 .option(ChannelOption.TCP_NODELAY, true)
@@ -114,7 +114,7 @@ public final class LinkTransport implements ClientTransport {
     private Mono<DuplexConnection> connectToOneOf(List<InetSocketAddress> addresses) {
         return Mono.<Connection>create(sink -> loop.execute(new Dialling(addresses, sink)::begin))
                 .handle((tcp, sink) -> {
-                    if (tcp.isDisposed()) { // closed at once, as by a port that is forwarded to nowhere
+                    if (tcp.isDisposed()) { // closed immediately, e.g. by a port forwarder without a backend
                         sink.error(new ClosedChannelException());
                     } else {
                         sink.next(asLiving.apply(tcp));
@@ -122,7 +122,7 @@ public final class LinkTransport implements ClientTransport {
                 });
     }
 
-    /** One host, for one connection. Used on the loop only. */
+    /** One connection attempt across a host's addresses. Confined to the event loop. */
     private final class Dialling implements SideBySide.Listener<InetSocketAddress, Connection> {
         private final MonoSink<Connection> sink;
         private final SideBySide<InetSocketAddress, Connection> addresses;
@@ -143,7 +143,7 @@ public final class LinkTransport implements ClientTransport {
 
         private void giveUp() {
             addresses.dispose();
-            if (reached != null) { // while this was on its way here: nobody has got it
+            if (reached != null) { // connected while the cancellation was queued; close it to avoid a leak
                 reached.dispose();
             }
         }
@@ -154,7 +154,10 @@ public final class LinkTransport implements ClientTransport {
             sink.success(connection);
         }
 
-        /** Reports the first failure: an immediate answer says more than silence or an unreachable network. */
+        /**
+         * Reports the first failure, because an immediate rejection is more informative than a timeout or an
+         * unreachable network.
+         */
         @Override
         public void failed(InetSocketAddress address, Throwable why, boolean last) {
             firstFailure = firstFailure == null ? why : firstFailure;
@@ -170,7 +173,7 @@ public final class LinkTransport implements ClientTransport {
         return dialled::giveUp;
     }
 
-    /** One address; {@code givenUp} is the loop's own. */
+    /** The attempt on one address. {@code givenUp} is confined to the event loop. */
     private final class Dialled extends BaseSubscriber<Connection> {
         private final Consumer<Connection> reached;
         private final Consumer<Throwable> failed;

@@ -19,33 +19,37 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 
 /**
- * A connection that notices when the other end is gone. Every byte received is a sign of life, as a KEEPALIVE queues
- * behind other data, which may take long on a slow link. Time is counted in ticks of the event loop, not by the clock;
- * after a pause of this process only one tick has passed.
+ * A connection with dead-peer detection. Any received byte counts as a sign of life, because a KEEPALIVE can queue
+ * behind other data for a long time on a slow link. Time is counted in timer ticks on the event loop rather than by the
+ * clock, so a pause of this process counts as only one tick.
  *
- * <p>RSocket-Java's own keep-alive counts only KEEPALIVE frames, by the wall clock. An interval of 0 switches it off,
- * so both ends tell RSocket 0. The SETUP on the wire has the real values, and KEEPALIVE frames are handled here.
+ * <p>RSocket-Java's own keep-alive counts only KEEPALIVE frames and uses the wall clock. Both ends disable it by giving
+ * RSocket an interval of 0. The SETUP frame on the wire carries the real values, and this class handles the KEEPALIVE
+ * frames.
  */
 public final class LiveConnection extends FrontedConnection {
-    /** For {@code RSocketConnector.keepAlive}, which requires a positive time: this is 0 in milliseconds. */
+    /**
+     * Disables RSocket's keep-alive. {@code RSocketConnector.keepAlive} requires a positive duration, and this one
+     * rounds to 0 ms.
+     */
     public static final Duration OFF = Duration.ofNanos(1);
 
-    /** Is told about the other end. Called on the connection's event loop. */
+    /** Receives liveness events, on the connection's event loop. */
     public interface Listener {
         /**
-         * It has sent something. An accepted connection proves less, as the kernel accepts them for a hanging process
-         * too.
+         * The first bytes have arrived. An accepted connection proves less, because the kernel also accepts for a hung
+         * process.
          */
         default void heard() {}
 
-        /** It does not send frames, so it speaks another protocol. The connection is closed next. */
+        /** The remote end sent something other than RSocket frames. The connection is closed next. */
         default void garbled(DecoderException why) {}
 
         /** Nothing was received for too long. The connection is closed next. */
         default void silent(String why) {}
     }
 
-    // Where a frame has what (RSocket protocol 1.0).
+    // Frame layout (RSocket protocol 1.0).
     private static final int TYPE_AT = 4;
     private static final int FLAG_BITS = 10;
     private static final int SETUP_INTERVAL_AT = 10;
@@ -58,10 +62,10 @@ public final class LiveConnection extends FrontedConnection {
     private final UnaryOperator<KeepAlive> ours;
     private final Listener listener;
 
-    /** As the SETUP on the wire has it. */
+    /** The values in the SETUP frame on the wire. */
     private volatile KeepAlive wished;
 
-    // The event loop's own.
+    // Confined to the event loop.
     private boolean heard;
     private boolean heardBefore;
     private long silentIntervals;
@@ -82,30 +86,38 @@ public final class LiveConnection extends FrontedConnection {
         this.listener = listener;
         channel.pipeline().addFirst(new Ear());
         ChannelHandlerContext codec = channel.pipeline().context(RSocketLengthCodec.class);
-        if (codec != null) { // a WebSocket has frames of its own
+        if (codec != null) { // absent for WebSocket, which has its own framing
             channel.pipeline().addAfter(codec.name(), null, new Judge());
         }
         channel.closeFuture().addListener(closed -> endTicks());
     }
 
-    /** For the end that dials. Pass {@link #OFF} to RSocket's connector. @param keepAlive goes into the SETUP */
+    /**
+     * Wraps an outbound connection. Pass {@link #OFF} to RSocket's connector.
+     *
+     * @param keepAlive the values to send in the SETUP frame
+     */
     public static LiveConnection dialled(
             DuplexConnection source, Channel channel, KeepAlive keepAlive, Listener listener) {
         return new LiveConnection(source, channel, true, keepAlive, same -> same, listener);
     }
 
-    /** For the end that was dialled. @param ours derives this end's values from those in the SETUP */
+    /**
+     * Wraps an inbound connection.
+     *
+     * @param ours derives this end's values from those in the SETUP frame
+     */
     public static LiveConnection accepted(
             DuplexConnection source, Channel channel, UnaryOperator<KeepAlive> ours, Listener listener) {
         return new LiveConnection(source, channel, false, new KeepAlive(Duration.ZERO, Duration.ZERO), ours, listener);
     }
 
-    /** From the SETUP; zeros before that. */
+    /** The values from the SETUP frame; zero until it has arrived. */
     public KeepAlive wished() {
         return wished;
     }
 
-    /** At the socket, before anything waits for the rest of a frame. */
+    /** Records inbound activity. First in the pipeline, so that partial frames count too. */
     private final class Ear extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext context, Object bytes) {
@@ -118,7 +130,7 @@ public final class LiveConnection extends FrontedConnection {
         }
     }
 
-    /** Behind the frame codec, whose errors RSocket reports as a mere end of the connection. */
+    /** Catches errors from the frame codec, which RSocket would report as an ordinary disconnect. */
     private final class Judge extends ChannelInboundHandlerAdapter {
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
@@ -142,7 +154,7 @@ public final class LiveConnection extends FrontedConnection {
         }
     }
 
-    /** The transport releases each frame when its turn is over. */
+    /** The transport releases each frame after delivery, so filtered frames need no release here. */
     @Override
     public Flux<ByteBuf> receive() {
         return source.receive().filter(this::isForRSocket);
@@ -175,7 +187,7 @@ public final class LiveConnection extends FrontedConnection {
         return (int) Math.min(Integer.MAX_VALUE, duration.toMillis());
     }
 
-    /** Leaves 0 in its place. */
+    /** Reads a duration from the SETUP frame and overwrites it with 0, which disables RSocket's own keep-alive. */
     private static Duration takeMillis(ByteBuf frame, int at) {
         int millis = frame.getInt(frame.readerIndex() + at);
         frame.setInt(frame.readerIndex() + at, 0);
@@ -218,7 +230,7 @@ public final class LiveConnection extends FrontedConnection {
         source.sendFrame(0, KeepAliveFrameCodec.encode(alloc(), true, 0, Unpooled.EMPTY_BUFFER));
     }
 
-    /** If the other end does not read our last frame within the keep-alive lifetime, it is closed without it. */
+    /** Closes the connection anyway if the remote end does not read the error frame within the keep-alive lifetime. */
     @Override
     public void sendErrorAndClose(RSocketErrorException error) {
         source.sendErrorAndClose(error);

@@ -4,8 +4,8 @@ import reactor.netty.resources.LoopResources;
 import reactor.netty.tcp.TcpResources;
 
 /**
- * Event loops, which also work if an application uses Netty 4.1 with a Reactor Netty made for 4.2: that version cannot
- * create them, but can use them.
+ * Provides event loops, even if an application combines Netty 4.1 with a Reactor Netty built for 4.2. That Reactor
+ * Netty can run on 4.1 loops, but cannot create them.
  */
 public final class Loops {
     private static final int SHARED_COUNT = LoopResources.DEFAULT_IO_WORKER_COUNT;
@@ -18,7 +18,11 @@ public final class Loops {
         return canMakeLoops(shared) ? shared : SharedForOlderNetty.LOOPS;
     }
 
-    /** New loops, on daemon threads; the caller disposes of them. @param name prefix of the threads' names */
+    /**
+     * Creates loops on daemon threads; the caller must dispose of them.
+     *
+     * @param name the prefix of the thread names
+     */
     public static LoopResources create(String name, int count) {
         LoopResources created = LoopResources.create(name, count, true);
         return canMakeLoops(created) ? created : new OlderNettysLoops(name, count);

@@ -18,11 +18,11 @@ import reactor.netty.resources.LoopResources;
 import reactor.netty.transport.NameResolverProvider;
 
 /**
- * Looks up the addresses of a host every time: in the current hosts file, otherwise by DNS, whose answers are cached
- * for as long as they allow; on macOS through {@link SystemNames}.
+ * Resolves a host name for every connection: first in the current hosts file, then through DNS, whose answers are
+ * cached for their TTL. On macOS, {@link SystemNames} replaces the DNS step.
  */
 public final class Names implements AutoCloseable {
-    /** How many addresses of a name are used; more would only mean more attempts at the same time. */
+    /** Maximum number of addresses used per name, which bounds the parallel connection attempts. */
     static final int ADDRESSES_MAX = 8;
 
     private final HostsFile hosts;
@@ -33,12 +33,12 @@ public final class Names implements AutoCloseable {
         this.dns = dns;
     }
 
-    /** @param loops for DNS queries; call {@link #close} before disposing of them */
+    /** @param loops run the DNS queries; call {@link #close} before disposing of them */
     public static Names of(HostsFile hosts, LoopResources loops) {
         if (PlatformDependent.isOsx()) {
             return with(hosts, new SystemNames());
         }
-        // The hosts file is looked at before; Netty's own view of it would be an old one.
+        // Disable Netty's hosts file lookup, which uses a stale copy. addressesOf reads the current file first.
         return with(
                 hosts,
                 NameResolverProvider.builder()
@@ -52,9 +52,9 @@ public final class Names implements AutoCloseable {
     }
 
     /**
-     * The host's addresses in the order in which to try them, at least one.
+     * Resolves the host to at least one address, in the order in which to try them.
      *
-     * @param host resolved, a name, or an address as text
+     * @param host a resolved address, a host name or an IP literal
      * @param loop runs the DNS query
      */
     public Mono<List<InetSocketAddress>> addressesOf(InetSocketAddress host, EventLoop loop) {
@@ -85,7 +85,7 @@ public final class Names implements AutoCloseable {
         });
     }
 
-    /** The resolver's own message is about its queries. */
+    /** Replaces the resolver's message, which describes its queries, with just the host name. */
     private static UnknownHostException unknown(String name, @Nullable Throwable cause) {
         UnknownHostException unknown = new UnknownHostException(name);
         unknown.initCause(cause);
@@ -117,7 +117,7 @@ public final class Names implements AutoCloseable {
         return address.getAddress() instanceof Inet6Address;
     }
 
-    /** Stops using DNS. */
+    /** Closes the DNS resolver. */
     @Override
     public void close() {
         dns.close();

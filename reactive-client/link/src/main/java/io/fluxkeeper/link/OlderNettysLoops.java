@@ -14,11 +14,11 @@ import java.util.concurrent.TimeUnit;
 import reactor.core.publisher.Mono;
 import reactor.netty.resources.LoopResources;
 
-/** Loops in the way of Netty 4.1, over the JDK's own selectors. */
+/** NIO event loops created through the Netty 4.1 API. */
 final class OlderNettysLoops implements LoopResources {
     private final EventLoopGroup group;
 
-    @SuppressWarnings("deprecation") // the only kind that 4.1 has
+    @SuppressWarnings("deprecation") // Netty 4.1 has no replacement
     OlderNettysLoops(String name, int count) {
         group = new NioEventLoopGroup(count, new DefaultThreadFactory(name + "-nio", true));
     }

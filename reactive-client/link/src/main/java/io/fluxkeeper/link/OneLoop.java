@@ -6,10 +6,10 @@ import io.netty.channel.EventLoopGroup;
 import reactor.netty.resources.LoopResources;
 
 /**
- * A single loop of a group, for connections that must run on it. Owns nothing.
+ * Exposes a single loop of a group, for connections that must run on that loop. Does not own the loop.
  *
  * <p>Reactor Netty for Netty 4.1 recognises native transports only by their group, and would treat a single loop as
- * NIO. So the class of channel is looked up for the whole group.
+ * NIO. The channel class is therefore looked up for the whole group.
  */
 public record OneLoop(LoopResources all, EventLoop loop) implements LoopResources {
     @Override

@@ -9,27 +9,31 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 
 /**
- * Tries several ways to a goal side by side, like Happy Eyeballs (RFC 8305, section 5): the next one starts as soon as
- * one has failed, or has had its head start without an answer. The first to succeed is kept, and the others are
- * cancelled. So an unresponsive way only costs its head start. Confined to one thread, on which everything passed in
- * must call back, and not from within the call.
+ * Races staggered connection attempts, like Happy Eyeballs (RFC 8305, section 5). The next attempt starts when one
+ * fails or its head start has elapsed. The first success wins and the others are cancelled, so an unresponsive
+ * candidate costs only its head start. Confined to one thread; all callbacks must arrive on that thread, and never from
+ * within the call that registered them.
  *
- * @param <W> a way
- * @param <R> what it leads to
+ * @param <W> a candidate, such as an address
+ * @param <R> the result of a successful attempt
  */
 public final class SideBySide<W, R> implements Disposable {
-    /** Tries one way. Calls exactly one of the two, or none after the returned handle has been disposed of. */
+    /** Tries one candidate. Calls exactly one of the two callbacks, or none once the returned handle is disposed. */
     @FunctionalInterface
     public interface Attempt<W, R> {
         Disposable begin(W way, Consumer<R> reached, Consumer<Throwable> failed);
     }
 
-    /** Whom it works for. */
+    /** Receives the outcome of the attempts. */
     public interface Listener<W, R> {
-        /** The end of the search. */
+        /** An attempt has succeeded, which ends the race. */
         void reached(W way, R result);
 
-        /** That way failed. @param last whether it was the last one, so that the search has failed */
+        /**
+         * An attempt has failed.
+         *
+         * @param last whether all attempts have now failed
+         */
         void failed(W way, Throwable why, boolean last);
     }
 
@@ -52,9 +56,9 @@ public final class SideBySide<W, R> implements Disposable {
     private boolean over;
 
     /**
-     * @param ways supplies each way when it is due
-     * @param waysMax how many there are, 1 or more
-     * @param headStart before the next one is tried
+     * @param ways supplies the next candidate when it is due
+     * @param waysMax the number of candidates, at least 1
+     * @param headStart the delay before the next candidate is tried
      */
     public SideBySide(
             Supplier<? extends W> ways,
@@ -71,7 +75,7 @@ public final class SideBySide<W, R> implements Disposable {
         this.listener = listener;
     }
 
-    /** Starts with the first. */
+    /** Starts the next attempt, if any candidate is left. */
     public void begin() {
         if (next != null) {
             next.dispose();
@@ -87,7 +91,7 @@ public final class SideBySide<W, R> implements Disposable {
         }
     }
 
-    /** How many ways have been tried, or are being tried. */
+    /** The number of attempts started so far. */
     public int tried() {
         return begun.size();
     }

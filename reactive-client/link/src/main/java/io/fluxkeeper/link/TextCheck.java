@@ -7,8 +7,9 @@ import io.netty.handler.codec.CorruptedFrameException;
 import io.rsocket.frame.FrameLengthCodec;
 
 /**
- * Notices by the first bytes of a connection that they are text, and then leaves. The first letters of {@code HTTP/1.1} are
- * a length that a frame may have; but no connection begins with a stream whose number is as high as the next ones say.
+ * Detects a text protocol from the first bytes of a connection, then removes itself. The first three letters of
+ * {@code HTTP/1.1} form a valid frame length, but the following letters form a stream id too high for any connection's
+ * first frame.
  */
 final class TextCheck extends ChannelInboundHandlerAdapter {
     private static final int STREAM_AT = FrameLengthCodec.FRAME_LENGTH_SIZE;

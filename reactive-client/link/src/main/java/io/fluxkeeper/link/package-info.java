@@ -1,8 +1,7 @@
 /**
- * What connections between peers and those to clients have in common: looking up a host, trying several addresses side
- * by side, and noticing that the other end is gone. Uses RSocket and Netty, and nothing of Fluxkeeper. Start with
- * {@link io.fluxkeeper.link.LinkTransport} for the end that dials, and {@link io.fluxkeeper.link.LiveConnection} for
- * both.
+ * Transport code shared by peer and client connections: name resolution, Happy Eyeballs and dead-peer detection.
+ * Depends only on RSocket and Netty. Start with {@link io.fluxkeeper.link.LinkTransport} for outbound connections, and
+ * {@link io.fluxkeeper.link.LiveConnection} for both directions.
  */
 @NullMarked
 package io.fluxkeeper.link;

@@ -11,9 +11,9 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * TLS of connections that are dialled.
+ * TLS for outbound connections.
  *
- * @param serverName that the other end's certificate has to have; null for the name that is dialled
+ * @param serverName the name to verify in the server's certificate; null for the host being connected to
  */
 public record ClientTls(CurrentTls current, @Nullable String serverName) {
     /** @throws TlsFileException if a file cannot be used */
@@ -21,12 +21,18 @@ public record ClientTls(CurrentTls current, @Nullable String serverName) {
         return new ClientTls(new CurrentTls(files, files::forClient), serverName);
     }
 
-    /** Before each attempt to connect: ends once files that have been replaced are read. On a thread that may block. */
+    /**
+     * Reloads the TLS files if they have changed, on a scheduler for blocking work. Run before each connection attempt.
+     */
     public Mono<Void> upToDate() {
         return Mono.<Void>fromRunnable(current::look).subscribeOn(Schedulers.boundedElastic());
     }
 
-    /** Puts it before everything else of a channel that is not connected yet. @param host as the user wrote it */
+    /**
+     * Adds the TLS handler at the front of a channel that is not connected yet.
+     *
+     * @param host the unresolved host, as configured
+     */
     public SslHandler begin(Channel channel, InetSocketAddress host, Duration patience) {
         String name = serverName == null ? host.getHostString() : serverName;
         SslHandler handler = current.context().newHandler(channel.alloc(), name, host.getPort());

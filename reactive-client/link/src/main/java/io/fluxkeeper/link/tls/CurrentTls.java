@@ -12,8 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What TLS files give at present. They are compared by content, since Kubernetes replaces a link and not the files. New ones
- * count for new connections, once they fit each other: key and certificate are seldom replaced at the same moment. Thread-safe.
+ * A TLS context that is reloaded when its files change. Changes are detected by content, because Kubernetes swaps a
+ * symlink rather than the files. A key and its certificate are rarely replaced at the same instant, so new files are
+ * used only once they match, and only for new connections. Thread-safe.
  */
 public final class CurrentTls {
     private static final Logger LOG = LoggerFactory.getLogger(CurrentTls.class);
@@ -22,14 +23,14 @@ public final class CurrentTls {
     private final Supplier<SslContext> read;
     private volatile SslContext context;
 
-    /** Of the files as they were last read. Guarded by this, after the constructor. */
+    /** A hash of the files' contents when they were last read. Guarded by this, except in the constructor. */
     private int contents;
 
     /**
-     * Reads the files.
+     * Loads the files.
      *
-     * @param read makes the context of them
-     * @throws IllegalArgumentException naming a file that cannot be used
+     * @param read builds the context from the files
+     * @throws IllegalArgumentException if a file is unusable
      */
     public CurrentTls(TlsFiles files, Supplier<SslContext> read) {
         this.files = files;
@@ -38,12 +39,12 @@ public final class CurrentTls {
         this.context = read.get();
     }
 
-    /** For a new connection. */
+    /** The context to use for a new connection. */
     public SslContext context() {
         return context;
     }
 
-    /** Takes the files again if they have changed. Blocks while it reads them. */
+    /** Reloads the files if they have changed. Blocks on file I/O. */
     public synchronized void look() {
         int now = hashOfContents();
         if (now == contents) {
@@ -68,7 +69,7 @@ public final class CurrentTls {
         try {
             return file == null ? 0 : Arrays.hashCode(Files.readAllBytes(file));
         } catch (IOException gone) {
-            return -1; // as between two versions of it
+            return -1; // e.g. while the file is being replaced
         }
     }
 }

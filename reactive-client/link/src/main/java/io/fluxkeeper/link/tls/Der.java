@@ -3,12 +3,12 @@ package io.fluxkeeper.link.tls;
 import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 
-/** The little of DER that turns the older forms of private keys into PKCS#8, the only one that Java reads. */
+/** Just enough DER to convert legacy private key formats to PKCS#8, the only format that Java reads. */
 final class Der {
     private static final int INTEGER = 0x02;
     private static final int OCTETS = 0x04;
     private static final int SEQUENCE = 0x30;
-    /** Behind the key of a SEC 1 key: its curve. */
+    /** The tag of the curve parameters, which follow the key in a SEC 1 structure. */
     private static final int PARAMETERS = 0xa0;
 
     private static final byte[] VERSION_0 = {INTEGER, 1, 0};
@@ -19,12 +19,12 @@ final class Der {
 
     private Der() {}
 
-    /** @param key in PKCS#1, as {@code BEGIN RSA PRIVATE KEY} has it */
+    /** @param key a PKCS#1 key ({@code BEGIN RSA PRIVATE KEY}) */
     static byte[] ofRsa(byte[] key) {
         return element(SEQUENCE, VERSION_0, element(SEQUENCE, RSA), element(OCTETS, key));
     }
 
-    /** @param key in SEC 1, as {@code BEGIN EC PRIVATE KEY} has it; refused if it does not name its curve */
+    /** @param key a SEC 1 key ({@code BEGIN EC PRIVATE KEY}), which must name its curve */
     static byte[] ofElliptic(byte[] key) {
         int at = contentAt(key, 0);
         while (at < key.length && (key[at] & 0xff) != PARAMETERS) {
@@ -59,7 +59,7 @@ final class Der {
         return all.toByteArray();
     }
 
-    /** Where the content of the element at that place begins. */
+    /** The offset of the content of the element that starts at {@code at}. */
     private static int contentAt(byte[] der, int at) {
         int first = der[at + 1] & 0xff;
         return at + 2 + (first < 0x80 ? 0 : first & 0x7f);

@@ -20,23 +20,23 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads certificates and private keys from PEM files. What stands between the blocks is ignored, as by OpenSSL. */
+/** Reads certificates and private keys from PEM files. Like OpenSSL, it ignores text between the blocks. */
 final class Pem {
     private static final Pattern BLOCK =
             Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \\1-----", Pattern.DOTALL);
 
-    /** Files larger than that are something else. */
+    /** Larger files are rejected as not being PEM files. */
     private static final long BYTES_MAX = 4 << 20;
 
     private record Block(String kind, byte[] content) {}
 
     private Pem() {}
 
-    /** In the order of the file; one at least. */
+    /** Returns the certificates in file order; fails if there is none. */
     static List<X509Certificate> certificates(Path file) {
         List<X509Certificate> certificates = new ArrayList<>();
         for (Block block : blocks(file)) {
-            if (block.kind.endsWith("CERTIFICATE")) { // also TRUSTED, or X509 as of old
+            if (block.kind.endsWith("CERTIFICATE")) { // also TRUSTED CERTIFICATE and X509 CERTIFICATE
                 certificates.add(certificate(file, block.content));
             }
         }
@@ -55,7 +55,7 @@ final class Pem {
         }
     }
 
-    /** The first of the file, in PKCS#8, PKCS#1 or SEC 1. */
+    /** Returns the file's first private key, which may be in PKCS#8, PKCS#1 or SEC 1 format. */
     static PrivateKey privateKey(Path file) {
         for (Block block : blocks(file)) {
             switch (block.kind) {
@@ -87,7 +87,7 @@ final class Pem {
         }
     }
 
-    /** PKCS#8 names its algorithm, but Java wants to be told. */
+    /** Tries each algorithm, because {@code KeyFactory} does not detect it from the PKCS#8 data. */
     private static PrivateKey key(Path file, byte[] pkcs8) {
         GeneralSecurityException first = null;
         for (String algorithm : List.of("RSA", "EC", "EdDSA", "RSASSA-PSS")) {
@@ -118,7 +118,7 @@ final class Pem {
         return blocks;
     }
 
-    /** Editors on Windows save UTF-16 too. */
+    /** Also accepts UTF-16, which some Windows editors write. */
     private static String text(Path file) {
         byte[] bytes;
         try {

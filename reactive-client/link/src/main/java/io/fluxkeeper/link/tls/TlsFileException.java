@@ -3,7 +3,7 @@ package io.fluxkeeper.link.tls;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** A file that TLS needs cannot be used; the message names it and says why. */
+/** A TLS file is unusable. The message names the file and the reason. */
 public final class TlsFileException extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;
 

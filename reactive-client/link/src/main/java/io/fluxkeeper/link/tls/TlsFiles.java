@@ -19,16 +19,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * The PEM files of one end of a connection.
  *
- * @param certificate of this end, with those that lead to its authority; null for none
- * @param key of the certificate; it may be in the same file
- * @param ca authorities that the other end's certificate has to come from; null for those that Java trusts, and at a server
- *     for asking for none
+ * @param certificate this end's certificate and its chain; null for none
+ * @param key the certificate's private key, which may be in the same file
+ * @param ca the authorities trusted to issue the remote certificate. If null, a client uses the JVM's trust store and a
+ *     server does not request client certificates
  */
 public record TlsFiles(
         @Nullable Path certificate,
         @Nullable Path key,
         @Nullable Path ca) {
-    /** What is signed to see whether a key fits its certificate. */
+    /** Test data that is signed to check that a key matches its certificate. */
     private static final byte[] PROBE = {1, 2, 3};
 
     public TlsFiles {
@@ -37,7 +37,7 @@ public record TlsFiles(
         }
     }
 
-    /** Their names, for a log. */
+    /** The file names, for logging. */
     String inWords() {
         return Stream.of(certificate, key, ca)
                 .filter(Objects::nonNull)
@@ -46,12 +46,16 @@ public record TlsFiles(
                 .collect(Collectors.joining(", "));
     }
 
-    /** In the order of the file; none if there is no file. @throws TlsFileException if it cannot be used */
+    /**
+     * Returns this end's certificates in file order; empty if no file is configured.
+     *
+     * @throws TlsFileException if the file is unusable
+     */
     public List<X509Certificate> ownCertificates() {
         return certificate == null ? List.of() : Pem.certificates(certificate);
     }
 
-    /** Likewise. */
+    /** Returns the CA certificates in file order; empty if no file is configured. */
     public List<X509Certificate> authorities() {
         return ca == null ? List.of() : Pem.certificates(ca);
     }
@@ -73,10 +77,10 @@ public record TlsFiles(
     }
 
     /**
-     * For who listens.
+     * Builds a server context.
      *
-     * @param clients whether they have to show a certificate; without {@link #ca} none is asked for
-     * @throws TlsFileException if a file cannot be used
+     * @param clients whether clients must present a certificate; ignored without {@link #ca}
+     * @throws TlsFileException if a file is unusable
      */
     public SslContext forServer(ClientAuth clients, String... protocols) {
         Own own = own();

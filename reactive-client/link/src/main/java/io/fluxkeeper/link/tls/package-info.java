@@ -1,4 +1,4 @@
-/** TLS from files, for clients and servers: certificates and keys in the forms in which people have them. */
+/** TLS contexts for clients and servers, loaded from PEM certificates and keys in the common formats. */
 @NullMarked
 package io.fluxkeeper.link.tls;
 
