@@ -3,7 +3,7 @@ package io.fluxkeeper.client;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import org.jspecify.annotations.Nullable;
 
-/** The call itself is invalid (a path, a limit, a size). It was not applied, and never will be. */
+/** The call is invalid, for example its path, a limit or a size. It was not applied, and retrying will not help. */
 public final class BadRequestException extends FluxkeeperException {
     private static final long serialVersionUID = 1L;
 

@@ -2,7 +2,7 @@ package io.fluxkeeper.client;
 
 import io.fluxkeeper.core.protocol.ServerReply;
 
-/** The znode does not have the expected version: somebody else changed it first. */
+/** The znode does not have the expected version, because another write changed it first. */
 public final class BadVersionException extends RefusedException {
     private static final long serialVersionUID = 1L;
 

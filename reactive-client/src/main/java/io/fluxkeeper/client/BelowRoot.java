@@ -8,7 +8,7 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
 import java.util.Objects;
 
-/** Moves the specs, operations and conditions of a caller below the client's {@link RootPath}. */
+/** Prefixes the paths in a caller's specs, operations and conditions with the client's {@link RootPath}. */
 final class BelowRoot {
     private static final Operations OPERATIONS = new Operations();
     private static final Conditions CONDITIONS = new Conditions();
@@ -36,7 +36,9 @@ final class BelowRoot {
                 spec.conflated());
     }
 
-    /** Its path is no {@link ZnodePath}: that of a sequential znode may end with {@code /}. */
+    /**
+     * The path is a string rather than a {@link ZnodePath}, because a sequential znode's path may end with {@code /}.
+     */
     static Operation.Create create(RootPath root, Operation.Create create) {
         return root.isNone()
                 ? create

@@ -16,8 +16,8 @@ import reactor.core.CoreSubscriber;
 import reactor.core.publisher.Operators;
 
 /**
- * One subscriber of a cache's changes. What it has not taken waits as one difference for each znode, so that no more
- * waits than the cache holds and held when the subscriber last looked.
+ * A subscription to a cache's changes. Undelivered changes are merged into one per znode, so the backlog is bounded by
+ * the number of znodes in the cache now plus the number at the last delivery.
  */
 final class CacheChanges implements Subscription {
     private static final Logger LOG = LoggerFactory.getLogger(CacheChanges.class);
@@ -26,7 +26,7 @@ final class CacheChanges implements Subscription {
     private final Consumer<CacheChanges> onGone;
     private final AtomicLong demand = new AtomicLong();
 
-    /** The first is its subscriber's, who must know of its subscription before anything else. */
+    /** Work-in-progress counter. Starts at 1, so that nothing is emitted before {@code onSubscribe} has returned. */
     private final AtomicInteger turns = new AtomicInteger(1);
 
     /** Guarded by itself. */
@@ -74,12 +74,14 @@ final class CacheChanges implements Subscription {
         onGone.accept(this);
     }
 
-    /** The subscriber has its subscription; what has come meanwhile follows. */
+    /** Called after {@code onSubscribe}; emits the changes that arrived in the meantime. */
     void begin() {
         takeTurns();
     }
 
-    /** One thread at a time; whoever comes meanwhile leaves it a further turn. */
+    /**
+     * Only one thread emits at a time. A concurrent caller increments the counter, which makes that thread loop again.
+     */
     private void emit() {
         if (turns.getAndIncrement() == 0) {
             takeTurns();
@@ -112,7 +114,10 @@ final class CacheChanges implements Subscription {
         }
     }
 
-    /** One that throws counts as having cancelled (Reactive Streams, rule 2.13); the cache and the others go on. */
+    /**
+     * A subscriber that throws is treated as cancelled (Reactive Streams rule 2.13). The cache and other subscribers
+     * are not affected.
+     */
     private void give(Change change) {
         try {
             actual.onNext(change);

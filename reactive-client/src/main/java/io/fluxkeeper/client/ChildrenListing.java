@@ -10,12 +10,12 @@ import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** One listing of one subscriber: a page is asked for when the one before is taken. */
+/** Lists children for one subscriber, requesting each page once the previous one has been consumed. */
 final class ChildrenListing {
     private final ClientSession session;
     private final ChildrenSpec spec;
 
-    /** Of the page that came last; null for none. Written on the client's loop, read by whoever cancels. */
+    /** The pin of the latest page, or null. Written on the client's event loop and read by the cancelling thread. */
     private volatile @Nullable Long pin;
 
     private ChildrenListing(ClientSession session, ChildrenSpec spec) {
@@ -52,7 +52,7 @@ final class ChildrenListing {
                 });
     }
 
-    /** Nobody will ask for the rest; should this not arrive, the peer lets go by itself after a while. */
+    /** Releases the pin after a cancellation. Best effort: the peer also times out unused pins. */
     private void unpin() {
         Long held = pin;
         if (held != null) {

@@ -5,14 +5,14 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which children to list, and how.
+ * Specifies which children to list, and how.
  *
  * @param after the name to continue after; null to start with the first
- * @param pageSize the most names to fetch at a time, 1 to 10,000
- * @param pinned whether all names are from the same moment; such a listing is limited in time, and a peer allows 8 at
- *     once. Otherwise children that are created or deleted meanwhile may or may not be listed, and all others exactly
- *     once
- * @param freshness of the first page; later ones are never older than what this client has seen
+ * @param pageSize the maximum number of names per request, 1 to 10,000
+ * @param pinned whether all pages come from one point-in-time view. A pinned listing has a time limit, and a peer
+ *     allows 8 at once. Without a pin, children created or deleted during the listing may or may not appear; all others
+ *     appear exactly once
+ * @param freshness applies to the first page; later pages are never older than what this client has seen
  */
 public record ChildrenSpec(ZnodePath path, @Nullable String after, int pageSize, boolean pinned, Freshness freshness) {
     private static final int PAGE_SIZE_DEFAULT = 1_000;
@@ -24,12 +24,16 @@ public record ChildrenSpec(ZnodePath path, @Nullable String after, int pageSize,
         }
     }
 
-    /** All children of that znode. @throws IllegalArgumentException that says what is wrong with the path */
+    /**
+     * Lists all children of the znode.
+     *
+     * @throws IllegalArgumentException if the path is invalid
+     */
     public static ChildrenSpec of(String path) {
         return new ChildrenSpec(ZnodePath.of(path), null, PAGE_SIZE_DEFAULT, false, Freshness.local());
     }
 
-    /** Continues after that name, for example of an earlier listing. */
+    /** Continues after the given name, for example the last name of an earlier listing. */
     public ChildrenSpec after(@Nullable String name) {
         return new ChildrenSpec(path, name, pageSize, pinned, freshness);
     }

@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Children with stats and data: a page is asked for when the one before is taken. */
+/** Lists children with their stats and data, requesting each page once the previous one has been consumed. */
 final class ChildrenWithStats {
     private final ClientSession session;
     private final ChildrenSpec spec;
     private final boolean data;
 
-    /** @throws IllegalArgumentException for a listing of one moment, which names alone have */
+    /** @throws IllegalArgumentException if the spec is pinned; only name listings can be pinned */
     ChildrenWithStats(ClientSession session, ChildrenSpec spec, boolean data) {
         if (spec.pinned()) {
             throw new IllegalArgumentException("only names can be listed as of one moment, not stats and data");

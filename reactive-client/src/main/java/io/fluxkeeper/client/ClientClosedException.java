@@ -3,7 +3,7 @@ package io.fluxkeeper.client;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client was closed before the call, or cannot work at all, and then the cause says why. The call was not applied.
+ * The client was closed before the call, or is unusable for the reason given by the cause. The call was not applied.
  */
 public final class ClientClosedException extends FluxkeeperException {
     private static final long serialVersionUID = 1L;
@@ -16,7 +16,7 @@ public final class ClientClosedException extends FluxkeeperException {
         super(message, cause);
     }
 
-    /** Libraries on the class path are missing or do not match. */
+    /** Creates the exception for missing or incompatible libraries on the class path. */
     public static ClientClosedException of(LinkageError misfit) {
         return new ClientClosedException(
                 "the client cannot work: the libraries on the class path do not match: " + misfit, misfit);

@@ -9,15 +9,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The options of a client, validated; {@link FluxkeeperClientBuilder} describes each.
+ * A client's validated options. {@link FluxkeeperClientBuilder} describes each of them.
  *
  * @param session whether the client has a session
  * @param requestTimeout zero for no limit
- * @param lasting whether another session is opened when one has expired
- * @param proofs who the client is, told to each peer that it connects to
- * @param tls null for none
+ * @param lasting whether the client opens a new session after session expiry
+ * @param proofs the credentials sent to each peer that the client connects to
+ * @param tls null for plaintext
  * @param observer null for none
- * @param learnsPeers whether it also tries the addresses that the ensemble names
+ * @param learnsPeers whether the client also tries peer addresses discovered from the ensemble
  */
 public record ClientOptions(
         List<Address> addresses,
@@ -36,7 +36,7 @@ public record ClientOptions(
         @Nullable ClientTls tls,
         @Nullable CallObserver observer,
         boolean learnsPeers) {
-    /** A year: far from what nanoseconds can count. */
+    /** One year, which is far from overflowing a {@code long} of nanoseconds. */
     private static final Duration DURATION_MAX = Duration.ofDays(365);
 
     public ClientOptions {
@@ -66,7 +66,7 @@ public record ClientOptions(
         require(pendingReadsMax >= 1, "pendingReadsMax is 1 or more, not " + pendingReadsMax);
     }
 
-    /** Those of a client that ends with its session. */
+    /** Creates options for a client that closes when its session expires. */
     public ClientOptions(
             List<Address> addresses,
             boolean session,
@@ -98,7 +98,7 @@ public record ClientOptions(
                 true);
     }
 
-    /** @throws IllegalArgumentException if that is no time to wait for something */
+    /** @throws IllegalArgumentException unless the value is positive and at most 365 days */
     static void positive(String name, Duration value) {
         require(
                 !value.isNegative() && !value.isZero() && value.compareTo(DURATION_MAX) <= 0,

@@ -13,14 +13,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which znode to create, and how: {@code CreateSpec.of("/app/workers/w-").mode(EPHEMERAL).withParents()}. What is wrong
- * with it is reported when it is used.
+ * Specifies a znode to create: {@code CreateSpec.of("/app/workers/w-").mode(EPHEMERAL).withParents()}. The spec is
+ * validated when it is used.
  *
- * @param path in a sequential mode without the number; it may then end with {@code /}
- * @param data null differs from empty; do not change it before the reply
- * @param acl who may do what; null to let everybody do everything
- * @param timeToLive the service deletes the znode when nobody has set it for so long and it has no children; null for
- *     never
+ * @param path in a sequential mode, the prefix before the sequence number, which may end with {@code /}
+ * @param data null is distinct from empty; must not be modified before the response arrives
+ * @param acl the access control list; null for unrestricted access
+ * @param timeToLive the service deletes the znode once it has no children and has not been modified for this long; null
+ *     for no TTL
  */
 public record CreateSpec(
         String path,
@@ -33,7 +33,7 @@ public record CreateSpec(
         options = Set.copyOf(options);
     }
 
-    /** A persistent znode without data, open to all. */
+    /** Specifies a persistent znode without data and with unrestricted access. */
     public static CreateSpec of(String path) {
         return new CreateSpec(path, NullableBytes.of(null), CreateMode.PERSISTENT, null, null, Set.of());
     }
@@ -60,19 +60,19 @@ public record CreateSpec(
     }
 
     /**
-     * If the znode exists and this client may read it, the reply has its stat, and nothing changes. The {@code czxid} there
-     * is older than the reply's {@code zxid} then.
+     * If the znode exists and this client may read it, returns its stat and changes nothing. In that case the stat's
+     * {@code czxid} is older than the response's {@code zxid}.
      */
     public CreateSpec orGet() {
         return with(CreateOption.OR_GET);
     }
 
-    /** For a sequential mode: a number of 23 digits, unique in the whole tree and higher than all before. */
+    /** In a sequential mode, uses a 23-digit sequence number that is unique and increasing across the whole tree. */
     public CreateSpec withLongNumber() {
         return with(CreateOption.LONG_SEQUENCE);
     }
 
-    /** The same at another path. */
+    /** Returns a copy with a different path. */
     CreateSpec at(ZnodePath other) {
         return new CreateSpec(other.value(), NullableBytes.of(data), mode, acl, timeToLive, options);
     }
@@ -83,7 +83,7 @@ public record CreateSpec(
         return new CreateSpec(path, NullableBytes.of(data), mode, acl, timeToLive, more);
     }
 
-    /** @throws IllegalArgumentException that says what is wrong */
+    /** @throws IllegalArgumentException if the spec is invalid */
     Operation.Create operation() {
         Long ttl = timeToLive == null ? null : timeToLive.toMillis();
         return new Operation.Create(path, NullableBytes.of(data), mode, acl, ttl, options);

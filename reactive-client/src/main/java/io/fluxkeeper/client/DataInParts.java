@@ -13,19 +13,19 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
-/** One reading of data that need not fit one reply: a part is asked for when the one before is taken. */
+/** Reads a value that may not fit in one response, requesting each part once the previous one has been consumed. */
 final class DataInParts {
-    /** Small enough that a part delays nobody else's replies on the connection. */
+    /** Small enough that a part does not delay other responses on the connection. */
     private static final int PART_BYTES = 256 << 10;
 
-    /** How often a value is read anew that is replaced while it is read, before the caller hears so. */
+    /** How many times the read restarts when the value is replaced mid-read, before it fails. */
     private static final int RETRIES_MAX = 4;
 
     private final ClientSession session;
     private final ZnodePath path;
     private final int bytesMax;
 
-    /** Bytes read so far; on the client's loop only. */
+    /** Bytes read so far. Confined to the client's event loop. */
     private int read;
 
     private DataInParts(ClientSession session, ZnodePath path, int bytesMax) {

@@ -13,17 +13,17 @@ import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
 /**
- * Who belongs to the ensemble, and who should; {@link FluxkeeperClient#members} gives it. A change says what is wanted. The
- * ensemble makes it so as soon as it can, and goes on serving meanwhile.
+ * Lists and changes the ensemble's membership; obtained from {@link FluxkeeperClient#members}. A membership change
+ * records the desired members. The ensemble applies it as soon as it can and keeps serving in the meantime.
  */
 public final class EnsembleMembers {
-    /** What a member is to become that is to go. */
+    /** The target value that removes a member. */
     public static final String NONE = "none";
 
     private static final String VOTER = "voter";
     private static final String OBSERVER = "observer";
 
-    /** How often somebody else may change the members at the same time. */
+    /** Maximum number of retries after a concurrent membership change. */
     private static final int RETRIES_MAX = 10;
 
     private final FluxkeeperClient client;
@@ -32,23 +32,24 @@ public final class EnsembleMembers {
         this.client = client;
     }
 
-    /** As the connected peer knows them. */
+    /** Returns the members as known to the connected peer. */
     public Mono<ServerReply.Members> list() {
         return client.listMembers();
     }
 
     /**
-     * Changes some members, all at once; others stay as they are.
+     * Changes the given members atomically and leaves the others unchanged.
      *
-     * @param changes by id: {@code HOST:PEERPORT:CLIENTPORT}, or {@link #NONE}. The host is where the other peers and clients
-     *     reach it. A member keeps its role, and a new one votes, unless {@code :observer} or {@code :voter} is appended
-     * @return complete once it is written down; {@link #list} says how far it has come
+     * @param changes maps a peer id to {@code HOST:PEERPORT:CLIENTPORT}, or to {@link #NONE} to remove it. Other peers
+     *     and clients must be able to reach the host. An existing member keeps its role and a new member is a voter,
+     *     unless {@code :observer} or {@code :voter} is appended
+     * @return completes once the desired membership is stored; {@link #list} shows the progress of the change
      */
     public Mono<Void> change(Map<Integer, String> changes) {
         return write(changes, false);
     }
 
-    /** Likewise; whoever is not named goes. */
+    /** Like {@link #change}, but also removes every member that is not listed. */
     public Mono<Void> replace(Map<Integer, String> members) {
         return write(members, true);
     }
@@ -89,7 +90,7 @@ public final class EnsembleMembers {
         return new MemberList(wanted);
     }
 
-    /** @param observes whether it is an observer now: a move must not give it a vote */
+    /** @param observes whether the peer is currently an observer; changing its address must not make it a voter */
     private static Member member(PeerId peer, String place, boolean observes) {
         if (place.endsWith(":" + VOTER)) {
             return MemberList.member(peer, place.substring(0, place.lastIndexOf(':')));
@@ -111,7 +112,7 @@ public final class EnsembleMembers {
         return member(member.peer(), address, member.wanted().equals(OBSERVER));
     }
 
-    /** Whether it was started without an ensemble, and listens for no peers. */
+    /** Whether the peer was started standalone and therefore has no peer port. */
     private static boolean isWithoutPeers(String address) {
         return address.matches(".*:0:\\d+");
     }

@@ -38,25 +38,24 @@ import reactor.core.publisher.Signal;
 /**
  * A client of the ensemble, with one session (or none, see {@link FluxkeeperClientBuilder#withoutSession}).
  *
- * <p><b>Guarantees.</b> A write in a session is applied exactly once, even if peers fail meanwhile, and the writes of one
- * client are applied in the order they were subscribed to. A read never returns a state older than what this client has
- * seen or written. A watch neither misses nor repeats a change. If its peer fails, the client continues at another one
- * while its calls wait. If the service ends the session, the client ends too, unless it is a
- * {@link FluxkeeperClientBuilder#lasting} one.
+ * <p><b>Guarantees.</b> A write in a session is applied exactly once, even if peers fail, and a client's writes are
+ * applied in subscription order. A read never returns state older than what this client has seen or written. A watch
+ * neither misses nor repeats a change. If the connected peer fails, the client fails over to another peer while its
+ * calls wait. When the session expires, the client closes, unless it is {@link FluxkeeperClientBuilder#lasting}.
  *
- * <p><b>Reactive behaviour.</b> Every {@code Mono} is cold: nothing is sent until you subscribe, and every subscription is
- * a new call. Nothing blocks. Signals arrive on the client's event loop, so subscribers must not block there; use
- * {@code publishOn} if you must. Cancelling a read ends it. Cancelling a write prevents it while it is queued; once it
- * has a number, it is applied anyway and only its answer is dropped. Failures are {@link FluxkeeperException}s.
- * Thread-safe.
+ * <p><b>Reactive behaviour.</b> Every {@code Mono} is cold: nothing is sent until you subscribe, and every subscription
+ * is a new call. Nothing blocks. Signals arrive on the client's event loop, so subscribers must not block; use
+ * {@code publishOn} for blocking work. Cancelling a read aborts it. Cancelling a write drops it only while it is still
+ * queued; once it has a cxid (its sequence number in the session), it is applied anyway and only the response is
+ * discarded. Failures are {@link FluxkeeperException}s. Thread-safe.
  */
 public final class FluxkeeperClient {
-    /** To check a request before it has its own. */
+    /** A placeholder for validating a request before it gets its real stamp. */
     private static final WriteStamp ANY_STAMP = new WriteStamp(new SessionId(1), 1, 0);
 
     private final ClientSession session;
 
-    /** The session its writes must be made in; null for any. */
+    /** The session that writes are restricted to; null for any session. */
     private final @Nullable SessionId only;
 
     private final RootPath root;
@@ -71,56 +70,69 @@ public final class FluxkeeperClient {
         this.root = root;
     }
 
-    /** Starts here. */
+    /** Returns a builder for a new client. */
     public static FluxkeeperClientBuilder builder() {
         return new FluxkeeperClientBuilder();
     }
 
-    /** The znode of the ensemble that this client sees as {@code /}; see {@link FluxkeeperClientBuilder#root(String)}. */
+    /** The znode that this client sees as {@code /} (its chroot); see {@link FluxkeeperClientBuilder#root(String)}. */
     public ZnodePath root() {
         return root.top();
     }
 
-    /** This client with the ensemble's own paths, for znodes outside its root. Closing it closes this client. */
+    /**
+     * Returns a view of this client that uses absolute paths, to reach znodes outside its root. Closing the view closes
+     * this client.
+     */
     public FluxkeeperClient withoutRoot() {
         return new FluxkeeperClient(session, only, RootPath.NONE);
     }
 
     /**
-     * The everyday calls for one path, with text, objects and znodes as results.
+     * Returns a convenience API for one path, whose results are text, objects and znodes.
      *
-     * @throws IllegalArgumentException that says what is wrong with the path
+     * @throws IllegalArgumentException if the path is invalid
      */
     public ZnodeHandle at(String path) {
         return new ZnodeHandle(this, ZnodePath.of(path));
     }
 
-    /** Creates a persistent znode. @param data null differs from empty; do not change it before the reply */
+    /**
+     * Creates a persistent znode.
+     *
+     * @param data null is distinct from empty; must not be modified before the response arrives
+     */
     public Mono<ServerReply.Created> create(String path, byte @Nullable [] data) {
         return create(path, data, CreateMode.PERSISTENT);
     }
 
     /**
-     * Creates a znode. Fails with {@link NodeExistsException}, or with {@link NoNodeException} if it has no parent.
+     * Creates a znode. Fails with {@link NodeExistsException}, or with {@link NoNodeException} if the parent is
+     * missing.
      *
-     * @param path in a sequential mode without the number, which the reply has; it may then end with {@code /}
-     * @param data null differs from empty; do not change it before the reply
+     * @param path in a sequential mode, the prefix before the sequence number, which may end with {@code /}; the
+     *     response has the full path
+     * @param data null is distinct from empty; must not be modified before the response arrives
      */
     public Mono<ServerReply.Created> create(String path, byte @Nullable [] data, CreateMode mode) {
         return create(path, data, mode, null);
     }
 
-    /** Like {@link #create(String, byte[], CreateMode)}. @param acl who may do what; null to let everybody do everything */
+    /**
+     * Like {@link #create(String, byte[], CreateMode)}, with an ACL.
+     *
+     * @param acl the access control list; null for unrestricted access
+     */
     public Mono<ServerReply.Created> create(
             String path, byte @Nullable [] data, CreateMode mode, @Nullable List<Acl> acl) {
         return create(path, data, mode, acl, null);
     }
 
     /**
-     * Like {@link #create(String, byte[], CreateMode, List)}.
+     * Like {@link #create(String, byte[], CreateMode, List)}, with a TTL.
      *
-     * @param timeToLive the service deletes the znode when nobody has set it for so long and it has no children; null for
-     *     never
+     * @param timeToLive the service deletes the znode once it has no children and has not been modified for this long;
+     *     null for no TTL
      */
     public Mono<ServerReply.Created> create(
             String path,
@@ -131,17 +143,20 @@ public final class FluxkeeperClient {
         return create(new CreateSpec(path, NullableBytes.of(data), mode, acl, timeToLive, Set.of()));
     }
 
-    /** Creates a persistent znode and its missing parents, in one transaction; more with {@link CreateSpec#withParents}. */
+    /**
+     * Creates a persistent znode and its missing parents in one transaction. For other modes, use
+     * {@link CreateSpec#withParents}.
+     */
     public Mono<ServerReply.Created> createWithParents(String path, byte @Nullable [] data) {
         return create(CreateSpec.of(path).data(data).withParents());
     }
 
-    /** Creates a persistent znode, unless there is one, which stays as it is; see {@link CreateSpec#orGet}. */
+    /** Creates a persistent znode, or leaves an existing one unchanged; see {@link CreateSpec#orGet}. */
     public Mono<ServerReply.Created> createOrGet(String path, byte @Nullable [] data) {
         return create(CreateSpec.of(path).data(data).orGet());
     }
 
-    /** Creates a znode with everything that the spec says; fails like {@link #create(String, byte[], CreateMode)}. */
+    /** Creates the znode described by the spec. Fails like {@link #create(String, byte[], CreateMode)}. */
     public Mono<ServerReply.Created> create(CreateSpec spec) {
         return checked(() -> {
             if (!root.isNone() && "/".equals(spec.path()) && !spec.mode().isSequential()) {
@@ -166,14 +181,14 @@ public final class FluxkeeperClient {
         });
     }
 
-    /** Data and stat; fails with {@link NoNodeException}. */
+    /** Reads a znode's data and stat. Fails with {@link NoNodeException} if it does not exist. */
     public Mono<ServerReply.Data> get(String path) {
         return get(path, Freshness.local());
     }
 
     /**
-     * Like {@link #get(String)}, with that freshness. Data that is too long for one reply is read in parts and put
-     * together.
+     * Like {@link #get(String)}, with the given freshness. Data that is too large for one response is read in parts and
+     * reassembled.
      */
     public Mono<ServerReply.Data> get(String path, Freshness freshness) {
         return checked(() -> {
@@ -188,23 +203,23 @@ public final class FluxkeeperClient {
     }
 
     /**
-     * The data in parts, on demand, with at most one part buffered. All parts have the same version; their stat has the
-     * total length. Fails with {@link ValueChangedException} if the data is replaced before the last part has been
-     * read.
+     * Streams the data in parts, with back-pressure and at most one part buffered. All parts belong to the same
+     * version, and their stat has the total length. Fails with {@link ValueChangedException} if the data is replaced
+     * before the last part has been read.
      *
-     * @param bytesMax largest size of a part, 1 or more; the service may send smaller ones
+     * @param bytesMax maximum size of a part, at least 1; the service may send smaller parts
      */
     public Flux<ServerReply.Data> getInParts(String path, int bytesMax, Freshness freshness) {
         return checkedFlux(() -> {
             ZnodePath znode = root.resolve(path);
-            new ClientRequest.GetData(znode, 0, bytesMax, null, ReadStamp.NONE); // refuses what is wrong
+            new ClientRequest.GetData(znode, 0, bytesMax, null, ReadStamp.NONE); // validates the arguments
             return DataInParts.of(session, znode, bytesMax, freshness);
         });
     }
 
     /**
-     * The access control list, null where everybody may do everything; and the stat, whose {@code aversion} counts its
-     * changes. Who may not change the list does not see the digests in it.
+     * Reads the ACL (null if access is unrestricted) and the stat, whose {@code aversion} is the ACL's version. Digests
+     * are hidden from clients that may not change the ACL.
      */
     public Mono<ServerReply.Access> acl(String path) {
         return checked(() -> {
@@ -213,12 +228,16 @@ public final class FluxkeeperClient {
         });
     }
 
-    /** Replaces the access control list, whatever its version. @param acl null to let everybody do everything */
+    /**
+     * Replaces the ACL regardless of its version.
+     *
+     * @param acl null for unrestricted access
+     */
     public Mono<ServerReply.AclSet> setAcl(String path, @Nullable List<Acl> acl) {
         return setAcl(path, acl, Operation.ANY_VERSION);
     }
 
-    /** Likewise if the list has this version ({@code aversion}); otherwise fails with {@link BadVersionException}. */
+    /** Replaces the ACL if it has this version ({@code aversion}); otherwise fails with {@link BadVersionException}. */
     public Mono<ServerReply.AclSet> setAcl(String path, @Nullable List<Acl> acl, int version) {
         return checked(() -> {
             Operation.SetAcl set = new Operation.SetAcl(root.resolve(path), acl, version);
@@ -227,42 +246,41 @@ public final class FluxkeeperClient {
         });
     }
 
-    /** How many znodes and bytes there may be at and below a path, and how many there are; empty if it has no limits. */
+    /** Reads the quota of a subtree: its limits and its current usage in znodes and bytes. Empty if it has no quota. */
     public Mono<Quota> quota(String path) {
         return checked(() -> new QuotaZnodes(withoutRoot(), root.resolve(path)).read());
     }
 
     /**
-     * Limits the znodes and bytes at and below a path, in the place of all limits it had. From then on, writes that would
-     * exceed a hard limit fail with {@link ErrorCode#QUOTA_EXCEEDED}. Fails with {@link NoNodeException} if there is no
-     * such znode.
+     * Sets the quota of a subtree, replacing all previous limits. Later writes that would exceed a hard limit fail with
+     * {@link ErrorCode#QUOTA_EXCEEDED}. Fails with {@link NoNodeException} if the znode does not exist.
      */
     public Mono<Void> setQuota(String path, QuotaLimits limits) {
         return checked(() -> new QuotaZnodes(withoutRoot(), root.resolve(path)).set(limits));
     }
 
-    /** Removes the limits of a path; fails with {@link NoNodeException} if it has none. */
+    /** Removes the quota of a subtree. Fails with {@link NoNodeException} if it has none. */
     public Mono<Void> deleteQuota(String path) {
         return checked(() -> new QuotaZnodes(withoutRoot(), root.resolve(path)).delete());
     }
 
-    /** Who this client is to the peer that it is connected to; see {@link FluxkeeperClientBuilder#authenticate}. */
+    /** Returns this client's identities at the connected peer; see {@link FluxkeeperClientBuilder#authenticate}. */
     public Mono<List<Identity>> whoAmI() {
         return session.read(Routes.WHO_AM_I, stamp -> new ClientRequest.WhoAmI())
                 .map(ServerReply.WhoIs::identities);
     }
 
-    /** The stat; empty if the znode does not exist. */
+    /** Reads a znode's stat; empty if the znode does not exist. */
     public Mono<Stat> exists(String path) {
         return exists(path, Freshness.local());
     }
 
-    /** Like {@link #exists(String)}, with that freshness. */
+    /** Like {@link #exists(String)}, with the given freshness. */
     public Mono<Stat> exists(String path, Freshness freshness) {
         return existence(path, freshness).mapNotNull(ServerReply.Existence::stat);
     }
 
-    /** The stat, or null if the znode does not exist, and the zxid at which this was the case. */
+    /** Reads a znode's stat (null if it does not exist), together with the zxid at which it was read. */
     public Mono<ServerReply.Existence> existence(String path, Freshness freshness) {
         return checked(() -> {
             ZnodePath znode = root.resolve(path);
@@ -270,7 +288,7 @@ public final class FluxkeeperClient {
         });
     }
 
-    /** Replaces the data, whatever its version; fails with {@link NoNodeException}. */
+    /** Replaces the data regardless of its version. Fails with {@link NoNodeException} if the znode does not exist. */
     public Mono<ServerReply.DataSet> set(String path, byte @Nullable [] data) {
         return set(path, data, Operation.ANY_VERSION);
     }
@@ -281,14 +299,17 @@ public final class FluxkeeperClient {
     }
 
     /**
-     * Replaces the data, and returns with {@code previous} what was there. Fails with {@link BadRequestException}, and
-     * changes nothing, if that has more than {@link Previous#BYTES_MAX} bytes.
+     * Replaces the data and returns the old value in {@code previous}. Fails with {@link BadRequestException} and
+     * changes nothing if the old value exceeds {@link Previous#BYTES_MAX} bytes.
      */
     public Mono<ServerReply.DataSet> getAndSet(String path, byte @Nullable [] data) {
         return getAndSet(path, data, Operation.ANY_VERSION);
     }
 
-    /** Likewise, if the znode has this version; otherwise fails with {@link BadVersionException}. */
+    /**
+     * Like {@link #getAndSet(String, byte[])}, but fails with {@link BadVersionException} unless the znode has this
+     * version.
+     */
     public Mono<ServerReply.DataSet> getAndSet(String path, byte @Nullable [] data, int version) {
         return checked(() -> set(new Operation.SetData(root.resolve(path), NullableBytes.of(data), version, true)));
     }
@@ -301,7 +322,7 @@ public final class FluxkeeperClient {
                         set.path(), NullableBytes.of(set.data()), set.version(), set.previous(), stamp));
     }
 
-    /** Deletes a znode, whatever its version; fails with {@link NotEmptyException} if it has children. */
+    /** Deletes a znode regardless of its version. Fails with {@link NotEmptyException} if it has children. */
     public Mono<ServerReply.Deleted> delete(String path) {
         return delete(path, Operation.ANY_VERSION);
     }
@@ -311,12 +332,14 @@ public final class FluxkeeperClient {
         return checked(() -> delete(new Operation.Delete(root.resolve(path), version)));
     }
 
-    /** Deletes a znode, and returns with {@code previous} what was there, as {@link #getAndSet} does. */
+    /** Deletes a znode and returns its old value in {@code previous}, like {@link #getAndSet}. */
     public Mono<ServerReply.Deleted> getAndDelete(String path) {
         return getAndDelete(path, Operation.ANY_VERSION);
     }
 
-    /** Likewise, if the znode has this version; otherwise fails with {@link BadVersionException}. */
+    /**
+     * Like {@link #getAndDelete(String)}, but fails with {@link BadVersionException} unless the znode has this version.
+     */
     public Mono<ServerReply.Deleted> getAndDelete(String path, int version) {
         return checked(() -> delete(new Operation.Delete(root.resolve(path), version, true)));
     }
@@ -329,23 +352,23 @@ public final class FluxkeeperClient {
     }
 
     /**
-     * Deletes a znode and everything below it, with a transaction for up to 1,000 znodes, the last ones first. Emits the
-     * answer to each, and goes on until nothing is left, or until it is cancelled. Fails with {@link NoNodeException} if
-     * nothing was there.
+     * Deletes a subtree in reverse path order, in transactions of up to 1,000 znodes. Emits the response to each
+     * transaction and continues until the subtree is gone or the subscriber cancels. Fails with {@link NoNodeException}
+     * if the znode does not exist.
      */
     public Flux<ServerReply.SubtreeDeleted> deleteSubtree(String path) {
         return deleteSubtree(path, false).expand(done -> done.more() ? deleteRest(path) : Mono.empty());
     }
 
-    /** Others may delete it too. */
+    /** Tolerates another client deleting the subtree concurrently. */
     private Mono<ServerReply.SubtreeDeleted> deleteRest(String path) {
         return deleteSubtree(path, false).onErrorComplete(NoNodeException.class);
     }
 
     /**
-     * Likewise, in one transaction, whose answer says whether any znodes remain.
+     * Deletes as much of a subtree as fits in one transaction. The response says whether any znodes remain.
      *
-     * @param whole deletes all of them or none; fails with {@link NotEmptyException} if they are too many
+     * @param whole deletes all znodes or none; fails with {@link NotEmptyException} if there are too many
      */
     public Mono<ServerReply.SubtreeDeleted> deleteSubtree(String path, boolean whole) {
         return checked(() -> {
@@ -356,29 +379,29 @@ public final class FluxkeeperClient {
     }
 
     /**
-     * The names of all children, in order. Fails with {@link BadRequestException} if they do not fit one reply; see
-     * {@link #childNames}.
+     * Reads the sorted names of all children. Fails with {@link BadRequestException} if they do not fit in one
+     * response; use {@link #childNames} in that case.
      */
     public Mono<ServerReply.ChildNames> children(String path) {
         return children(path, Freshness.local());
     }
 
-    /** Like {@link #children(String)}, with that freshness. */
+    /** Like {@link #children(String)}, with the given freshness. */
     public Mono<ServerReply.ChildNames> children(String path, Freshness freshness) {
         return children(path, null, null, freshness);
     }
 
     /**
-     * One page of the names of the children, in order.
+     * Reads one page of sorted child names.
      *
      * @param after the name to continue after; null to start with the first
-     * @param limit the most names to return, 1 to 10,000; null for as many as fit one reply
+     * @param limit the maximum number of names, 1 to 10,000; null for as many as fit in one response
      */
     public Mono<ServerReply.ChildNames> children(String path, @Nullable String after, @Nullable Integer limit) {
         return children(path, after, limit, Freshness.local());
     }
 
-    /** Like {@link #children(String, String, Integer)}, with that freshness. */
+    /** Like {@link #children(String, String, Integer)}, with the given freshness. */
     public Mono<ServerReply.ChildNames> children(
             String path, @Nullable String after, @Nullable Integer limit, Freshness freshness) {
         return checked(() -> {
@@ -391,15 +414,15 @@ public final class FluxkeeperClient {
     }
 
     /**
-     * The names of all children in order, however many there are, on demand, with at most two pages buffered. Fails
-     * with {@link NoNodeException}. A listing of one moment may end early with {@link ListingEndedException}, which
-     * says where to continue.
+     * Streams the sorted names of any number of children, with back-pressure and at most two pages buffered. Fails with
+     * {@link NoNodeException} if the znode does not exist. A pinned (point-in-time) listing may end early with
+     * {@link ListingEndedException}, which says where to continue.
      */
     public Flux<String> childNames(ChildrenSpec spec) {
         return childPages(spec).materialize().concatMapIterable(FluxkeeperClient::namesOf, 1);
     }
 
-    /** A failure is emitted after the pages before it, as it says where to continue. */
+    /** Delays an error until the preceding pages have been emitted, because its resume point assumes that they were. */
     private static List<String> namesOf(Signal<ServerReply.ChildNames> signal) {
         Throwable failure = signal.getThrowable();
         if (failure != null) {
@@ -417,22 +440,22 @@ public final class FluxkeeperClient {
     }
 
     /**
-     * All children with their stats and, if wanted, their data, in order, on demand, with at most two pages buffered. Of
-     * those that this client may not read, it has the name alone. Each page is of a moment of its own. Fails with
-     * {@link NoNodeException}.
+     * Streams all children in name order with their stats and optionally their data, with back-pressure and at most two
+     * pages buffered. A child that this client may not read has only its name. Each page is read at a different point
+     * in time. Fails with {@link NoNodeException} if the znode does not exist.
      */
     public Flux<ListedChild> list(ChildrenSpec spec, boolean data) {
         return checkedFlux(() -> new ChildrenWithStats(session, BelowRoot.spec(root, spec), data).all());
     }
 
-    /** The first page of {@link #list}, for whoever goes on from its last name, or does not. */
+    /** Reads the first page of {@link #list}, for callers that do their own paging. */
     public Mono<ServerReply.Listed> listPage(ChildrenSpec spec, boolean data) {
         return checked(() -> new ChildrenWithStats(session, BelowRoot.spec(root, spec), data).first());
     }
 
     /**
-     * The paths of the ephemeral znodes that this client's session owns, in order and on demand. Each page of them is of a
-     * moment of its own. Fails with {@link BadRequestException} if the client has no session.
+     * Streams the sorted paths of the ephemeral znodes owned by this client's session. Each page is read at a different
+     * point in time. Fails with {@link BadRequestException} if the client has no session.
      */
     public Flux<ZnodePath> ephemerals() {
         return checkedFlux(() -> {
@@ -452,12 +475,12 @@ public final class FluxkeeperClient {
         return session.read(Routes.SESSION_ZNODES, stamp -> new ClientRequest.ListOwned(last, stamp));
     }
 
-    /** Up to 1,000 reads of the same moment. Each has a result of its own, which may be a refusal. */
+    /** Runs up to 1,000 reads against the same state. Each read succeeds or fails individually. */
     public Mono<ServerReply.ManyRead> multiRead(List<ReadOperation> reads) {
         return multiRead(reads, Freshness.local());
     }
 
-    /** Like {@link #multiRead(List)}, with that freshness. */
+    /** Like {@link #multiRead(List)}, with the given freshness. */
     public Mono<ServerReply.ManyRead> multiRead(List<ReadOperation> reads, Freshness freshness) {
         return checked(() -> {
             ClientRequest.MultiRead all = new ClientRequest.MultiRead(BelowRoot.reads(root, reads), ReadStamp.NONE);
@@ -471,11 +494,13 @@ public final class FluxkeeperClient {
         return new MultiBuilder(this);
     }
 
-    /** Applies all operations in one transaction, or none. If one is refused, the exception says which. */
+    /**
+     * Applies the operations atomically. If one is rejected, none is applied and the exception says which one failed.
+     */
     public Mono<ServerReply.MultiDone> multi(List<Operation> operations) {
         return checked(() -> {
             if (!session.options().session()) {
-                new ClientRequest.Multi(operations, null); // refuses what is ephemeral
+                new ClientRequest.Multi(operations, null); // rejects ephemeral creates
             }
             List<Operation> all = BelowRoot.operations(root, operations);
             if (all.isEmpty() || all.size() > ClientRequest.MULTI_OPERATIONS_MAX) {
@@ -487,7 +512,8 @@ public final class FluxkeeperClient {
     }
 
     /**
-     * Starts a transaction that does one thing if all conditions are true, otherwise another:
+     * Starts a conditional transaction, which applies one list of operations if all conditions hold and another list
+     * otherwise:
      *
      * <pre>{@code
      * client.when(Condition.absent("/leader"), Condition.version("/config", 3))
@@ -523,7 +549,10 @@ public final class FluxkeeperClient {
         return session.lastSeen();
     }
 
-    /** Reads after its reply are linearizable: they see every write acknowledged, to anyone, before this call. */
+    /**
+     * Brings the connected peer up to date. Reads issued after the response see every write that was acknowledged to
+     * any client before this call.
+     */
     public Mono<ServerReply.Synced> sync() {
         return session.read(Routes.ZNODE_SYNC, ClientRequest.Sync::new);
     }
@@ -533,17 +562,17 @@ public final class FluxkeeperClient {
         return session.read(Routes.ENSEMBLE_STATUS, stamp -> new ClientRequest.EnsembleStatus());
     }
 
-    /** What concerns the connected peer alone. */
+    /** Returns the administrative operations on the connected peer. */
     public PeerOperations peer() {
         return new PeerOperations(session);
     }
 
-    /** The ensemble's users, for operators. */
+    /** Returns the API with which operators manage user accounts. */
     public UserAccounts users() {
         return new UserAccounts(withoutRoot());
     }
 
-    /** The peers that make up the ensemble. */
+    /** Returns the API for listing and changing the ensemble's membership. */
     public EnsembleMembers members() {
         return new EnsembleMembers(withoutRoot());
     }
@@ -558,9 +587,9 @@ public final class FluxkeeperClient {
     }
 
     /**
-     * Changes settings of the ensemble, all or none; {@link #settings} says which values are allowed. It is retried
-     * until it is answered, independently of the session's writes. {@code semanticsVersion} can only be raised, after
-     * which older programs can no longer read the data.
+     * Changes ensemble settings atomically; {@link #settings} lists the allowed values. The request is retried until it
+     * gets a response and is not ordered with the session's writes. {@code semanticsVersion} can only be raised, after
+     * which older releases can no longer read the data.
      */
     public Mono<ServerReply.SettingsChanged> changeSettings(Map<String, Long> changes) {
         return checked(() -> {
@@ -569,16 +598,16 @@ public final class FluxkeeperClient {
         });
     }
 
-    /** Like {@link #statusOfAllPeers(Duration)}, within {@code connectTimeout}. */
+    /** Like {@link #statusOfAllPeers(Duration)}, with {@code connectTimeout} as the timeout. */
     public Flux<PeerStatus> statusOfAllPeers() {
         return statusOfAllPeers(session.options().connectTimeout());
     }
 
     /**
-     * Like {@link #status()}, but for each address of this client, in order. All are asked at once, over separate
-     * connections.
+     * Like {@link #status()}, but for each of this client's addresses, in order. The peers are queried in parallel over
+     * separate connections.
      *
-     * @param timeout for the whole call; peers that have not answered by then are reported as such
+     * @param timeout for the whole call; a peer that has not responded by then is reported as unreachable
      */
     public Flux<PeerStatus> statusOfAllPeers(Duration timeout) {
         return checkedFlux(() -> {
@@ -588,21 +617,21 @@ public final class FluxkeeperClient {
         });
     }
 
-    /** Changes of one znode from now on, without data; see {@link #watch(WatchSpec)}. */
+    /** Watches one znode from now on, without data; see {@link #watch(WatchSpec)}. */
     public Flux<TreeEvent> watch(String path) {
         return checkedFlux(() -> watched(WatchSpec.znode(path)));
     }
 
     /**
-     * Streams the changes that the spec selects. Cold: each subscription is a separate watch, which begins at the
-     * spec's position or as soon as a peer has accepted it. It emits one event per change, in zxid order, without gaps
-     * or duplicates, across reconnects to any peer. Only if the changes it missed are no longer kept, it emits
+     * Streams the changes selected by the spec. Cold: each subscription is a separate watch, which starts at the spec's
+     * position, or else when a peer accepts it. It emits one event per change, in zxid order, without gaps or
+     * duplicates, across reconnects to any peer. If the changes it missed are no longer retained, it emits
      * {@link TreeEvent.Reset} and the current state instead, and continues from there.
      *
-     * <p>It emits on demand and buffers at most 2 events (or 10,000 paths if conflated); the service continues from the
-     * position when there is demand again. Signals arrive on the client's event loop. It completes when the client is
-     * closed, and fails with {@link SessionExpiredException} if the client ends with its session, or with
-     * {@link SubscriberStalledException} if the subscriber has requested nothing for too long.
+     * <p>The watch honours back-pressure and buffers at most 2 events (or 10,000 paths if conflated); the service
+     * resumes from the last position when there is demand again. Signals arrive on the client's event loop. The stream
+     * completes when the client is closed. It fails with {@link SessionExpiredException} if session expiry closes the
+     * client, and with {@link SubscriberStalledException} if the subscriber requests nothing for too long.
      */
     public Flux<TreeEvent> watch(WatchSpec spec) {
         return checkedFlux(() -> watched(spec));
@@ -613,10 +642,10 @@ public final class FluxkeeperClient {
     }
 
     /**
-     * Streams the state of a subtree, then its changes: {@link TreeEvent.Reset}, the znodes in the order of their
-     * paths, {@link TreeEvent.Exact}, and from then on every change. Demand, reconnects and the end are as with
-     * {@link #watch(WatchSpec)}. A map that is updated with every event equals the service's state at {@code Exact},
-     * and again after each transaction.
+     * Streams the state of a subtree and then its changes: {@link TreeEvent.Reset}, the znodes in path order,
+     * {@link TreeEvent.Exact}, and every later change. Back-pressure, reconnects and termination work as in
+     * {@link #watch(WatchSpec)}. A map updated with every event equals the service's state at {@code Exact}, and again
+     * after each transaction.
      */
     public Flux<TreeEvent> observe(ObserveSpec spec) {
         return checkedFlux(() -> observed(spec));
@@ -634,46 +663,47 @@ public final class FluxkeeperClient {
         return checkedFlux(() -> observed(ObserveSpec.subtree(path).includingData()));
     }
 
-    /** Keeps a copy of a subtree in memory up to date, until it or the client is closed. */
+    /** Maintains an in-memory copy of a subtree until the cache or the client is closed. */
     public ZnodeCache cache(ObserveSpec spec) {
         return new ZnodeCache(observe(spec));
     }
 
     /**
-     * The state of the connection to the ensemble, by the client's own clock ({@link SessionState}): the current state
-     * at once, then every change. Completes when the client ends; a lasting one ends when it is closed. A slow
-     * subscriber may miss states, but never the latest. Emitted on the client's event loop, the first one on the
-     * subscribing thread.
+     * Streams the connection state as measured by the client's clock ({@link SessionState}): the current state
+     * immediately, then every change. Completes when the client terminates, which a lasting client does only when it is
+     * closed. A slow subscriber may miss states, but never the latest. The first state is emitted on the subscribing
+     * thread, later ones on the client's event loop.
      */
     public Flux<SessionState> sessionStates() {
         return session.states();
     }
 
     /**
-     * The sessions of this client: {@link SessionEvent.Opened} at once if there is one, then each loss and each new
-     * one. A slow subscriber is told that the session it knows is lost and then of the current one, but not of those in
-     * between. Completes when the client ends; empty for a client without a session. Emitted on the client's event
-     * loop, the first one on the subscribing thread, and always before any reply to a write made in that session.
+     * Streams this client's sessions: {@link SessionEvent.Opened} immediately if a session is open, then every loss and
+     * every new session. A slow subscriber gets the loss of the last session it saw and then the current session,
+     * skipping any in between. Completes when the client terminates; empty for a client without a session. The first
+     * event is emitted on the subscribing thread, later ones on the client's event loop, and always before any response
+     * to a write in that session.
      */
     public Flux<SessionEvent> sessionEvents() {
         return session.events();
     }
 
     /**
-     * This client, for writes that must not outlive a session, such as those of a leader or under a lock. They are made
-     * in that session or not at all: after its end they fail with {@link SessionExpiredException}, where a lasting
-     * client would make them in the next one. {@link #leaseLeft} is that session's. Everything else is the same;
-     * closing it closes this client.
+     * Returns a view of this client whose writes are bound to one session, as a leader or lock holder needs. Once that
+     * session has ended, the writes fail with {@link SessionExpiredException}, whereas a lasting client would send them
+     * in its next session. {@link #leaseLeft} also refers to that session. Closing the view closes this client.
      *
-     * @param opened as in {@link SessionEvent.Opened}
+     * @param opened the session id from {@link SessionEvent.Opened}
      */
     public FluxkeeperClient inSession(SessionId opened) {
         return new FluxkeeperClient(session, opened, root);
     }
 
     /**
-     * How long the session is certain to live if nothing more is heard from the service, counted from when the last
-     * confirmed heartbeat was sent. At zero, somebody else may hold our locks.
+     * The remaining lease: how long the session is guaranteed to stay alive without further contact with the service,
+     * measured from when the last acknowledged heartbeat was sent. At zero, another client may hold this session's
+     * locks.
      */
     public Duration leaseLeft() {
         return session.leaseLeft(only);
@@ -688,17 +718,17 @@ public final class FluxkeeperClient {
     }
 
     /**
-     * Ends the session, after the writes made so far, and so deletes its ephemeral znodes. Later calls fail with
-     * {@link ClientClosedException}. Completes when the service has confirmed it, or after {@code requestTimeout}; the
-     * session then ends by its timeout. Cancelling has no effect.
+     * Closes the session after all earlier writes, which deletes its ephemeral znodes. Later calls fail with
+     * {@link ClientClosedException}. Completes when the service confirms, or else after {@code requestTimeout}, in
+     * which case the session is left to expire. Cancelling has no effect.
      */
     public Mono<Void> close() {
         return session.close();
     }
 
     /**
-     * Every call with a path passes through here exactly once: wrong arguments become its failure, and the paths in its
-     * answer become the client's.
+     * Wraps every call that takes a path, exactly once. Turns invalid arguments into an error signal and makes the
+     * paths in the response relative to the client's root.
      */
     private <T> Mono<T> checked(Supplier<Mono<T>> call) {
         try {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Options of a client. All have defaults that suit an ensemble in one location, except the addresses. */
+/** Configures a client. Only the addresses are required; the defaults suit an ensemble in one location. */
 public final class FluxkeeperClientBuilder {
     private final List<Address> addresses = new ArrayList<>();
     private final List<ClientRequest.Authenticate> proofs = new ArrayList<>();
@@ -45,7 +45,10 @@ public final class FluxkeeperClientBuilder {
     private @Nullable Path ownCertificate;
     private @Nullable Path ownKey;
     private @Nullable String serverName;
-    /** Of those four, once it was needed: a command line asks for several clients, and needs one. */
+    /**
+     * Built lazily from the four TLS fields above and cached, because the command line builds several clients but needs
+     * only one TLS context.
+     */
     private @Nullable ClientTls ready;
 
     private @Nullable CallObserver observer;
@@ -55,10 +58,10 @@ public final class FluxkeeperClientBuilder {
     FluxkeeperClientBuilder() {}
 
     /**
-     * Adds peers as {@code HOST:PORT}, separately or comma-separated. One that answers is enough, so name them all.
-     * A path after a port is the {@link #root(String)}: {@code "10.0.0.1:7400,10.0.0.2:7400/app"}.
+     * Adds peers as {@code HOST:PORT}, separately or comma-separated. One reachable peer is enough, so list them all. A
+     * path after a port sets the {@link #root(String)}: {@code "10.0.0.1:7400,10.0.0.2:7400/app"}.
      *
-     * @throws IllegalArgumentException that says what is wrong with one
+     * @throws IllegalArgumentException if an address is invalid
      */
     public FluxkeeperClientBuilder addresses(String... hostsAndPorts) {
         for (String list : hostsAndPorts) {
@@ -81,12 +84,12 @@ public final class FluxkeeperClientBuilder {
     }
 
     /**
-     * Makes a znode the client's {@code /}: all paths of calls, answers, events and recipes are relative to it. If it is
-     * missing, a client with a session creates it when it connects. It keeps names apart; to keep others out, give it an
-     * access control list.
+     * Sets the client's root (chroot): all paths in calls, responses, events and recipes are relative to this znode. A
+     * client with a session creates the znode on connecting if it is missing. A root only separates namespaces; use an
+     * ACL to restrict access.
      *
-     * @param path such as {@code /app}; {@code /} changes nothing
-     * @throws IllegalArgumentException if it is no path, or if another root was given before
+     * @param path such as {@code /app}; {@code /} has no effect
+     * @throws IllegalArgumentException if the path is invalid or a different root is already set
      */
     public FluxkeeperClientBuilder root(String path) {
         RootPath wanted;
@@ -103,13 +106,14 @@ public final class FluxkeeperClientBuilder {
         return this;
     }
 
-    /** The root that was given so far, also as part of an address; {@code /} for none. */
+    /** The root set so far, directly or as part of an address; {@code /} if none. */
     public ZnodePath root() {
         return root.top();
     }
 
     /**
-     * The service ends the session when it has not heard from the client for so long; it may shorten or lengthen this.
+     * The session expires when the service has not heard from the client for this long. The service may adjust the
+     * value.
      */
     public FluxkeeperClientBuilder sessionTimeout(Duration timeout) {
         sessionTimeout = timeout;
@@ -117,11 +121,11 @@ public final class FluxkeeperClientBuilder {
     }
 
     /**
-     * Proves who the client is to every peer it connects to, for access control lists. Several proofs add up.
+     * Adds a credential with which the client authenticates to every peer, for ACL checks. Can be called several times.
      *
      * @param scheme {@code user} for one of the ensemble's users, {@code digest}, or {@code super} for an operator
-     * @param proof {@code NAME:PASSWORD}, of {@code user} also {@code NAME:TOKEN}; of {@code super}, what the file {@code operator.token} in the data directory of the
-     *     peer says
+     * @param proof {@code NAME:PASSWORD}; for {@code user} also {@code NAME:TOKEN}; for {@code super}, the content of
+     *     {@code operator.token} in the peer's data directory
      */
     public FluxkeeperClientBuilder authenticate(String scheme, String proof) {
         proofs.add(new ClientRequest.Authenticate(scheme, proof.getBytes(StandardCharsets.UTF_8)));
@@ -129,11 +133,11 @@ public final class FluxkeeperClientBuilder {
     }
 
     /**
-     * Connects by TLS 1.3. The peers' certificates have to have the names or addresses that the client connects to. Each new
-     * connection reads the file again, and that of {@link #certificate}, if they were replaced.
+     * Connects with TLS 1.3. Each peer's certificate must include the host name or address that the client connects to.
+     * If the CA file or the {@link #certificate} files are replaced, new connections use the new content.
      *
-     * @param ca a PEM file of the authorities that they come from; null for those that Java trusts
-     * @throws IllegalArgumentException when it connects, naming a file that cannot be used
+     * @param ca a PEM file with the trusted certificate authorities; null for the JVM's default trust store
+     * @throws IllegalArgumentException on connecting, if a file is unusable
      */
     public FluxkeeperClientBuilder tls(@Nullable Path ca) {
         secured = true;
@@ -143,10 +147,10 @@ public final class FluxkeeperClientBuilder {
     }
 
     /**
-     * Shows the peers a certificate: who the client is, for access control lists of the scheme {@code x509}. Implies TLS.
+     * Presents a client certificate, which identifies the client for ACLs of the {@code x509} scheme. Implies TLS.
      *
-     * @param certificate a PEM file, with the certificates that lead to its authority
-     * @param key its private key, in PEM format and not encrypted
+     * @param certificate a PEM file with the certificate and its chain
+     * @param key the unencrypted private key, in PEM format
      */
     public FluxkeeperClientBuilder certificate(Path certificate, Path key) {
         secured = true;
@@ -156,7 +160,9 @@ public final class FluxkeeperClientBuilder {
         return this;
     }
 
-    /** The name that the peers' certificates have, if the client reaches them by another: through a tunnel. */
+    /**
+     * Sets the name to verify in the peers' certificates when it differs from the address, for example with a tunnel.
+     */
     public FluxkeeperClientBuilder tlsServerName(String name) {
         serverName = name;
         ready = null;
@@ -173,25 +179,24 @@ public final class FluxkeeperClientBuilder {
     }
 
     /**
-     * The client connects to its {@link #addresses} only, as it must if a proxy is not to be bypassed. Otherwise it learns
-     * where the peers are once the members have been changed, and tries those addresses too.
+     * Connects only to the configured {@link #addresses}, for example so that a proxy is never bypassed. By default,
+     * the client also discovers the peers' addresses after a membership change and tries those too.
      */
     public FluxkeeperClientBuilder givenAddressesOnly() {
         learnsPeers = false;
         return this;
     }
 
-    /** No session: the client can read, and write persistent znodes, at most once. */
+    /** Connects without a session. The client can read and can write persistent znodes, with at-most-once semantics. */
     public FluxkeeperClientBuilder withoutSession() {
         session = false;
         return this;
     }
 
     /**
-     * A client for as long as the application lives: when its session expires, it opens another. Watches, observations
-     * and caches miss nothing, and calls wait, up to their {@code requestTimeout}. Only writes in progress fail, as
-     * they must not be applied twice. The ephemeral znodes are gone with the session, which
-     * {@link FluxkeeperClient#sessionEvents} reports.
+     * Makes the client survive session expiry by opening a new session. Watches, observations and caches miss nothing,
+     * and calls wait up to their {@code requestTimeout}. Only in-flight writes fail, because they must not be applied
+     * twice. The old session's ephemeral znodes are gone; {@link FluxkeeperClient#sessionEvents} reports the loss.
      */
     public FluxkeeperClientBuilder lasting() {
         lasting = true;
@@ -199,8 +204,9 @@ public final class FluxkeeperClientBuilder {
     }
 
     /**
-     * Closes the client when the process ends, also by SIGTERM, so that its locks and leadership are free at once and not when
-     * its session expires. The process waits up to five seconds for that. Stop what must not go on without them first.
+     * Closes the client in a JVM shutdown hook (also on SIGTERM), so that its locks and leadership are released
+     * immediately rather than at session expiry. Shutdown waits up to five seconds for this. Stop any work that depends
+     * on those locks first.
      */
     public FluxkeeperClientBuilder closeOnExit() {
         closeOnExit = true;
@@ -208,8 +214,8 @@ public final class FluxkeeperClientBuilder {
     }
 
     /**
-     * Time for one peer to accept the connection and attach the session. If it does not even accept within half a
-     * second, the next peer is tried alongside.
+     * Sets the time that one peer has to accept the connection and attach the session. If the peer has not accepted
+     * within half a second, the next peer is tried in parallel.
      */
     public FluxkeeperClientBuilder connectTimeout(Duration timeout) {
         connectTimeout = timeout;
@@ -217,69 +223,69 @@ public final class FluxkeeperClientBuilder {
     }
 
     /**
-     * Time for a call, or for connecting, including all retries; zero for no limit. It holds whatever the other options
-     * are.
+     * Sets the timeout for a call, or for connecting, including all retries; zero for no limit. It applies regardless
+     * of the other options.
      */
     public FluxkeeperClientBuilder requestTimeout(Duration timeout) {
         requestTimeout = timeout;
         return this;
     }
 
-    /** Shortest and longest pause after all peers failed or one was too busy; it doubles each time. */
+    /** Sets the bounds of the exponential backoff used after all peers have failed or a peer was too busy. */
     public FluxkeeperClientBuilder retryDelay(Duration shortest, Duration longest) {
         retryDelayMin = shortest;
         retryDelayMax = longest;
         return this;
     }
 
-    /** Interval of keep-alives, and how long a silent connection counts as alive. */
+    /** Sets the keep-alive interval, and how long a connection may be silent before it is considered dead. */
     public FluxkeeperClientBuilder keepAlive(Duration interval, Duration timeout) {
         keepAlive = interval;
         keepAliveTimeout = timeout;
         return this;
     }
 
-    /** How many writes may be queued; beyond that, {@link TooBusyException}. */
+    /** Limits the number of queued writes. Further writes fail with {@link TooBusyException}. */
     public FluxkeeperClientBuilder pendingWritesMax(int writes) {
         pendingWritesMax = writes;
         return this;
     }
 
-    /** How many reads may be unanswered; beyond that, {@link TooBusyException}. */
+    /** Limits the number of pending reads. Further reads fail with {@link TooBusyException}. */
     public FluxkeeperClientBuilder pendingReadsMax(int reads) {
         pendingReadsMax = reads;
         return this;
     }
 
     /**
-     * Makes an observation of each call: a span of a trace, if the registry has a handler for that. Peers are told which
-     * trace a request belongs to. Needs {@code io.micrometer:micrometer-observation}.
+     * Records a Micrometer observation for each call, which becomes a trace span if the registry has a tracing handler.
+     * The trace context is propagated to the peers. Requires {@code io.micrometer:micrometer-observation}.
      */
     public FluxkeeperClientBuilder observationRegistry(ObservationRegistry registry) {
         observer = new ObservedCalls(registry);
         return this;
     }
 
-    /** Another clock and other timers; for tests. */
+    /** Replaces the clock and timers, for tests. */
     FluxkeeperClientBuilder timer(Timer other) {
         timer = other;
         return this;
     }
 
-    /** Another source of randomness, for the order of the peers and the length of pauses; for tests. */
+    /** Replaces the source of randomness for peer order and backoff jitter, for tests. */
     FluxkeeperClientBuilder random(Random other) {
         random = other;
         return this;
     }
 
     /**
-     * Connects. Cold: every subscription creates a client with its own session, on one of Reactor Netty's shared event
-     * loops, and emits it there once a peer has opened the session. Cancelling gives up. Fails with
-     * {@link NotReachableException} after {@code requestTimeout}, or at once if no peer will ever accept the
-     * connection; with {@link BadRequestException} or {@link RefusedException} if a peer refuses the session, or
-     * to create the {@link #root(String)}.
+     * Connects. Cold: every subscription creates a client with its own session on one of Reactor Netty's shared event
+     * loops, and emits it there once a peer has opened the session. Cancelling aborts the attempt. Fails with
+     * {@link NotReachableException} after {@code requestTimeout}, or immediately if every peer rejects the connection
+     * permanently. Fails with {@link BadRequestException} or {@link RefusedException} if a peer rejects the session or
+     * the creation of the {@link #root(String)}.
      *
-     * @throws IllegalArgumentException that names the invalid option
+     * @throws IllegalArgumentException if an option is invalid
      */
     public Mono<FluxkeeperClient> connect() {
         ClientOptions options = options();
@@ -300,11 +306,11 @@ public final class FluxkeeperClientBuilder {
     }
 
     /**
-     * Returns a client at once, for an application that must start while the service is away. It tries to connect until it is
-     * closed, and logs why it cannot. Meanwhile calls wait up to their {@code requestTimeout}, watches and recipes wait, and
-     * {@link FluxkeeperClient#sessionStates} emits nothing.
+     * Returns a client immediately, for applications that must start while the service is unavailable. The client keeps
+     * trying to connect until it is closed, and logs why it cannot. Until it is connected, calls wait up to their
+     * {@code requestTimeout}, watches and recipes wait, and {@link FluxkeeperClient#sessionStates} emits nothing.
      *
-     * @throws IllegalArgumentException that names the invalid option
+     * @throws IllegalArgumentException if an option is invalid
      */
     public FluxkeeperClient start() {
         ClientSession started = ClientSession.inBackground(
@@ -320,20 +326,20 @@ public final class FluxkeeperClientBuilder {
     }
 
     /**
-     * Like {@link #statusOfAllPeers(Duration)}, within {@code connectTimeout}.
+     * Like {@link #statusOfAllPeers(Duration)}, with {@code connectTimeout} as the timeout.
      *
-     * @throws IllegalArgumentException that names the invalid option
+     * @throws IllegalArgumentException if an option is invalid
      */
     public Flux<PeerStatus> statusOfAllPeers() {
         return statusOfAllPeers(connectTimeout);
     }
 
     /**
-     * Asks every address for its status, like {@link FluxkeeperClient#statusOfAllPeers(Duration)}, but without a
-     * client, so it also works if no peer can be reached. Cold.
+     * Queries the status of every address, like {@link FluxkeeperClient#statusOfAllPeers(Duration)}, but without a
+     * client, so it also works when no peer is reachable. Cold.
      *
-     * @param timeout for the whole call; the other options have no effect
-     * @throws IllegalArgumentException that names the invalid option
+     * @param timeout for the whole call; the other timeouts do not apply
+     * @throws IllegalArgumentException if an option is invalid
      */
     public Flux<PeerStatus> statusOfAllPeers(Duration timeout) {
         ClientOptions.positive("timeout", timeout);
@@ -342,7 +348,11 @@ public final class FluxkeeperClientBuilder {
         return Flux.defer(() -> StatusRequest.askAll(options, timeout, ClientLoop.next(clock)));
     }
 
-    /** The current options. @throws IllegalArgumentException that names the invalid option */
+    /**
+     * Returns the current options.
+     *
+     * @throws IllegalArgumentException if an option is invalid
+     */
     ClientOptions options() {
         return new ClientOptions(
                 addresses,

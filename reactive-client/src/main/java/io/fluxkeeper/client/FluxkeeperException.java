@@ -3,13 +3,13 @@ package io.fluxkeeper.client;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Failures, grouped by what the caller can do: {@link RefusedException} (not applied; the same again until the tree
- * changes), {@link BadRequestException} (fix the call), {@link RetryableException} (not applied; retry),
- * {@link OutcomeUnknownException} (may have been applied), {@link SessionExpiredException} (connect again),
- * {@link SubscriberStalledException} (continue from its position), {@link ClientClosedException}.
+ * Base class of client failures, grouped by what the caller can do: {@link RefusedException} (not applied; fails again
+ * until the tree changes), {@link BadRequestException} (fix the call), {@link RetryableException} (not applied; retry),
+ * {@link OutcomeUnknownException} (may have been applied), {@link SessionExpiredException} (reconnect),
+ * {@link SubscriberStalledException} (resume from its position) and {@link ClientClosedException}.
  *
- * <p>The fields say what happened; the message is derived from them. There is no stack trace, as it would show the
- * event loop, not the caller.
+ * <p>The fields describe the failure, and the message is derived from them. There is no stack trace, because it would
+ * show the event loop rather than the caller.
  */
 public abstract sealed class FluxkeeperException extends UntracedException
         permits RefusedException,

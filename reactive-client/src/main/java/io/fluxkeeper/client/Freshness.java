@@ -4,29 +4,31 @@ import io.fluxkeeper.core.Zxid;
 import java.util.Objects;
 
 /**
- * How recent a read must be. In any case it is never older than what this client has seen or written, and the reply has
- * the zxid it was read at.
+ * How up to date a read must be. A read is never older than what this client has seen or written, and its response
+ * carries the zxid it was read at.
  *
- * <p>A read waits for a peer that is not recent enough for up to its {@code replica.readWait}. Then it is tried at
- * another peer, and finally fails with {@link NotFreshEnoughException}.
+ * <p>A lagging peer holds the read for up to its {@code replica.readWait}. The read is then retried at another peer,
+ * and eventually fails with {@link NotFreshEnoughException}.
  */
 public sealed interface Freshness {
-    /** The state of the connected peer: the cheapest, but it may lag behind the ensemble. */
+    /**
+     * Reads the connected peer's local state. This is the cheapest option, but the peer may lag behind the ensemble.
+     */
     static Freshness local() {
         return new Local();
     }
 
     /**
-     * At least as recent as that transaction. With another client's {@link FluxkeeperClient#lastSeen()}, this read sees
-     * whatever that client saw.
+     * Reads state that includes the given transaction. Pass another client's {@link FluxkeeperClient#lastSeen()} to see
+     * everything that client has seen.
      */
     static Freshness atLeast(Zxid zxid) {
         return new AtLeast(zxid);
     }
 
     /**
-     * Includes every write acknowledged, to anyone, before this call. This costs a round trip to a quorum, and waits
-     * while there is no leader.
+     * Reads state that includes every write acknowledged to any client before this call. This costs a round trip to a
+     * quorum, and waits while there is no leader.
      */
     static Freshness linearizable() {
         return new Linearizable();

@@ -4,8 +4,8 @@ import io.fluxkeeper.core.protocol.ServerReply;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A listing of one moment ended early: it took too long, too much changed, or its peer was lost. What has been listed
- * is correct; continue after the last name, as of another moment.
+ * A pinned (point-in-time) listing ended early because it took too long, too much changed, or the connection was lost.
+ * The names listed so far are correct. Continue after the last name with a new listing.
  */
 public final class ListingEndedException extends RefusedException {
     private static final long serialVersionUID = 1L;

@@ -6,7 +6,9 @@ import java.time.Duration;
 import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
-/** Creates znodes that the client itself needs, one by one, as ensembles of every semantics version allow. */
+/**
+ * Creates znodes that the client itself needs. Uses one plain create per znode, which works at every semantics version.
+ */
 final class MissingZnodes {
     private static final Duration PAUSE = Duration.ofMillis(20);
 
@@ -19,7 +21,7 @@ final class MissingZnodes {
                 .onErrorComplete(NodeExistsException.class);
     }
 
-    /** Runs the creation of a znode; if parents are missing, creates them and runs it once more. */
+    /** Runs a create. If parents are missing, creates them and retries the create once. */
     static <T> Mono<T> withParents(FluxkeeperClient client, ZnodePath znode, Mono<T> creation) {
         ZnodePath parent = znode.parent();
         return parent == null
@@ -29,8 +31,8 @@ final class MissingZnodes {
     }
 
     /**
-     * Emits a new client once its root exists, and closes it if that fails or is cancelled. It looks first, since a team
-     * may own its root without the right to create it.
+     * Emits a new client once its root exists, and closes the client on failure or cancellation. Checks for the root
+     * before creating it, because a team may own its root without having permission to create it.
      */
     static Mono<FluxkeeperClient> withRoot(FluxkeeperClient client) {
         Mono<Void> rootExists = client.exists("/")
@@ -46,8 +48,8 @@ final class MissingZnodes {
     }
 
     /**
-     * For a client that is not connected yet: queues the creation of a znode and its parents ahead of the application's writes, and
-     * again each time that it has waited in vain.
+     * For a client that is not connected yet: queues the creation of a znode and its parents ahead of the application's
+     * writes, and queues it again after each timeout.
      */
     static void createAhead(FluxkeeperClient client, ZnodePath znode) {
         Mono.just(znode)
@@ -55,9 +57,9 @@ final class MissingZnodes {
                 .filter(path -> !path.isRoot())
                 .sort()
                 .flatMap(path ->
-                        client.create(path.value(), null).onErrorComplete(RefusedException.class)) // there, or not ours
+                        client.create(path.value(), null).onErrorComplete(RefusedException.class)) // exists, or not permitted
                 .retryWhen(Retry.fixedDelay(Long.MAX_VALUE, PAUSE).filter(RetryableException.class::isInstance))
-                .onErrorComplete(FluxkeeperException.class) // the application's own calls report the same
+                .onErrorComplete(FluxkeeperException.class) // the application's own calls report the same error
                 .subscribe();
     }
 

@@ -25,7 +25,7 @@ public final class MultiBuilder {
         return add(() -> new Operation.Create(path, NullableBytes.of(data), mode, null));
     }
 
-    /** @param acl who may do what; null to let everybody do everything */
+    /** @param acl the access control list; null for unrestricted access */
     public MultiBuilder create(String path, byte @Nullable [] data, CreateMode mode, @Nullable List<Acl> acl) {
         return add(() -> new Operation.Create(path, NullableBytes.of(data), mode, acl));
     }
@@ -34,51 +34,55 @@ public final class MultiBuilder {
         return add(spec::operation);
     }
 
-    /** @param version the expected one of the access control list, -1 for any */
+    /** @param version the expected ACL version, or -1 for any */
     public MultiBuilder setAcl(String path, @Nullable List<Acl> acl, int version) {
         return add(() -> new Operation.SetAcl(ZnodePath.of(path), acl, version));
     }
 
-    /** @param version the expected one, -1 for any */
+    /** @param version the expected version, or -1 for any */
     public MultiBuilder set(String path, byte @Nullable [] data, int version) {
         return add(() -> new Operation.SetData(ZnodePath.of(path), NullableBytes.of(data), version));
     }
 
-    /** Like {@link #set}; the result has what was there. */
+    /** Like {@link #set}, but the result includes the previous value. */
     public MultiBuilder getAndSet(String path, byte @Nullable [] data, int version) {
         return add(() -> new Operation.SetData(ZnodePath.of(path), NullableBytes.of(data), version, true));
     }
 
-    /** Like {@link #delete}; the result has what was there. */
+    /** Like {@link #delete}, but the result includes the previous value. */
     public MultiBuilder getAndDelete(String path, int version) {
         return add(() -> new Operation.Delete(ZnodePath.of(path), version, true));
     }
 
-    /** @param version the expected one, -1 for any */
+    /** @param version the expected version, or -1 for any */
     public MultiBuilder delete(String path, int version) {
         return add(() -> new Operation.Delete(ZnodePath.of(path), version));
     }
 
     /**
-     * Also deletes everything below it, the last znodes first, up to 1,000 in the whole multi.
+     * Deletes a subtree in reverse path order, up to 1,000 znodes in the whole multi.
      *
-     * @param whole fails the multi if any remain; otherwise the result says so
+     * @param whole if true, the multi fails if any znodes would remain; otherwise the result says whether any remain
      */
     public MultiBuilder deleteSubtree(String path, boolean whole) {
         return add(() -> new Operation.DeleteSubtree(ZnodePath.of(path), whole));
     }
 
-    /** Fails the multi unless the znode exists with that version. @param version -1 for any */
+    /**
+     * Fails the multi unless the znode exists with the given version.
+     *
+     * @param version -1 for any
+     */
     public MultiBuilder check(String path, int version) {
         return add(() -> new Operation.Check(ZnodePath.of(path), version));
     }
 
-    /** Applies all of them, or none. Cold. */
+    /** Applies the operations atomically. Cold. */
     public Mono<Outcome> run() {
         return commit().map(done -> new Outcome(done.zxid(), true, done.results()));
     }
 
-    /** Like {@link #run}, with the service's whole reply. The results are in the order of the operations. */
+    /** Like {@link #run}, but returns the full response. The results are in the order of the operations. */
     public Mono<ServerReply.MultiDone> commit() {
         return wrong != null ? Mono.error(FluxkeeperClient.badArguments(wrong)) : client.multi(operations);
     }
@@ -87,12 +91,12 @@ public final class MultiBuilder {
         return List.copyOf(operations);
     }
 
-    /** The first operation that could not be added; null for none. */
+    /** The validation error of the first invalid operation, or null. */
     @Nullable IllegalArgumentException wrong() {
         return wrong;
     }
 
-    /** {@link #commit} reports what is wrong with an operation, as any other call does. */
+    /** Defers a validation error to {@link #commit}, so that it arrives as an error signal as with any other call. */
     private MultiBuilder add(java.util.function.Supplier<Operation> operation) {
         try {
             operations.add(operation.get());

@@ -3,7 +3,7 @@ package io.fluxkeeper.client;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ServerReply;
 
-/** The read waited as long as peers allow, but none of them became recent enough. */
+/** No peer caught up to the required freshness within its read timeout. */
 public final class NotFreshEnoughException extends RetryableException {
     private static final long serialVersionUID = 1L;
 
@@ -14,7 +14,7 @@ public final class NotFreshEnoughException extends RetryableException {
         this.zxid = refused.zxid();
     }
 
-    /** How far the last peer was. */
+    /** The zxid that the last peer tried had reached. */
     public Zxid zxid() {
         return zxid;
     }

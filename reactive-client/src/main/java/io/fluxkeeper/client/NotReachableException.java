@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 public final class NotReachableException extends RetryableException {
     private static final long serialVersionUID = 1L;
 
-    /** @param cause of the last failed attempt; null if there was none */
+    /** @param cause the failure of the last attempt, or null */
     public NotReachableException(String message, @Nullable Throwable cause) {
         super(null, message, cause);
     }

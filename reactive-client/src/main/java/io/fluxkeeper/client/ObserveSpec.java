@@ -4,15 +4,15 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What to observe.
+ * Specifies what to observe.
  *
- * @param path the znode at the top; it need not exist
- * @param depth levels below it, 0 for the znode alone; null for all
+ * @param path the root of the subtree; it need not exist
+ * @param depth the number of levels below the root: 0 for the root only, null for all
  * @param withData whether events carry the data
- * @param endsAtExact whether it completes once the present state has been shown
+ * @param endsAtExact whether the stream completes after the initial state
  */
 public record ObserveSpec(ZnodePath path, @Nullable Integer depth, boolean withData, boolean endsAtExact) {
-    /** One that continues with the changes. */
+    /** Creates a spec that continues with changes after the initial state. */
     public ObserveSpec(ZnodePath path, @Nullable Integer depth, boolean withData) {
         this(path, depth, withData, false);
     }
@@ -23,29 +23,38 @@ public record ObserveSpec(ZnodePath path, @Nullable Integer depth, boolean withD
         }
     }
 
-    /** The znode alone. @throws IllegalArgumentException that says what is wrong with the path */
+    /**
+     * Observes a single znode.
+     *
+     * @throws IllegalArgumentException if the path is invalid
+     */
     public static ObserveSpec znode(String path) {
         return new ObserveSpec(ZnodePath.of(path), 0, false);
     }
 
-    /** The znode and all below it. @throws IllegalArgumentException that says what is wrong with the path */
+    /**
+     * Observes a znode and all its descendants.
+     *
+     * @throws IllegalArgumentException if the path is invalid
+     */
     public static ObserveSpec subtree(String path) {
         return new ObserveSpec(ZnodePath.of(path), null, false);
     }
 
-    /** The same, limited to so many levels below the path. */
+    /** Returns a copy limited to the given number of levels below the path. */
     public ObserveSpec downTo(int levels) {
         return new ObserveSpec(path, levels, withData, endsAtExact);
     }
 
-    /** The same with the data in each event. */
+    /** Returns a copy whose events include the data. */
     public ObserveSpec includingData() {
         return new ObserveSpec(path, depth, true, endsAtExact);
     }
 
     /**
-     * The same, completing after {@link TreeEvent.Exact}: the present state, without later changes. It fails with
-     * {@link ClientClosedException} if the client is closed before, so that a part is never taken for the whole.
+     * Returns a copy that completes after {@link TreeEvent.Exact}, so it emits only the current state. If the client is
+     * closed first, the stream fails with {@link ClientClosedException}, so partial state is never mistaken for the
+     * complete state.
      */
     public ObserveSpec untilExact() {
         return new ObserveSpec(path, depth, withData, true);

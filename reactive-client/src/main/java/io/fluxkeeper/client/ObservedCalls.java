@@ -13,14 +13,17 @@ import reactor.core.publisher.Mono;
 import reactor.util.context.ContextView;
 
 /**
- * Makes an observation of each call, and takes from its handlers which trace peers are told. The only class that needs
- * Micrometer, and loaded by who uses it alone.
+ * Records a Micrometer observation for each call and obtains the trace context to send to peers from the observation's
+ * handlers. This is the only class that needs Micrometer, and it is loaded only when observations are enabled.
  */
 final class ObservedCalls implements CallObserver {
-    /** Not as the server's timer of requests: one registry may have both. */
+    /** Differs from the name of the server's request timer, because one registry may hold both. */
     private static final String NAME = "fluxkeeper.calls";
 
-    /** Where Micrometer puts the observation around a call in Reactor's context; its class needs one more library. */
+    /**
+     * Micrometer's key for the enclosing observation in the Reactor context. Copied here because the class that defines
+     * it needs another library.
+     */
     private static final String PARENT = "micrometer.observation";
 
     private final ObservationRegistry registry;

@@ -5,9 +5,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import reactor.core.publisher.Flux;
 
-/** The clients that the end of the process closes, so that others need not wait for their sessions to expire. */
+/** Closes clients at JVM shutdown, so that other clients need not wait for their sessions to expire. */
 final class OpenAtExit {
-    /** A service that does not answer must not hold up the process. */
+    /** An unresponsive service must not delay shutdown for longer than this. */
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
     private static final Set<FluxkeeperClient> OPEN = ConcurrentHashMap.newKeySet();
@@ -18,7 +18,7 @@ final class OpenAtExit {
 
     private OpenAtExit() {}
 
-    /** Until the client ends. */
+    /** Registers the client until it terminates. */
     static void add(FluxkeeperClient client) {
         OPEN.add(client);
         client.sessionStates().ignoreElements().onErrorComplete().subscribe(null, null, () -> OPEN.remove(client));
@@ -29,7 +29,7 @@ final class OpenAtExit {
                 .flatMap(client -> client.close().onErrorComplete())
                 .then()
                 .timeout(PATIENCE)
-                .onErrorComplete() // their sessions expire then
+                .onErrorComplete() // the remaining sessions will expire
                 .block();
     }
 }

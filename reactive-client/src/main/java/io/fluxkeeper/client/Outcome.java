@@ -8,8 +8,9 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
 
 /**
- * What a {@link MultiBuilder#run() multi} or a {@link WhenBuilder#run() when} did. Its operations are numbered from 0, in the order
- * in which they were added. Asking one for what it does not have is an {@link IllegalArgumentException}. Immutable.
+ * The result of a {@link MultiBuilder#run() multi} or a {@link WhenBuilder#run() when}. Operations are numbered from 0
+ * in the order they were added. An accessor that does not match the operation's type throws
+ * {@link IllegalArgumentException}. Immutable.
  */
 public final class Outcome {
     private final Zxid zxid;
@@ -22,17 +23,17 @@ public final class Outcome {
         this.results = results;
     }
 
-    /** Of the transaction. */
+    /** The transaction's zxid. */
     public Zxid zxid() {
         return zxid;
     }
 
-    /** Whether all conditions were true, so that the operations are those of {@code then}. Always true of a multi. */
+    /** Whether all conditions held, so that the {@code then} branch was applied. Always true for a multi. */
     public boolean held() {
         return held;
     }
 
-    /** The path that a {@code create} made; in a sequential mode, with the number. */
+    /** The path of the znode that a {@code create} made, including any sequence number. */
     public ZnodePath path(int operation) {
         if (result(operation) instanceof OperationResult.Created created) {
             return created.path();
@@ -40,7 +41,7 @@ public final class Outcome {
         throw isNo(operation, "create");
     }
 
-    /** The stat that a {@code create}, {@code set} or {@code setAcl} left. */
+    /** The stat after a {@code create}, {@code set} or {@code setAcl}. */
     public Stat stat(int operation) {
         OperationResult result = result(operation);
         if (result instanceof OperationResult.Created created) {
@@ -53,7 +54,7 @@ public final class Outcome {
         throw isNo(operation, "create, set or setAcl");
     }
 
-    /** What a {@code getAndSet} or {@code getAndDelete} found. */
+    /** The previous value returned by a {@code getAndSet} or {@code getAndDelete}. */
     public Previous previous(int operation) {
         OperationResult result = result(operation);
         if (result instanceof OperationResult.DataSet set && set.previous() != null) {
@@ -64,7 +65,7 @@ public final class Outcome {
         throw isNo(operation, "getAndSet or getAndDelete");
     }
 
-    /** Whether a {@code deleteSubtree} has left znodes for another one. */
+    /** Whether znodes remain after a {@code deleteSubtree}. */
     public boolean more(int operation) {
         if (result(operation) instanceof OperationResult.SubtreeDeleted deleted) {
             return deleted.more();

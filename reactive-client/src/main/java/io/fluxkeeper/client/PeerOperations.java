@@ -10,8 +10,8 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * What concerns one peer, for those who look after the ensemble. All of it is asked of the connected peer, so use a client that
- * has a single address. Once the ensemble has users, {@link #clients} and {@link #handOver} are for operators.
+ * Administrative operations on one peer. All requests go to the connected peer, so use a client with a single address.
+ * Once the ensemble has users, only operators may call {@link #clients} and {@link #handOver}.
  */
 public final class PeerOperations {
     private final ClientSession session;
@@ -20,7 +20,7 @@ public final class PeerOperations {
         this.session = session;
     }
 
-    /** Who is connected to this peer, the oldest connection first, fetched in pages on demand. */
+    /** Lists this peer's client connections, oldest first. Pages are fetched on demand. */
     public Flux<ServerReply.ConnectedClient> clients() {
         return page(null)
                 .expand(page -> page.more() && !page.clients().isEmpty()
@@ -33,17 +33,17 @@ public final class PeerOperations {
         return session.read(Routes.PEER_CLIENTS, stamp -> new ClientRequest.ListClients(after, null));
     }
 
-    /** How long this peer takes to make writes durable. */
+    /** Measures how long this peer takes to make writes durable. */
     public Mono<ServerReply.Measured> measure() {
         return session.read(Routes.PEER_MEASURE, stamp -> new ClientRequest.MeasurePeer());
     }
 
     /**
-     * Lets another peer lead, as the leader does when it stops: no write is lost, and writes wait until the other one leads.
-     * Completes when this peer leads no more. Fails with {@link BadRequestException} if it does not lead, or the other one is not
-     * ready; the message says why.
+     * Leader transfer: hands leadership to another peer, as a leader does when it shuts down. No write is lost, and
+     * writes wait until the new leader is established. Completes when this peer is no longer the leader. Fails with
+     * {@link BadRequestException} if this peer is not the leader or the target is not ready.
      *
-     * @param to who should lead; null for any
+     * @param to the next leader; null for any peer
      */
     public Mono<ServerReply.HandedOver> handOver(@Nullable PeerId to) {
         return session.read(Routes.ENSEMBLE_HAND_OVER, stamp -> new ClientRequest.HandOver(to));

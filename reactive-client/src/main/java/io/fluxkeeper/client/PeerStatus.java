@@ -4,11 +4,11 @@ import io.fluxkeeper.core.protocol.ServerReply;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer of one address.
+ * The result of querying one address for its status.
  *
  * @param address as {@code HOST:PORT}
- * @param status the peer's view; null if it did not answer
- * @param failure why it did not answer; null if it did
+ * @param status the peer's status; null if the query failed
+ * @param failure why the query failed; null if it succeeded
  */
 public record PeerStatus(
         String address,

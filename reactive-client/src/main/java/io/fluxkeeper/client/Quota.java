@@ -4,9 +4,9 @@ import io.fluxkeeper.core.znode.QuotaLimits;
 import io.fluxkeeper.core.znode.QuotaUse;
 
 /**
- * How much there may be at and below a path, and how much there is.
+ * The quota of a subtree.
  *
- * @param limits as they were set
- * @param use what counted for them when it was read
+ * @param limits the configured limits
+ * @param use the usage at the time of the read
  */
 public record Quota(QuotaLimits limits, QuotaUse use) {}

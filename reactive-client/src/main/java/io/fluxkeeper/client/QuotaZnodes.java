@@ -9,7 +9,7 @@ import io.fluxkeeper.core.znode.QuotaUse;
 import io.fluxkeeper.core.znode.ZnodePath;
 import reactor.core.publisher.Mono;
 
-/** Reads and writes the znodes of one quota, as ZooKeeper's command line does, which can then read and write it too. */
+/** Reads and writes the znodes of one quota, in the layout that ZooKeeper's command line uses. */
 final class QuotaZnodes {
     private final FluxkeeperClient client;
     private final String path;
@@ -29,7 +29,7 @@ final class QuotaZnodes {
         this.use = QuotaPaths.use(this.path);
     }
 
-    /** Empty if there are no limits. */
+    /** Empty if no quota is set. */
     Mono<Quota> read() {
         return client.get(limits)
                 .onErrorComplete(NoNodeException.class)
@@ -60,12 +60,12 @@ final class QuotaZnodes {
                 .then();
     }
 
-    /** Of the two operations, the first one looks at the path itself. */
+    /** Operation 0 of the multi checks that the path itself exists. */
     private static boolean isLimitedMissing(NoNodeException missing) {
         return Integer.valueOf(0).equals(missing.failedOperation());
     }
 
-    /** What is above the limits goes too, unless there are others below it. */
+    /** Deletes the quota znodes, and then any of their ancestors that have become empty. */
     Mono<Void> delete() {
         return client.delete(limits)
                 .then(client.delete(use).onErrorComplete(NoNodeException.class))

@@ -5,7 +5,7 @@ import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
 import org.jspecify.annotations.Nullable;
 
-/** The service refused the call: it was not applied, and will be refused again until the tree changes. */
+/** The service rejected the call. It was not applied, and will be rejected again until the tree changes. */
 public sealed class RefusedException extends FluxkeeperException
         permits NoNodeException,
                 NodeExistsException,
@@ -27,17 +27,17 @@ public sealed class RefusedException extends FluxkeeperException
         return refused.code();
     }
 
-    /** The znode concerned, if any; null for one outside the client's root. */
+    /** The affected znode; null if there is none or it is outside the client's root. */
     public @Nullable String path() {
         return refused.path();
     }
 
-    /** The transaction that was refused, or for a read the last one applied. */
+    /** The zxid of the rejected transaction or, for a read, the last applied zxid. */
     public Zxid zxid() {
         return refused.zxid();
     }
 
-    /** The index of the refused operation of a multi, from 0; otherwise null. */
+    /** The zero-based index of the rejected operation in a multi; otherwise null. */
     public @Nullable Integer failedOperation() {
         return refused.failedOperation();
     }

@@ -3,7 +3,7 @@ package io.fluxkeeper.client;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import org.jspecify.annotations.Nullable;
 
-/** Not applied, even after the client's own retries; the same call may succeed later. */
+/** The call was not applied, despite the client's own retries. It may succeed later. */
 public sealed class RetryableException extends FluxkeeperException
         permits TooBusyException, NotReachableException, NotFreshEnoughException {
     private static final long serialVersionUID = 1L;
@@ -15,7 +15,7 @@ public sealed class RetryableException extends FluxkeeperException
         this.code = code;
     }
 
-    /** The last peer's error; null if the reason lies with the client. */
+    /** The error code from the last peer tried; null if the failure originated in the client. */
     public @Nullable ErrorCode code() {
         return code;
     }

@@ -11,8 +11,9 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * The znode that a client sees as {@code /}. Turns the client's paths into the ensemble's, and those in answers back.
- * Sessions and connections know only the ensemble's paths. Without a root, everything passes through untouched.
+ * The znode that a client sees as {@code /} (its chroot). Converts the client's relative paths to absolute paths, and
+ * paths in responses back. Sessions and connections use only absolute paths. Without a root, paths pass through
+ * unchanged.
  */
 record RootPath(ZnodePath top) {
     static final RootPath NONE = new RootPath(ZnodePath.ROOT);
@@ -21,7 +22,11 @@ record RootPath(ZnodePath top) {
         return top.isRoot();
     }
 
-    /** The ensemble's path. @throws IllegalArgumentException that says what is wrong with the client's */
+    /**
+     * Converts a client path to an absolute path.
+     *
+     * @throws IllegalArgumentException if the path is invalid
+     */
     ZnodePath resolve(String path) {
         return resolve(ZnodePath.of(path));
     }
@@ -30,7 +35,7 @@ record RootPath(ZnodePath top) {
         return top.resolve(path);
     }
 
-    /** The client's path, for one at or below the root. */
+    /** Converts an absolute path at or below the root to a client path. */
     ZnodePath relative(ZnodePath path) {
         return isNone() ? path : ZnodePath.of(relative(path.value()));
     }
@@ -39,7 +44,7 @@ record RootPath(ZnodePath top) {
         return path.equals(top.value()) ? "/" : path.substring(top.value().length());
     }
 
-    /** The same call, with the client's paths in its answer or refusal. */
+    /** Converts the paths in the call's response or error to client paths. */
     <T> Mono<T> relative(Mono<T> call) {
         return isNone() ? call : call.map(this::answer).onErrorMap(RefusedException.class, this::refusal);
     }
@@ -48,7 +53,7 @@ record RootPath(ZnodePath top) {
         return isNone() ? stream : stream.map(this::answer).onErrorMap(RefusedException.class, this::refusal);
     }
 
-    @SuppressWarnings("unchecked") // each is replaced by one of its own class
+    @SuppressWarnings("unchecked") // each response is replaced by one of the same class
     private <T> T answer(T answer) {
         if (answer instanceof ZnodePath path) {
             return (T) relative(path);
@@ -78,7 +83,7 @@ record RootPath(ZnodePath top) {
                 : new TreeEvent.Present(event.zxid(), path, event.stat(), data);
     }
 
-    /** Its message keeps the ensemble's path, which is what an operator looks for. */
+    /** The message keeps the absolute path, which is what an operator searches for. */
     private FluxkeeperException refusal(RefusedException failure) {
         ServerReply.Refused said = failure.refused();
         ServerReply.Refused refused = new ServerReply.Refused(
@@ -95,7 +100,7 @@ record RootPath(ZnodePath top) {
                 : Refusals.exceptionOf(refused, 0);
     }
 
-    /** A refusal may be about a znode above the root, such as one with a quota. */
+    /** An error may refer to a znode above the root, for example one whose quota is exceeded. */
     private @Nullable String relativeIfInside(@Nullable String path) {
         return path != null && (path + "/").startsWith(top + "/") ? relative(path) : null;
     }

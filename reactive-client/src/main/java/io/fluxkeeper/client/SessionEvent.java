@@ -4,31 +4,31 @@ import io.fluxkeeper.core.SessionId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client has got a session, or has lost it. Create what belongs to a session (ephemeral znodes, and the locks and
- * leaderships built on them) at {@link Opened}; it is void at {@link Lost}.
+ * A session was opened or lost. Create session-scoped state (ephemeral znodes, and the locks and leadership built on
+ * them) on {@link Opened}, and treat it as gone on {@link Lost}.
  */
 public sealed interface SessionEvent {
     SessionId session();
 
     /**
-     * A session is open. It has no ephemeral znodes yet.
+     * A new session is open.
      *
-     * @param previous the lost session that this subscriber knew; null if this is the first
+     * @param previous the last session that this subscriber saw; null if this is the first
      */
     record Opened(SessionId session, @Nullable SessionId previous) implements SessionEvent {}
 
     /**
-     * The session has ended and its ephemeral znodes are gone; somebody else may hold its locks. This is emitted when
-     * the service says so, which a disconnected client cannot hear: {@link FluxkeeperClient#leaseLeft} and
-     * {@link SessionState.Suspended} say when to stop acting on a lock.
+     * The session has ended and its ephemeral znodes are gone, so another client may hold its locks. This event
+     * requires confirmation from the service, which a disconnected client cannot receive. Use
+     * {@link FluxkeeperClient#leaseLeft} and {@link SessionState.Suspended} to decide when to stop acting on a lock.
      */
     record Lost(SessionId session, Reason reason) implements SessionEvent {}
 
     /** Why a session has ended. */
     enum Reason {
-        /** The service had not heard from the client for the session's timeout. */
+        /** The service did not hear from the client within the session timeout. */
         EXPIRED,
-        /** The client was closed by its user. */
+        /** The application closed the client. */
         CLOSED
     }
 }

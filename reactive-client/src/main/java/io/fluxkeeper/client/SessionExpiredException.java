@@ -4,8 +4,8 @@ import io.fluxkeeper.core.SessionId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The session has ended and its ephemeral znodes are gone. The call was not applied. Connect a new client, or retry
- * with a lasting one.
+ * The session has ended and its ephemeral znodes are gone. The call was not applied. Connect a new client or, if the
+ * client is lasting, retry the call.
  */
 public final class SessionExpiredException extends FluxkeeperException {
     private static final long serialVersionUID = 1L;

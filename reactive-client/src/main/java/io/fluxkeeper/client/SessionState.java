@@ -5,19 +5,22 @@ import java.time.Duration;
 /**
  * The state of a client's session.
  *
- * <p><b>Whose clock.</b> The service counts a session's timeout from when its leader received the last heartbeat, in
- * ticks; a paused leader counts fewer of them, never more, and a new leader starts again. The client counts the same
- * timeout from when it <em>sent</em> the last confirmed heartbeat, which was earlier. So if both clocks run equally
- * fast, the client's time is up before the service may end the session, and no lock has two holders. Only durations are
- * compared, never times of day. The client's clock is {@link System#nanoTime}, which nobody can set.
+ * <p><b>Clocks.</b> The service measures the session timeout in ticks, from when its leader received the last
+ * heartbeat. A paused leader counts fewer ticks, never more, and a new leader restarts the count. The client measures
+ * the same timeout from when it <em>sent</em> the last acknowledged heartbeat, which is earlier. If both clocks run at
+ * the same rate, the client's lease therefore runs out before the service can expire the session, and no lock has two
+ * holders. Only durations are compared, never wall-clock times. The client uses the monotonic {@link System#nanoTime}.
  *
- * <p><b>What that does not cover.</b> Clocks that run at different speeds (a hundred parts in a million are a millisecond
- * in ten seconds: leave a margin); a machine that is suspended, as {@code nanoTime} then stands still; and a process
- * that is paused between checking the time left and acting on it. If even that must do no harm, send along the zxid at
- * which the lock was taken, and let the receiver refuse requests with an older one.
+ * <p><b>Not covered.</b> Clock drift (100 ppm is one millisecond in ten seconds, so leave a margin); a suspended
+ * machine, on which {@code nanoTime} stands still; and a process that pauses between checking its lease and acting on
+ * it. To be safe in these cases too, send the zxid at which the lock was acquired as a fencing token, and have the
+ * receiver reject requests with an older token.
  */
 public sealed interface SessionState {
-    /** Whether this is the session's last state. A lasting client is then {@link Connected} in a new one. */
+    /**
+     * Whether this is a terminal state of the session. After expiry, a lasting client becomes {@link Connected} in a
+     * new session.
+     */
     default boolean isLast() {
         return false;
     }
@@ -26,19 +29,19 @@ public sealed interface SessionState {
     record Connected() implements SessionState {}
 
     /**
-     * No peer confirms the session at the moment. Calls wait. Its ephemeral znodes are certain to exist until the time
-     * left has passed; then this state is emitted again, with nothing left. From that moment the service may end the
-     * session at any time, so you must have stopped acting on its locks.
+     * The client is disconnected, and calls wait. The session's ephemeral znodes are guaranteed to exist until the
+     * lease runs out, at which point this state is emitted again with a zero lease. From then on the session may expire
+     * at any time, so you must have stopped acting on its locks.
      *
-     * @param leaseLeft how long the session is certain to live, counted from when this state is emitted; zero when that
-     *     time is up, and for a client without a session. {@link FluxkeeperClient#leaseLeft} has the current value
+     * @param leaseLeft the remaining lease when this state is emitted; zero if it has run out or the client has no
+     *     session. {@link FluxkeeperClient#leaseLeft} returns the current value
      */
     record Suspended(Duration leaseLeft) implements SessionState {}
 
     /** Connected again, in the same session; its ephemeral znodes still exist. */
     record ReAttached() implements SessionState {}
 
-    /** The service has ended the session. Unless this is a lasting client, connect a new one. */
+    /** The session has expired. Unless the client is lasting, connect a new one. */
     record Expired() implements SessionState {
         @Override
         public boolean isLast() {
@@ -46,7 +49,7 @@ public sealed interface SessionState {
         }
     }
 
-    /** Closed by its user. */
+    /** The application closed the client. */
     record Closed() implements SessionState {
         @Override
         public boolean isLast() {

@@ -3,10 +3,7 @@ package io.fluxkeeper.client;
 import io.fluxkeeper.core.protocol.ChangePosition;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The service ended the stream because its subscriber requested nothing for too long, although there was something for
- * it.
- */
+/** The service ended the stream because events were waiting and the subscriber requested none for too long. */
 public final class SubscriberStalledException extends FluxkeeperException {
     private static final long serialVersionUID = 1L;
 
@@ -18,8 +15,8 @@ public final class SubscriberStalledException extends FluxkeeperException {
     }
 
     /**
-     * The position after the last event it received, from which a watch misses nothing; null if it was being shown the
-     * state.
+     * The position after the last delivered event, from which a new watch misses nothing; null if the stream was in the
+     * middle of sending the full state.
      */
     public @Nullable ChangePosition position() {
         return position;

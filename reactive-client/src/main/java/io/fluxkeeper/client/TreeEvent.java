@@ -16,12 +16,12 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An event of a watch or an observation. Usually that is a {@link Changed}. If a stream has to show the current state,
- * at its beginning or because it was away for longer than changes are kept, it emits {@link Reset}, a {@link Present}
- * for each znode, and {@link Exact}.
+ * An event of a watch or an observation, usually a {@link Changed}. A stream sends the full current state at its start
+ * (for an observation), or when the changes it missed are no longer retained. It then emits {@link Reset}, a
+ * {@link Present} for each znode, and {@link Exact}.
  *
- * <p>In JSON, for example when a web service passes events on, the field {@code item} says which one it is, with the
- * names used by the API: {@code changed}, {@code reset}, {@code present}, {@code exact}.
+ * <p>In JSON, for example when a web service forwards events, the field {@code item} holds the event type as the API
+ * names it: {@code changed}, {@code reset}, {@code present} or {@code exact}.
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, include = JsonTypeInfo.As.EXISTING_PROPERTY, property = "item")
 @JsonPropertyOrder("item")
@@ -32,16 +32,16 @@ import org.jspecify.annotations.Nullable;
     @JsonSubTypes.Type(value = TreeEvent.Exact.class, name = "exact")
 })
 public sealed interface TreeEvent {
-    /** The transaction of a change; otherwise that of the state it was read from. */
+    /** The zxid of the change or, for other events, the zxid at which the state was read. */
     Zxid zxid();
 
     /**
-     * Where a watch continues after this event without a gap; store it to resume after a restart. Null while a state is
-     * being shown, since you must then start with the state again.
+     * The position from which a watch resumes after this event without a gap; store it to resume after a restart. Null
+     * while the full state is being sent, because an interrupted transfer must start over.
      */
     @Nullable ChangePosition position();
 
-    /** The type of event in JSON. A regular field, because Jackson omits its own in lists. */
+    /** The event type in JSON. A regular property, because Jackson omits its own type property in lists. */
     @JsonProperty(access = JsonProperty.Access.READ_ONLY)
     default String item() {
         return getClass().getSimpleName().toLowerCase(Locale.ROOT);
@@ -62,9 +62,9 @@ public sealed interface TreeEvent {
     /**
      * A znode was created, changed or deleted.
      *
-     * @param zxid its transaction
-     * @param stat after the change; null if not requested, or if deleted
-     * @param data after the change; null if not requested, if deleted, or if null
+     * @param zxid the transaction that made the change
+     * @param stat the stat after the change; null if not requested or the znode was deleted
+     * @param data the data after the change; null if not requested, the znode was deleted, or the data is null
      */
     record Changed(
             Zxid zxid,
@@ -82,8 +82,8 @@ public sealed interface TreeEvent {
     }
 
     /**
-     * Everything emitted so far is void; the current state follows. If you keep a copy, delete from it whatever is not
-     * shown now.
+     * Invalidates all earlier events; the full current state follows. If you keep a copy, remove every znode that does
+     * not appear in that state.
      */
     record Reset(Zxid zxid) implements TreeEvent {
         @Override
@@ -93,10 +93,11 @@ public sealed interface TreeEvent {
     }
 
     /**
-     * The current state of a znode. They arrive in the order of their paths, along with changes to those already shown.
+     * The current state of one znode. These events arrive in path order, interleaved with changes to znodes already
+     * sent.
      *
      * @param stat null if not requested
-     * @param data null if not requested, or if null
+     * @param data null if not requested or the data is null
      */
     record Present(Zxid zxid, ZnodePath path, @Nullable Stat stat, byte @Nullable [] data) implements OfZnode {
         @Override
@@ -111,12 +112,12 @@ public sealed interface TreeEvent {
         }
     }
 
-    /** The whole state has been shown: a copy built from the events equals the tree at this zxid. */
+    /** The full state has been sent: a copy built from the events equals the tree at this zxid. */
     record Exact(
             Zxid zxid,
 
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Integer history) implements TreeEvent {
-        /** Without saying of which history. */
+        /** Creates the event without a history id. */
         public Exact(Zxid zxid) {
             this(zxid, null);
         }

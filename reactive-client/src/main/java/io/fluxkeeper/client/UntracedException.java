@@ -3,13 +3,13 @@ package io.fluxkeeper.client;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** A failure without a stack trace, as that would show an event loop, and not the caller. */
+/** An exception without a stack trace, which would show an event loop rather than the caller. */
 public abstract class UntracedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private static final String SOURCE_LAUNCHER = "com.sun.tools.javac.launcher.";
 
-    /** More than that launcher has of its own. */
+    /** An upper bound on the source launcher's own stack depth. */
     private static final int LAUNCHER_FRAMES_MAX = 64;
 
     protected UntracedException(String message, @Nullable Throwable cause) {
@@ -17,8 +17,9 @@ public abstract class UntracedException extends RuntimeException {
     }
 
     /**
-     * Empty, except for the launcher of programs in a single file ({@code java Hello.java}). It cuts as many frames off the end of
-     * this as it has itself. Were there none, it would fail by that, and report its own failure in place of this one.
+     * Returns an empty trace, except to the single-file source launcher ({@code java Hello.java}). The launcher trims
+     * its own frames from the end of the trace. On an empty trace it would crash and report that crash instead of this
+     * exception, so it gets dummy frames.
      */
     @Override
     public StackTraceElement[] getStackTrace() {

@@ -15,13 +15,13 @@ import reactor.core.scheduler.Schedulers;
 import reactor.util.retry.Retry;
 
 /**
- * The users of the ensemble, for operators; {@link FluxkeeperClient#users} gives it. Only hashes of passwords and tokens leave
- * this process. Names have up to 64 letters of A to Z, digits, and {@code _ . @ -}.
+ * Manages the ensemble's users, for operators; obtained from {@link FluxkeeperClient#users}. Only hashes of passwords
+ * and tokens leave this process. A name has up to 64 characters: ASCII letters, digits and {@code _ . @ -}.
  */
 public final class UserAccounts {
     private static final int TOKEN_BYTES = 32;
 
-    /** How often somebody else may change the same user at the same time. */
+    /** Maximum number of retries after a concurrent change to the same user. */
     private static final int RETRIES_MAX = 10;
 
     private final FluxkeeperClient client;
@@ -30,14 +30,18 @@ public final class UserAccounts {
         this.client = client;
     }
 
-    /** A user. @param tokens names of those that have a token */
+    /**
+     * A user account.
+     *
+     * @param tokens the names of the user's tokens
+     */
     public record User(String name, boolean hasPassword, List<String> tokens) {
         public User {
             tokens = List.copyOf(tokens);
         }
     }
 
-    /** All of them, in the order of their names. */
+    /** Lists all users, sorted by name. */
     public Flux<User> list() {
         return client.childNames(ChildrenSpec.of(Users.PATH))
                 .onErrorResume(NoNodeException.class, noUsersYet -> Flux.empty())
@@ -51,9 +55,9 @@ public final class UserAccounts {
     }
 
     /**
-     * Adds a user; fails with {@link NodeExistsException} if there is one of that name.
+     * Adds a user. Fails with {@link NodeExistsException} if the name is taken.
      *
-     * @param password null for none: then it needs a token to prove who it is
+     * @param password null for none, in which case the user needs a token to authenticate
      */
     public Mono<Void> add(String name, @Nullable String password) {
         Mono<Account> account = password == null
@@ -76,16 +80,16 @@ public final class UserAccounts {
                 .onErrorResume(NodeExistsException.class, somebodyElseWasFaster -> Mono.empty());
     }
 
-    /** Sets another password. Connections that proved the old one go on; access control lists stay as they are. */
+    /** Changes the password. Connections authenticated with the old password stay open, and ACLs are unaffected. */
     public Mono<Void> setPassword(String name, String password) {
         return hash(password).flatMap(hash -> change(name, account -> account.withPassword(hash)));
     }
 
     /**
-     * Makes a token, which the user can give in place of its password.
+     * Creates a token with which the user can authenticate instead of the password.
      *
-     * @param tokenName whoever uses it, such as a program; its earlier token of that name ends
-     * @return the token, which nobody can read again
+     * @param tokenName a label, such as the program that uses the token; an existing token of that name is revoked
+     * @return the token, which cannot be retrieved again
      */
     public Mono<String> addToken(String name, String tokenName) {
         return Mono.defer(() -> {
@@ -98,12 +102,14 @@ public final class UserAccounts {
         });
     }
 
-    /** Ends a token, and the connections that it was given for. Nothing happens if there is none of that name. */
+    /** Revokes a token and closes the connections authenticated with it. Does nothing if there is no such token. */
     public Mono<Void> removeToken(String name, String tokenName) {
         return change(name, account -> account.withToken(tokenName, null));
     }
 
-    /** Removes a user, and ends its connections. Access control lists that name it count again if it is added again. */
+    /**
+     * Removes a user and closes its connections. ACL entries that name the user apply again if the user is re-added.
+     */
     public Mono<Void> remove(String name) {
         return named(name).then(client.delete(Users.pathOf(name))).then();
     }
@@ -117,7 +123,7 @@ public final class UserAccounts {
                 .then();
         return named(name)
                 .then(once.retryWhen(Retry.max(RETRIES_MAX).filter(BadVersionException.class::isInstance)))
-                .onErrorMap(IllegalArgumentException.class, FluxkeeperClient::badArguments); // such as a token too many
+                .onErrorMap(IllegalArgumentException.class, FluxkeeperClient::badArguments); // e.g. too many tokens
     }
 
     private static Mono<Void> named(String name) {
@@ -129,7 +135,7 @@ public final class UserAccounts {
         });
     }
 
-    /** It takes a while, on a thread that may be kept so long. */
+    /** Hashing is deliberately slow, so it runs on a scheduler for blocking work. */
     private static Mono<PasswordHash> hash(String password) {
         return Mono.fromCallable(() -> {
                     if (password.isEmpty()) {

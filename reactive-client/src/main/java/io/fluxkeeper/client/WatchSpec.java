@@ -39,59 +39,73 @@ public record WatchSpec(
         }
     }
 
-    /** The znode itself. @throws IllegalArgumentException that says what is wrong with the path */
+    /**
+     * Watches a single znode.
+     *
+     * @throws IllegalArgumentException if the path is invalid
+     */
     public static WatchSpec znode(String path) {
         return of(ZnodePath.of(path), WatchScope.ZNODE);
     }
 
-    /** The znode's children. @throws IllegalArgumentException that says what is wrong with the path */
+    /**
+     * Watches a znode's children.
+     *
+     * @throws IllegalArgumentException if the path is invalid
+     */
     public static WatchSpec children(String path) {
         return of(ZnodePath.of(path), WatchScope.CHILDREN);
     }
 
-    /** The znode and all below it. @throws IllegalArgumentException that says what is wrong with the path */
+    /**
+     * Watches a znode and all its descendants.
+     *
+     * @throws IllegalArgumentException if the path is invalid
+     */
     public static WatchSpec subtree(String path) {
         return of(ZnodePath.of(path), WatchScope.SUBTREE);
     }
 
-    /** Every change from now on, with the stat and without the data. */
+    /** Watches every change from now on, with the stat and without the data. */
     public static WatchSpec of(ZnodePath path, WatchScope scope) {
         return new WatchSpec(path, scope, null, null, null, false, true, false);
     }
 
-    /** The same, for a subtree limited to so many levels. */
+    /** Returns a copy limited to the given number of levels of the subtree. */
     public WatchSpec downTo(int levels) {
         return new WatchSpec(path, scope, levels, types, from, withData, withStat, conflated);
     }
 
-    /** The same, for these types of changes only. While a state is shown, changes of all types are reported. */
+    /**
+     * Returns a copy that reports only these event types. While the full state is being sent, all types are reported.
+     */
     public WatchSpec only(EventType... wanted) {
         return new WatchSpec(path, scope, depth, Set.of(wanted), from, withData, withStat, conflated);
     }
 
-    /** The same, for changes after that transaction. After the zxid of a read, no change since that read is missed. */
+    /** Returns a copy that starts after the given zxid. Pass the zxid of a read to get every change since that read. */
     public WatchSpec after(Zxid zxid) {
         return from(ChangePosition.after(zxid));
     }
 
-    /** The same, for changes after that position, as in {@link TreeEvent#position()}. */
+    /** Returns a copy that starts after the given position, as returned by {@link TreeEvent#position()}. */
     public WatchSpec from(ChangePosition position) {
         return new WatchSpec(path, scope, depth, types, position, withData, withStat, conflated);
     }
 
-    /** The same with the data in each event. */
+    /** Returns a copy whose events include the data. */
     public WatchSpec includingData() {
         return new WatchSpec(path, scope, depth, types, from, true, withStat, conflated);
     }
 
-    /** The same without the stat. */
+    /** Returns a copy whose events omit the stat. */
     public WatchSpec withoutStat() {
         return new WatchSpec(path, scope, depth, types, from, withData, false, conflated);
     }
 
     /**
-     * The same, for a subscriber that only needs the latest state: while it is slow, newer events replace older ones of
-     * the same path.
+     * Returns a copy for a subscriber that needs only the latest state: while the subscriber is behind, a newer event
+     * replaces an older one for the same path.
      */
     public WatchSpec conflate() {
         return new WatchSpec(path, scope, depth, types, from, withData, withStat, true);

@@ -8,10 +8,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
-/**
- * Does one thing if all conditions are true, otherwise another, in one transaction; see {@link FluxkeeperClient#when}.
- * Not thread-safe.
- */
+/** Builds a conditional (if/then/else) transaction; see {@link FluxkeeperClient#when}. Not thread-safe. */
 public final class WhenBuilder {
     private final FluxkeeperClient client;
     private final List<Condition> conditions;
@@ -24,34 +21,42 @@ public final class WhenBuilder {
         this.conditions = conditions;
     }
 
-    /** What to do if all conditions are true; by default, nothing. @param adds is called at once, to add the operations */
+    /**
+     * Sets the operations to apply if all conditions hold; none by default.
+     *
+     * @param adds called immediately to add the operations
+     */
     public WhenBuilder then(Consumer<MultiBuilder> adds) {
         return then(collected(adds));
     }
 
-    /** Likewise, with operations that were made before. */
+    /** Like {@link #then(Consumer)}, with a list of operations. */
     public WhenBuilder then(List<Operation> operations) {
         then = List.copyOf(operations);
         return this;
     }
 
-    /** What to do if any condition is not true; by default, nothing. @param adds is called at once, to add the operations */
+    /**
+     * Sets the operations to apply if any condition fails; none by default.
+     *
+     * @param adds called immediately to add the operations
+     */
     public WhenBuilder otherwise(Consumer<MultiBuilder> adds) {
         return otherwise(collected(adds));
     }
 
-    /** Likewise, with operations that were made before. */
+    /** Like {@link #otherwise(Consumer)}, with a list of operations. */
     public WhenBuilder otherwise(List<Operation> operations) {
         otherwise = List.copyOf(operations);
         return this;
     }
 
-    /** Checks the conditions and applies all operations of one list, or none. Cold. */
+    /** Evaluates the conditions and applies the chosen branch atomically. Cold. */
     public Mono<Outcome> run() {
         return commit().map(chosen -> new Outcome(chosen.zxid(), chosen.held(), chosen.results()));
     }
 
-    /** Like {@link #run}, with the service's whole reply, which has a result for each operation. */
+    /** Like {@link #run}, but returns the full response, which has a result for each operation. */
     public Mono<ServerReply.Chosen> commit() {
         return wrong != null
                 ? Mono.error(FluxkeeperClient.badArguments(wrong))

@@ -7,12 +7,12 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A znode as it was read. {@link #text()} and {@link #json(Class)} decode its data.
+ * The result of reading a znode. {@link #text()} and {@link #json(Class)} decode its data.
  *
- * @param data null differs from empty
+ * @param data null is distinct from empty
  */
 public record Znode(ZnodePath path, Stat stat, byte @Nullable [] data) implements WithData {
-    /** The version of its data, for a write that must not overwrite somebody else's. */
+    /** The data version, for conditional writes. */
     public int version() {
         return stat.version();
     }

@@ -4,10 +4,10 @@ import io.fluxkeeper.core.znode.Acl;
 import java.util.List;
 
 /**
- * Who may do what with a znode, as it was read.
+ * A znode's access control list.
  *
- * @param entries {@link Acl#OPEN} alone where everybody may do everything
- * @param version of the list, for a change that must not overwrite somebody else's
+ * @param entries only {@link Acl#OPEN} if access is unrestricted
+ * @param version the ACL version, for conditional changes
  */
 public record ZnodeAcl(List<Acl> entries, int version) {
     public ZnodeAcl {

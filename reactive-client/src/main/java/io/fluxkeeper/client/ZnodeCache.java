@@ -19,13 +19,17 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /**
- * A copy of a subtree in memory that is kept up to date until it or its client is closed. Once it is {@link #ready}, it
- * equals the service's state at {@link #zxid}. It may lag slightly; if that matters, read from the service. After a
- * disconnection so long that changes are no longer kept, it reads the whole state again, and also finds what was
- * deleted meanwhile. Thread-safe.
+ * An in-memory copy of a subtree, kept up to date until the cache or its client is closed. Once {@link #ready}, it
+ * equals the service's state at {@link #zxid}. It may lag slightly; if that matters, read from the service. If the
+ * changes missed during a disconnection are no longer retained, the cache reloads the full state and removes the znodes
+ * deleted in the meantime. Thread-safe.
  */
 public final class ZnodeCache {
-    /** A cached znode. @param data null if not observed, or if null */
+    /**
+     * A cached znode.
+     *
+     * @param data null if the spec excludes data or the data is null
+     */
     public record Cached(ZnodePath path, Stat stat, byte @Nullable [] data) implements WithData {
         @Override
         public String toString() {
@@ -34,10 +38,10 @@ public final class ZnodeCache {
     }
 
     /**
-     * What changed since a subscriber of {@link #changes} was last told of a znode.
+     * The net change to a znode since the subscriber of {@link #changes} was last notified about it.
      *
-     * @param before null if it did not exist
-     * @param after null if it no longer exists
+     * @param before null if the znode did not exist
+     * @param after null if the znode no longer exists
      */
     public record Change(
             ZnodePath path,
@@ -49,7 +53,9 @@ public final class ZnodeCache {
     private final Sinks.One<ZnodeCache> ready = Sinks.one();
     private final Disposable source;
 
-    /** The last znode shown, while a state is shown; what lies between it and the next is gone. */
+    /**
+     * The last znode received during a full reload. Cached znodes between it and the next one received were deleted.
+     */
     private @Nullable ZnodePath shown;
 
     private boolean showing;
@@ -57,17 +63,17 @@ public final class ZnodeCache {
     private volatile boolean over;
     private volatile @Nullable Throwable failure;
 
-    /** @param events an observation; whoever makes it sees to it that they come one after the other */
+    /** @param events an observation, whose signals must be serialized */
     ZnodeCache(Flux<TreeEvent> events) {
         source = events.subscribe(this::take, this::end, () -> end(null));
     }
 
-    /** This cache, as soon as it has the whole state; fails as the observation does. */
+    /** Emits this cache once it has loaded the full state. Fails if the observation fails. */
     public Mono<ZnodeCache> ready() {
         return ready.asMono();
     }
 
-    /** Null if it does not exist. */
+    /** Returns the cached znode, or null if it does not exist. */
     public @Nullable Cached get(String path) {
         return znodes.get(ZnodePath.of(path));
     }
@@ -77,15 +83,15 @@ public final class ZnodeCache {
         return Collections.unmodifiableSortedMap(znodes);
     }
 
-    /** The last transaction that it includes, or knows is irrelevant to it; zero until it is ready. */
+    /** The zxid up to which the cache is known to be current; zero until it is ready. */
     public Zxid zxid() {
         return zxid;
     }
 
     /**
-     * Changes to this cache from now on. A slow subscriber gets one combined change per znode, and none for a znode
-     * that came and went. Completes when the cache is closed. Emitted on the client's event loop or on a requesting
-     * thread.
+     * Streams changes to this cache from now on. A slow subscriber gets one merged change per znode, and none for a
+     * znode that was created and deleted again. Completes when the cache is closed. Emitted on the client's event loop
+     * or on a requesting thread.
      */
     public Flux<Change> changes() {
         return new Flux<>() {
@@ -114,7 +120,7 @@ public final class ZnodeCache {
             Stat stat = changed.stat();
             put(changed.path(), deleted || stat == null ? null : new Cached(changed.path(), stat, changed.data()));
             if (!showing && ChangePosition.after(changed.zxid()).equals(changed.position())) {
-                zxid = changed.zxid(); // more of the transaction may come before
+                zxid = changed.zxid(); // advance only at the transaction's last event
             }
         } else if (event instanceof TreeEvent.Reset) {
             showing = true;
@@ -132,7 +138,11 @@ public final class ZnodeCache {
         }
     }
 
-    /** What lies behind the last znode shown and was not shown is gone. @param end null for all the rest */
+    /**
+     * Removes the cached znodes that the reload skipped after the last znode received.
+     *
+     * @param end exclusive upper bound; null for none
+     */
     private void sweepUpTo(@Nullable ZnodePath end) {
         SortedMap<ZnodePath, Cached> rest = shown == null ? znodes : znodes.tailMap(shown, false);
         SortedMap<ZnodePath, Cached> gone = end == null ? rest : rest.headMap(end);
@@ -153,7 +163,7 @@ public final class ZnodeCache {
 
     private void end(@Nullable Throwable why) {
         if (over) {
-            return; // closed after it had failed
+            return; // closed after a failure
         }
         failure = why;
         over = true;

@@ -16,8 +16,8 @@ import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
 /**
- * The everyday calls for one path, with plain results: a {@link Znode}, text, an object or a {@link Stat}. They have the
- * guarantees of the calls of {@link FluxkeeperClient}, which return the service's whole reply. Immutable.
+ * A convenience API for one path, with plain results: a {@link Znode}, text, an object or a {@link Stat}. The
+ * guarantees are those of {@link FluxkeeperClient}, whose methods return the full response. Immutable.
  *
  * <pre>{@code
  * ZnodeHandle limits = client.at("/config/limits");
@@ -25,7 +25,7 @@ import reactor.util.retry.Retry;
  * }</pre>
  */
 public final class ZnodeHandle {
-    /** How often {@link #put} starts over because others create and delete the znode between its steps. */
+    /** Maximum number of retries when {@link #put} races with other clients that create and delete the znode. */
     private static final int RACES_MAX = 10;
 
     private final FluxkeeperClient client;
@@ -40,24 +40,27 @@ public final class ZnodeHandle {
         return path;
     }
 
-    /** @throws IllegalArgumentException that says what is wrong with the name */
+    /** @throws IllegalArgumentException if the name is invalid */
     public ZnodeHandle child(String name) {
         return new ZnodeHandle(client, path.child(name));
     }
 
-    /** The znode; empty if it does not exist. */
+    /** Reads the znode; empty if it does not exist. */
     public Mono<Znode> get() {
         return client.get(path.value())
                 .map(read -> new Znode(path, read.stat(), read.data()))
                 .onErrorComplete(NoNodeException.class);
     }
 
-    /** Its data as UTF-8; empty if it does not exist. */
+    /** Reads the data as UTF-8; empty if the znode does not exist. */
     public Mono<String> text() {
         return get().map(Znode::text);
     }
 
-    /** Its data as JSON; empty if it does not exist. Fails with {@link IllegalArgumentException} if it is not of that type. */
+    /**
+     * Reads the data as JSON; empty if the znode does not exist. Fails with {@link IllegalArgumentException} if the
+     * data does not match the type.
+     */
     public <T> Mono<T> json(Class<T> type) {
         return decoded(znode -> znode.json(type));
     }
@@ -74,13 +77,16 @@ public final class ZnodeHandle {
                         invalid -> new IllegalArgumentException(path + ": " + invalid.getMessage(), invalid));
     }
 
-    /** Its children as they were at one moment, in order; empty if it does not exist. All are held in memory. */
+    /**
+     * Reads all children at one point in time, sorted by name; empty if the znode does not exist. Holds them all in
+     * memory.
+     */
     public Flux<Znode> children() {
         return state(ObserveSpec.subtree(path.value()).downTo(1))
                 .filter(znode -> !znode.path().equals(path));
     }
 
-    /** Like {@link #children}, of the znode itself and everything below it. */
+    /** Like {@link #children}, but reads the znode itself and all its descendants. */
     public Flux<Znode> subtree() {
         return state(ObserveSpec.subtree(path.value()));
     }
@@ -91,29 +97,32 @@ public final class ZnodeHandle {
                 .map(cached -> new Znode(cached.path(), cached.stat(), cached.data()));
     }
 
-    /** Creates it as a persistent znode. Fails with {@link NodeExistsException}, or {@link NoNodeException} without a parent. */
+    /**
+     * Creates a persistent znode. Fails with {@link NodeExistsException}, or with {@link NoNodeException} if the parent
+     * is missing.
+     */
     public Mono<Znode> create(byte @Nullable [] data) {
         return create(data, CreateMode.PERSISTENT);
     }
 
-    /** Like {@link #create(byte[])}. In a sequential mode, the path of the result has the number. */
+    /** Like {@link #create(byte[])}. In a sequential mode, the resulting path includes the sequence number. */
     public Mono<Znode> create(byte @Nullable [] data, CreateMode mode) {
         return client.create(path.value(), data, mode).map(created -> new Znode(created.path(), created.stat(), data));
     }
 
-    /** Replaces its data; fails with {@link NoNodeException}. */
+    /** Replaces the data. Fails with {@link NoNodeException} if the znode does not exist. */
     public Mono<Stat> set(byte @Nullable [] data) {
         return set(data, Operation.ANY_VERSION);
     }
 
-    /** Replaces its data if it has this version; otherwise fails with {@link BadVersionException}. */
+    /** Replaces the data if the znode has this version; otherwise fails with {@link BadVersionException}. */
     public Mono<Stat> set(byte @Nullable [] data, int version) {
         return client.set(path.value(), data, version).map(ServerReply.DataSet::stat);
     }
 
     /**
-     * Replaces its data, or creates it with its parents. Creating takes several writes, so wait for the result before a
-     * write that must come later.
+     * Replaces the data, or creates the znode and its parents. Creating takes several writes, so wait for the result
+     * before issuing a write that must be ordered after it.
      */
     public Mono<Stat> put(byte @Nullable [] data) {
         return set(data)
@@ -126,12 +135,14 @@ public final class ZnodeHandle {
                         .onRetryExhaustedThrow((retries, last) -> last.failure()));
     }
 
-    /** Deletes it, and emits whether it existed. Fails with {@link NotEmptyException} if it has children. */
+    /** Deletes the znode and emits whether it existed. Fails with {@link NotEmptyException} if it has children. */
     public Mono<Boolean> delete() {
         return client.delete(path.value()).thenReturn(true).onErrorReturn(NoNodeException.class, false);
     }
 
-    /** Who may do what with it; empty if it does not exist. Who may not change the list does not see the digests in it. */
+    /**
+     * Reads the ACL; empty if the znode does not exist. Digests are hidden from clients that may not change the ACL.
+     */
     public Mono<ZnodeAcl> acl() {
         return client.acl(path.value())
                 .map(read -> new ZnodeAcl(
@@ -140,7 +151,7 @@ public final class ZnodeHandle {
                 .onErrorComplete(NoNodeException.class);
     }
 
-    /** Replaces its access control list; fails with {@link NoNodeException}. */
+    /** Replaces the ACL. Fails with {@link NoNodeException} if the znode does not exist. */
     public Mono<Stat> setAcl(List<Acl> acl) {
         return setAcl(acl, Operation.ANY_VERSION);
     }

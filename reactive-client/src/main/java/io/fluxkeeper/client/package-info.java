@@ -1,7 +1,7 @@
 /**
- * The reactive client: what an application uses. Imports {@code core}'s values ({@code core.protocol},
- * {@code core.znode}) and, for its own working, the packages below it. Begin at
- * {@link io.fluxkeeper.client.FluxkeeperClient}; the packages below are not for applications.
+ * The public API of the reactive client. Start with {@link io.fluxkeeper.client.FluxkeeperClient}. Depends on the value
+ * types in {@code core.protocol} and {@code core.znode}. The subpackages {@code session}, {@code connection} and
+ * {@code watch} are internal.
  */
 @NullMarked
 package io.fluxkeeper.client;
