@@ -8,7 +8,10 @@ import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
 import reactor.core.publisher.Mono;
 
-/** Starts the client, and closes it after all beans that use it. Spring itself would wait a whole request timeout in an outage. */
+/**
+ * Starts the client and closes it after all beans that use it. Spring's default destroy method would wait for a full
+ * request timeout during an outage.
+ */
 final class ClientOwner implements DisposableBean {
     private static final Logger LOG = LoggerFactory.getLogger(ClientOwner.class);
 

@@ -9,18 +9,21 @@ import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
 import reactor.core.Disposable;
 
-/** Follows the client's connection, for the log, health and metrics. Written on the client's event loop, read on any thread. */
+/**
+ * Tracks the client's connection state for logging, health and metrics. Updated on the client's event loop and read on
+ * any thread.
+ */
 public final class ConnectionMonitor implements DisposableBean {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionMonitor.class);
 
-    /** Where the client stands with the ensemble. */
+    /** The client's connection state. */
     public enum State {
-        /** It has not reached a peer yet. */
+        /** The client has not reached a peer yet. */
         CONNECTING,
         CONNECTED,
-        /** It has lost its peer, and looks for another. */
+        /** The client has lost its connection and is reconnecting. */
         SUSPENDED,
-        /** Its session has ended; a lasting client opens another. */
+        /** The session has expired; a lasting client opens a new one. */
         EXPIRED,
         CLOSED
     }
@@ -46,7 +49,7 @@ public final class ConnectionMonitor implements DisposableBean {
         return session instanceof SessionState.Suspended ? State.SUSPENDED : State.CONNECTED;
     }
 
-    /** The client itself logs what goes wrong. */
+    /** Logs only successful connections, because the client logs failures itself. */
     private void enter(State next) {
         switch (next) {
             case CONNECTED -> LOG.info("Connected to Fluxkeeper");
@@ -70,12 +73,12 @@ public final class ConnectionMonitor implements DisposableBean {
         return client.leaseLeft();
     }
 
-    /** How often the client has lost or left a peer. */
+    /** The number of times the client has disconnected from a peer. */
     public long disconnections() {
         return disconnections.get();
     }
 
-    /** How many of its sessions have expired. */
+    /** The number of sessions that have expired. */
     public long expirations() {
         return expirations.get();
     }

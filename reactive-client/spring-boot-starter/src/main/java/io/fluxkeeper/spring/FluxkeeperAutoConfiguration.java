@@ -10,7 +10,7 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Gives the application one lasting client, which connects in the background. */
+/** Provides one client bean, which connects in the background and survives session expiry. */
 @AutoConfiguration
 @ConditionalOnFluxkeeper
 @EnableConfigurationProperties(FluxkeeperProperties.class)

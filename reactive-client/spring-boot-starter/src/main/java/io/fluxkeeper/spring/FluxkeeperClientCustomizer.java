@@ -2,7 +2,7 @@ package io.fluxkeeper.spring;
 
 import io.fluxkeeper.client.FluxkeeperClientBuilder;
 
-/** A bean that sets options of the application's client which have no property. */
+/** A callback bean for setting client options that have no configuration property. */
 @FunctionalInterface
 public interface FluxkeeperClientCustomizer {
     /** Called after the properties have been applied. */

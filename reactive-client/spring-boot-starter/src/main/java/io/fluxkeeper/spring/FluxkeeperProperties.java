@@ -11,18 +11,18 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.util.StringUtils;
 
 /**
- * How the application reaches the ensemble.
+ * Connection settings for the ensemble.
  *
- * @param enabled Whether to use Fluxkeeper at all.
+ * @param enabled Whether to enable Fluxkeeper.
  * @param addresses Peers of the ensemble, each as HOST:PORT.
  * @param root Znode that all paths of this application are relative to.
- * @param sessionTimeout How long leadership and registration survive without contact to the ensemble.
- * @param connectTimeout Time for one peer to accept the connection.
- * @param requestTimeout Time for a call, including all retries.
- * @param shutdownTimeout How long each step of a shutdown waits for the ensemble, or for interrupted work.
- * @param username Name to authenticate with.
- * @param password Password or token of that name.
- * @param authScheme Scheme of the name: "user" for a user of the ensemble, or "digest".
+ * @param sessionTimeout How long leadership and registration survive without contact with the ensemble.
+ * @param connectTimeout Timeout for connecting to one peer.
+ * @param requestTimeout Timeout for a call, including all retries.
+ * @param shutdownTimeout How long each shutdown step waits for the ensemble or for interrupted work.
+ * @param username User name to authenticate with.
+ * @param password Password or token to authenticate with.
+ * @param authScheme Authentication scheme: "user" for a user of the ensemble, or "digest".
  */
 @ConfigurationProperties(FluxkeeperProperties.PREFIX)
 public record FluxkeeperProperties(
@@ -49,13 +49,13 @@ public record FluxkeeperProperties(
     }
 
     /**
-     * Encrypted connections.
+     * TLS settings.
      *
-     * @param enabled Whether to connect by TLS. By default, it is on if any other TLS property is set.
-     * @param ca PEM file of the authorities that the peers' certificates come from. By default, those that Java trusts.
-     * @param certificate PEM file with the client's own certificate.
-     * @param key PEM file with the private key of that certificate.
-     * @param serverName Name in the peers' certificates, if the client reaches them by another.
+     * @param enabled Whether to use TLS. Defaults to true if any other TLS property is set.
+     * @param ca PEM file with the trusted certificate authorities. Defaults to the JVM's trust store.
+     * @param certificate PEM file with the client certificate.
+     * @param key PEM file with the private key of the client certificate.
+     * @param serverName Name to verify in the peers' certificates, if it differs from their addresses.
      */
     public record Tls(
             @Nullable Boolean enabled,
@@ -86,9 +86,9 @@ public record FluxkeeperProperties(
     }
 
     /**
-     * A new builder with these properties.
+     * Returns a new client builder configured with these properties.
      *
-     * @throws IllegalArgumentException that says what is wrong with an address or the root
+     * @throws IllegalArgumentException if an address or the root is invalid
      */
     public FluxkeeperClientBuilder clientBuilder() {
         FluxkeeperClientBuilder builder = FluxkeeperClient.builder()
@@ -106,7 +106,7 @@ public record FluxkeeperProperties(
         return builder;
     }
 
-    /** Without the password. */
+    /** Omits the password. */
     @Override
     public String toString() {
         return "Fluxkeeper at " + String.join(",", addresses);

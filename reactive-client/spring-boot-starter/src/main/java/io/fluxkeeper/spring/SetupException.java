@@ -6,7 +6,10 @@ import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 
-/** The application cannot start as it is set up. Spring Boot reports this with what to do, and without a stack trace. */
+/**
+ * A configuration error that prevents startup. Spring Boot reports it with a suggested action and without a stack
+ * trace.
+ */
 public final class SetupException extends RuntimeException {
     private final String action;
 
@@ -19,7 +22,7 @@ public final class SetupException extends RuntimeException {
         this.action = action;
     }
 
-    /** The client's builder has refused an option. */
+    /** Wraps an invalid option reported by the client builder. */
     public static SetupException ofClient(IllegalArgumentException wrong) {
         return new SetupException(
                 "The Fluxkeeper client cannot be built: " + wrong.getMessage(),

@@ -1,6 +1,6 @@
 /**
- * The client as a bean of Spring Boot; begin with {@link io.fluxkeeper.spring.FluxkeeperAutoConfiguration}. Each package below
- * adds one feature. All of them are compiled for Spring Boot 3 and use only what Spring Boot 4 has under the same name.
+ * Spring Boot integration. Start with {@link io.fluxkeeper.spring.FluxkeeperAutoConfiguration}; each subpackage adds
+ * one feature. The code is compiled against Spring Boot 3 and uses only APIs that have the same name in Spring Boot 4.
  */
 @NullMarked
 package io.fluxkeeper.spring;

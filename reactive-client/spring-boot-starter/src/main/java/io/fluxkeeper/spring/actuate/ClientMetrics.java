@@ -10,7 +10,7 @@ import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.concurrent.TimeUnit;
 
-/** The meters of connection, leadership and configuration. The timer of calls comes from the client's observations. */
+/** Meters for the connection, leadership and configuration. The call timer comes from the client's observations. */
 record ClientMetrics(ConnectionMonitor connection, Leadership leadership, PropertiesRebinder rebinder)
         implements MeterBinder {
     @Override

@@ -12,7 +12,10 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Adds the health indicator and the meters. Spring Boot 4 has moved the types of health, so each line has an adapter. */
+/**
+ * Adds the health indicator and the meters. Spring Boot 4 moved the health types, so each major version has its own
+ * adapter.
+ */
 @AutoConfiguration
 @ConditionalOnFluxkeeper
 public final class FluxkeeperActuatorAutoConfiguration {

@@ -8,7 +8,10 @@ import org.springframework.context.event.EventListener;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 
-/** Passes changes on to Spring Cloud, which refreshes its scope, mutable properties and log levels; and follows its own refreshes. */
+/**
+ * Forwards configuration changes to Spring Cloud, which updates refresh-scoped beans, mutable properties and log
+ * levels. Also handles refreshes that Spring Cloud starts itself.
+ */
 final class CloudRefresh {
     private final ApplicationContext context;
     private final ImportFollower follower;
@@ -25,7 +28,7 @@ final class CloudRefresh {
         context.getBeanProvider(RefreshScope.class).ifAvailable(RefreshScope::refreshAll);
     }
 
-    /** Before Spring Cloud binds anything to the new environment. */
+    /** Runs before Spring Cloud rebinds anything to the new environment. */
     @EventListener
     @Order(Ordered.HIGHEST_PRECEDENCE)
     void onEnvironmentChanged(EnvironmentChangeEvent event) {

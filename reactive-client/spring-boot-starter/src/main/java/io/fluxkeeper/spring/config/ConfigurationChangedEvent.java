@@ -3,7 +3,8 @@ package io.fluxkeeper.spring.config;
 import java.util.Set;
 
 /**
- * Published when imported configuration has changed, and the environment and all {@link LiveProperties} show it. Listeners may block.
+ * Published after a change to imported configuration has been applied to the environment and all
+ * {@link LiveProperties}. Listeners may block.
  *
  * @param keys the properties that were added, changed or removed
  */

@@ -25,7 +25,7 @@ public final class FluxkeeperConfigAutoConfiguration {
 
     @Bean
     @Scope(BeanDefinition.SCOPE_PROTOTYPE)
-    @SuppressWarnings("unchecked") // T is what the injection point asks for
+    @SuppressWarnings("unchecked") // T is the type at the injection point
     <T> LiveProperties<T> fluxkeeperLiveProperties(PropertiesRebinder rebinder, DependencyDescriptor wanted) {
         return (LiveProperties<T>)
                 rebinder.liveOf(wanted.getResolvableType().getGeneric(0).toClass());

@@ -27,7 +27,9 @@ final class ImportFollower implements SmartLifecycle {
     private final PropertiesRebinder rebinder;
     private final boolean refresh;
 
-    /** By name. Guarded by this, as the imports change on different threads. */
+    /**
+     * The latest version of each import, by name. Guarded by this, because imports are updated on different threads.
+     */
     private final Map<String, ZnodePropertySource> latest = new HashMap<>();
 
     private volatile Disposable following = Disposables.disposed();
@@ -85,7 +87,10 @@ final class ImportFollower implements SmartLifecycle {
         }
     }
 
-    /** Somebody else has loaded the environment anew. During an outage, that has emptied the optional imports. */
+    /**
+     * Restores the latest imports after Spring Cloud has reloaded the environment. A reload during an outage leaves
+     * optional imports empty.
+     */
     synchronized void environmentReloaded() {
         for (ZnodePropertySource source : ZnodePropertySource.allOf(context.getEnvironment())) {
             if (source.isRead() && !refresh) {

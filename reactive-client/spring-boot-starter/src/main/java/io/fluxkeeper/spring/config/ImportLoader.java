@@ -13,13 +13,16 @@ import org.springframework.boot.logging.DeferredLogFactory;
 import reactor.core.publisher.Mono;
 
 /**
- * Reads an import while the application starts. An optional one that cannot be read gets an empty source, which holds its place in
- * the environment until {@link ImportFollower} fills it.
+ * Loads an import at startup. An optional import that cannot be read gets an empty placeholder source, which
+ * {@link ImportFollower} fills later.
  */
 final class ImportLoader implements ConfigDataLoader<ImportedPath> {
     private final Log log;
 
-    /** So that the start waits once, however many optional imports and profiles there are. */
+    /**
+     * Set after a connection failure, so that startup waits only once, regardless of the number of optional imports and
+     * profiles.
+     */
     private boolean unreachable;
 
     ImportLoader(DeferredLogFactory logs) {
@@ -35,7 +38,8 @@ final class ImportLoader implements ConfigDataLoader<ImportedPath> {
                     imported.location + " cannot be imported: there is no such znode",
                     "Create it, or import optional:" + imported.location + " to start without it.");
         }
-        // Imports and profiles are settled at the start, and must not depend on whether the ensemble was there.
+        // Imports and active profiles are fixed at startup, so they must not depend on whether the ensemble was
+        // reachable.
         return new ConfigData(List.of(source), ConfigData.Option.IGNORE_IMPORTS, ConfigData.Option.IGNORE_PROFILES);
     }
 

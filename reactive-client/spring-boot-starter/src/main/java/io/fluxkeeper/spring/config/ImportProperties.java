@@ -5,10 +5,10 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * How configuration is imported.
+ * Settings for imported configuration.
  *
- * @param timeout How long the start waits for imported configuration. With 0, it is read only after the start.
- * @param refresh Whether changes of imported configuration reach the running application.
+ * @param timeout How long startup waits for imported configuration. If 0, it is read only after startup.
+ * @param refresh Whether changes to imported configuration are applied to the running application.
  */
 @ConfigurationProperties(ImportProperties.PREFIX)
 public record ImportProperties(

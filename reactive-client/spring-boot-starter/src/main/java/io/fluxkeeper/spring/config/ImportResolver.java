@@ -16,7 +16,7 @@ final class ImportResolver implements ConfigDataLocationResolver<ImportedPath> {
         return location.hasPrefix(ImportedPath.SCHEME);
     }
 
-    /** Nothing before the profiles are known, since they may name another ensemble. */
+    /** Resolves nothing until the profiles are known, because a profile may configure a different ensemble. */
     @Override
     public List<ImportedPath> resolve(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
         return List.of();

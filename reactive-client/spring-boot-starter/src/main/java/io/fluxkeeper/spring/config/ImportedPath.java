@@ -8,13 +8,16 @@ import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.boot.context.config.ConfigDataResource;
 import org.springframework.boot.context.properties.bind.Binder;
 
-/** A subtree to import, and how to reach it. Equal by path, since Spring Boot imports each resource once. */
+/**
+ * A subtree to import, with its connection settings. Equality is by path, so that Spring Boot imports each subtree
+ * once.
+ */
 final class ImportedPath extends ConfigDataResource {
     static final String SCHEME = "fluxkeeper:";
 
     final ZnodePath path;
 
-    /** As the application wrote it, without a profile. */
+    /** The location as configured, without a profile suffix. */
     final String location;
 
     final boolean optional;

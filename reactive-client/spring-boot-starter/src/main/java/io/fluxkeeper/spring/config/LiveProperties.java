@@ -9,9 +9,9 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Sinks;
 
 /**
- * A {@code @ConfigurationProperties} object that follows imported configuration. Inject {@code LiveProperties<Limits>} in place of
- * {@code Limits}. Each change is bound to a new object and validated, so records work, and nobody sees half a change. While the
- * configuration is invalid, the last valid object stays.
+ * A {@code @ConfigurationProperties} object that tracks imported configuration. Inject {@code LiveProperties<Limits>}
+ * instead of {@code Limits}. Each change is bound to a new object and validated, so records work and readers never see
+ * a partial update. While the configuration is invalid, the last valid object stays in effect.
  */
 public final class LiveProperties<T> implements Supplier<T> {
     private static final Logger LOG = LoggerFactory.getLogger(LiveProperties.class);
@@ -27,13 +27,13 @@ public final class LiveProperties<T> implements Supplier<T> {
         values.tryEmitNext(first);
     }
 
-    /** The current object; never waits. */
+    /** Returns the current object without blocking. */
     @Override
     public T get() {
         return value;
     }
 
-    /** The current object, then each one that does not equal the one before. A slow subscriber gets the latest. */
+    /** Streams the current object and then every distinct new one. A slow subscriber gets the latest. */
     public Flux<T> values() {
         return values.asFlux().onBackpressureLatest().distinctUntilChanged();
     }

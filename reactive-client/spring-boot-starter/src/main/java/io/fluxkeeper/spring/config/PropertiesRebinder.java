@@ -13,7 +13,10 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 
-/** Owns the {@link LiveProperties}, one per type, and binds them as Spring Boot does at the start, with its converters and validators. */
+/**
+ * Holds one {@link LiveProperties} per type, and rebinds them with the converters and validators that Spring Boot uses
+ * at startup.
+ */
 public final class PropertiesRebinder implements ApplicationListener<ContextClosedEvent> {
     private final ConfigurableApplicationContext context;
     private final Map<Class<?>, LiveProperties<?>> live = new ConcurrentHashMap<>();
@@ -35,7 +38,7 @@ public final class PropertiesRebinder implements ApplicationListener<ContextClos
         Supplier<?> binding = bindingOf(names[0], type);
         LiveProperties<?> properties =
                 live.computeIfAbsent(type, key -> new LiveProperties<>(first, () -> type.cast(binding.get())));
-        if (changedSinceStart) { // asked for by a lazy bean
+        if (changedSinceStart) { // a lazy bean requested it after a change
             properties.rebind();
         }
         return properties;
@@ -66,7 +69,10 @@ public final class PropertiesRebinder implements ApplicationListener<ContextClos
                 .count();
     }
 
-    /** Before the web server shuts down, which would wait for responses that stream values. */
+    /**
+     * Completes the value streams before the web server shuts down, because the server would wait for responses that
+     * stream them.
+     */
     @Override
     public void onApplicationEvent(ContextClosedEvent event) {
         if (event.getApplicationContext().equals(context)) {

@@ -10,9 +10,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 
-/** Collects the events of an observation into versions of a subtree, none of which shows half a transaction. */
+/** Builds successive versions of a subtree from an observation. No version contains a partial transaction. */
 final class Subtree {
-    /** Each version is a copy, made on the client's event loop. */
+    /** Limits the subtree's size, because each version is copied on the client's event loop. */
     static final int ZNODES_MAX = 10_000;
 
     private final ZnodePath path;
@@ -28,7 +28,7 @@ final class Subtree {
                 .onBackpressureLatest();
     }
 
-    /** Null while more of the state or of a transaction follows. */
+    /** Applies the event and returns the new version; null in the middle of a resync or a transaction. */
     private @Nullable ZnodePropertySource after(TreeEvent event) {
         if (event instanceof TreeEvent.OfZnode znode) {
             apply(znode);

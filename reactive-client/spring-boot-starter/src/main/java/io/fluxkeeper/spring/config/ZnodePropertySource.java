@@ -14,7 +14,10 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 import reactor.core.publisher.Flux;
 
-/** The properties below an imported path, as one transaction left them. Immutable: a change replaces it in the environment. */
+/**
+ * The properties below an imported path, as of one transaction. Immutable: a change replaces the source in the
+ * environment.
+ */
 public final class ZnodePropertySource extends MapPropertySource {
     private enum Found {
         NOT_YET,
@@ -48,7 +51,7 @@ public final class ZnodePropertySource extends MapPropertySource {
         return new ZnodePropertySource(path, texts.isEmpty() ? Found.NOTHING : Found.ZNODES, properties);
     }
 
-    /** The imports of an environment, the one that wins first. */
+    /** Returns the environment's imports, highest precedence first. */
     public static List<ZnodePropertySource> allOf(ConfigurableEnvironment environment) {
         return environment.getPropertySources().stream()
                 .filter(ZnodePropertySource.class::isInstance)
@@ -56,7 +59,10 @@ public final class ZnodePropertySource extends MapPropertySource {
                 .toList();
     }
 
-    /** This import as it is now, then after each transaction that touches it. A slow subscriber gets the latest. */
+    /**
+     * Streams this import's current version, then a new one after each transaction that changes it. A slow subscriber
+     * gets the latest.
+     */
     public Flux<ZnodePropertySource> versions(FluxkeeperClient client) {
         return Subtree.versions(client, path);
     }

@@ -8,8 +8,9 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Registers this instance in the last phase of the start, when the web server listens. So it is deregistered first, while requests
- * are still answered. Spring Cloud's base class for this differs between its lines.
+ * Registers this instance in the last startup phase, once the web server is listening. It is therefore deregistered
+ * first, while requests are still being served. Spring Cloud's base class is not used because it differs between major
+ * versions.
  */
 final class AutoRegistration implements AutoServiceRegistration, SmartLifecycle {
     private final FluxkeeperServiceRegistry registry;

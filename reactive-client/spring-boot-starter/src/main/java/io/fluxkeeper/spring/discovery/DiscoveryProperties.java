@@ -11,17 +11,17 @@ import org.springframework.util.Assert;
 import reactor.core.publisher.Mono;
 
 /**
- * How services are found, and how this instance is registered.
+ * Settings for service discovery and for registering this instance.
  *
- * @param enabled Whether Spring Cloud finds services through Fluxkeeper.
- * @param path Znode below which the services are.
- * @param timeout How long a look-up that is not cached, or a change of status, waits for the ensemble.
- * @param register Whether to register this instance once its web server listens.
- * @param instanceId Id of this instance. By default, a random one.
- * @param instanceHost Host that others call. By default, server.address, or else the IP address that Spring Cloud finds.
- * @param instancePort Port that others call. By default, that of the web server.
- * @param secure Whether others call by HTTPS. By default, whether the web server has server.ssl.
- * @param metadata What else others learn about this instance.
+ * @param enabled Whether Spring Cloud discovers services through Fluxkeeper.
+ * @param path Parent znode of the services.
+ * @param timeout How long an uncached lookup or a status change waits for the ensemble.
+ * @param register Whether to register this instance once its web server is listening.
+ * @param instanceId Id of this instance. Defaults to a random id.
+ * @param instanceHost Host to advertise. Defaults to server.address, or else the IP address that Spring Cloud detects.
+ * @param instancePort Port to advertise. Defaults to the web server's port.
+ * @param secure Whether to advertise HTTPS. Defaults to true if server.ssl is configured.
+ * @param metadata Additional metadata to publish for this instance.
  */
 @ConfigurationProperties("fluxkeeper.discovery")
 public record DiscoveryProperties(
@@ -45,7 +45,7 @@ public record DiscoveryProperties(
                 "fluxkeeper.discovery.instance-port is 1 to " + PORT_MAX + ", not " + instancePort);
     }
 
-    /** The same call, which fails after the timeout. */
+    /** Applies the discovery timeout to the call. */
     <T> Mono<T> inTime(Mono<T> call) {
         return call.timeout(
                 timeout,

@@ -14,14 +14,14 @@ import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import reactor.core.publisher.Flux;
 
 /**
- * Finds the instances that take calls. A service is followed from its first look-up on, so later ones cost no request, and
- * during an outage they return the instances that were last known.
+ * Discovers the available instances of services. A service is watched from its first lookup on, so later lookups need
+ * no request and return the last known instances during an outage.
  */
 public final class FluxkeeperReactiveDiscoveryClient implements ReactiveDiscoveryClient {
-    /** Further services are read at each look-up. */
+    /** Maximum number of watched services. Any others are read on each lookup. */
     private static final int FOLLOWED_MAX = 100;
 
-    /** A service that nobody asks about for so long is no longer followed. */
+    /** A service is no longer watched after this long without a lookup. */
     private static final Duration IDLE_MAX = Duration.ofHours(1);
 
     private final FluxkeeperClient client;

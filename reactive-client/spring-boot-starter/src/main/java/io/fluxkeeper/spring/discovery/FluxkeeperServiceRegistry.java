@@ -33,7 +33,10 @@ public final class FluxkeeperServiceRegistry implements ServiceRegistry<Registra
         this.shutdownTimeout = shutdownTimeout;
     }
 
-    /** Returns at once; the instance appears as soon as the ensemble is reached. Has no effect if it is registered. */
+    /**
+     * Returns immediately; the instance appears once the ensemble is reachable. Does nothing if it is already
+     * registered.
+     */
     @Override
     public void register(Registration registration) {
         entries.computeIfAbsent(pathOf(registration), path -> new Entry(registration, path));
@@ -57,7 +60,9 @@ public final class FluxkeeperServiceRegistry implements ServiceRegistry<Registra
                         Mono.fromRunnable(() -> LOG.warn("{} may stay registered until its session ends", path)));
     }
 
-    /** @param status with any other than {@code UP}, such as {@code OUT_OF_SERVICE}, the instance gets no calls */
+    /**
+     * @param status any status other than {@code UP}, such as {@code OUT_OF_SERVICE}, hides the instance from discovery
+     */
     @Override
     public void setStatus(Registration registration, String status) {
         Entry entry = entries.get(pathOf(registration));
@@ -67,7 +72,7 @@ public final class FluxkeeperServiceRegistry implements ServiceRegistry<Registra
         properties.inTime(entry.change(status)).block();
     }
 
-    /** A string; {@code UNKNOWN} for an instance that is not registered here. */
+    /** Returns the status as a string; {@code UNKNOWN} if the instance was not registered through this registry. */
     @Override
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // Spring Cloud's signature
     public <T> T getStatus(Registration registration) {
@@ -104,7 +109,7 @@ public final class FluxkeeperServiceRegistry implements ServiceRegistry<Registra
         private void onJoined(Membership membership) {
             if (joined.tryEmitValue(membership).isSuccess()) {
                 LOG.info("Registered {} as {}", registration.getUri(), path);
-            } else { // deregistered at this very moment
+            } else { // deregistered concurrently
                 membership.leave().subscribe();
             }
         }

@@ -14,14 +14,17 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.ServiceInstance;
 
-/** An instance in a znode as Spring Cloud ZooKeeper has it: Curator's JSON, with the metadata in a payload of Spring's class. */
+/**
+ * Spring Cloud ZooKeeper's format for an instance: Curator's JSON, with the metadata in a {@code ZookeeperInstance}
+ * payload.
+ */
 final class InstanceLayout {
     static final String STATUS = "instance_status";
     static final String UP = "UP";
 
     private static final String PAYLOAD_CLASS = "org.springframework.cloud.zookeeper.discovery.ZookeeperInstance";
 
-    /** Variables and literals in turn. Spring Cloud ZooKeeper makes an instance's URI of them. */
+    /** Alternating variables and literals, from which Spring Cloud ZooKeeper builds an instance's URI. */
     private static final List<String> URI_PARTS = List.of("scheme", "://", "address", ":", "port");
 
     private InstanceLayout() {}
@@ -50,7 +53,7 @@ final class InstanceLayout {
         return json.toString().getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Null for an instance that takes no calls. */
+    /** Null if the instance is disabled, is not {@code UP}, or has no port. */
     static @Nullable ServiceInstance read(io.fluxkeeper.client.recipe.member.ServiceInstance found) {
         Map<String, String> metadata = new LinkedHashMap<>();
         JsonNode payload = found.payload();

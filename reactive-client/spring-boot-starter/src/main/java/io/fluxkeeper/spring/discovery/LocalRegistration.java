@@ -11,7 +11,7 @@ import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.core.env.Environment;
 
-/** This instance as others call it. */
+/** The advertised address and metadata of this instance. */
 final class LocalRegistration implements Registration {
     private static final Set<String> ANY_ADDRESS = Set.of("", "0.0.0.0", "::");
 
@@ -50,7 +50,7 @@ final class LocalRegistration implements Registration {
         });
     }
 
-    /** 0 until a web server listens. */
+    /** Returns 0 until the web server is listening, unless a port is configured. */
     @Override
     public int getPort() {
         return Objects.requireNonNullElse(

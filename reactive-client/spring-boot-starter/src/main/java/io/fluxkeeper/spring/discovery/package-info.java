@@ -1,4 +1,7 @@
-/** Spring Cloud's discovery and registration, in the layout of Spring Cloud ZooKeeper, which {@code InstanceLayout} knows. */
+/**
+ * Spring Cloud service discovery and registration, in the format of Spring Cloud ZooKeeper (see
+ * {@code InstanceLayout}).
+ */
 @NullMarked
 package io.fluxkeeper.spring.discovery;
 

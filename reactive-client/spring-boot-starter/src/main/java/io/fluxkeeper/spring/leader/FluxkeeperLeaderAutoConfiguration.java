@@ -10,7 +10,10 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 
-/** Makes {@link LeaderOnly} work. With Fluxkeeper disabled, such methods run in no instance rather than in all. */
+/**
+ * Enables {@link LeaderOnly}. If Fluxkeeper is disabled, annotated methods run on no instance rather than on all of
+ * them.
+ */
 @AutoConfiguration
 @EnableConfigurationProperties(LeaderProperties.class)
 public final class FluxkeeperLeaderAutoConfiguration {

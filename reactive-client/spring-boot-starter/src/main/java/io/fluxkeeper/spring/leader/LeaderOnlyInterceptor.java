@@ -13,11 +13,11 @@ import org.springframework.aop.support.AopUtils;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Lets a call of a {@link LeaderOnly} method through if this instance leads. */
+/** Invokes a {@link LeaderOnly} method only if this instance is the leader. */
 final class LeaderOnlyInterceptor implements MethodInterceptor {
     private final Function<Method, Optional<Reign>> reigns;
 
-    /** @param reigns the current one of a method's office */
+    /** @param reigns returns this instance's current term in a method's election, if it is the leader */
     LeaderOnlyInterceptor(Function<Method, Optional<Reign>> reigns) {
         this.reigns = reigns;
     }
@@ -33,7 +33,8 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
             }
             return null;
         }
-        // Spring's scheduler calls a reactive method once, and subscribes at each turn.
+        // Check leadership per subscription: Spring's scheduler calls a reactive method once and resubscribes for each
+        // run.
         Flux<Object> work = Flux.defer(() -> proceed((ProxyMethodInvocation) call));
         Flux<Object> guarded = Flux.defer(
                 () -> reigns.apply(method).map(reign -> reign.guard(work)).orElseGet(Flux::empty));

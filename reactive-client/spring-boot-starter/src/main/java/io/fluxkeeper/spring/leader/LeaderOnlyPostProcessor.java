@@ -23,16 +23,19 @@ import org.springframework.util.function.SingletonSupplier;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Finds {@link LeaderOnly} methods, stands for their offices, and puts their beans behind a proxy. */
+/** Finds {@link LeaderOnly} methods, joins their elections, and proxies their beans. */
 final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor {
     private static final Set<Class<?>> RETURN_TYPES = Set.of(void.class, Mono.class, Flux.class, Publisher.class);
 
-    /** Empty if Fluxkeeper is disabled. Asked for late, as a post-processor is made before all other beans. */
+    /** Empty if Fluxkeeper is disabled. Resolved lazily, because post-processors are created before all other beans. */
     private final Supplier<Optional<Leadership>> leadership;
 
     private final Environment environment;
 
-    /** Resolved once: a refresh must not move a method to an office that nobody stands for. */
+    /**
+     * Election names are resolved once, so that a refresh cannot move a method to an election that no instance has
+     * joined.
+     */
     private final Map<String, String> offices = new ConcurrentHashMap<>();
 
     LeaderOnlyPostProcessor(ObjectProvider<Leadership> provider, Environment environment) {
@@ -41,7 +44,7 @@ final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
         advisor = new DefaultPointcutAdvisor(
                 new AnnotationMatchingPointcut(null, LeaderOnly.class, true),
                 new LeaderOnlyInterceptor(method -> leadership.get().flatMap(all -> all.reign(officeOf(method)))));
-        setBeforeExistingAdvisors(true); // no transaction begins for a call that is skipped
+        setBeforeExistingAdvisors(true); // a skipped call must not start a transaction
         setProxyTargetClass(true);
     }
 

@@ -4,9 +4,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 
 /**
- * Where the instances elect their leaders.
+ * Settings for leader election.
  *
- * @param path Znode below which the offices are. By default, /leaders/ followed by spring.application.name.
+ * @param path Parent znode of the elections. Defaults to /leaders/ followed by spring.application.name.
  */
 @ConfigurationProperties("fluxkeeper.leader")
 public record LeaderProperties(@Nullable String path) {}

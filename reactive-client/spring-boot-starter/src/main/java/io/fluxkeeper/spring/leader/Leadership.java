@@ -21,7 +21,9 @@ import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
-/** The offices that this instance is a candidate for, while the application runs. Thread-safe. */
+/**
+ * Manages the leader elections ("offices") that this instance takes part in while the application runs. Thread-safe.
+ */
 public final class Leadership implements SmartLifecycle, DisposableBean {
     public static final String DEFAULT_OFFICE = "default";
 
@@ -36,7 +38,7 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
     private final Sinks.Many<String> names = Sinks.many().replay().all();
     private volatile boolean running;
 
-    /** @param path null if the application has no name to make one of */
+    /** @param path the parent znode of the elections; null if neither a path nor an application name is configured */
     Leadership(
             FluxkeeperClient client,
             @Nullable String path,
@@ -48,7 +50,7 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
         this.events = events;
     }
 
-    /** Makes this instance a candidate, as {@link LeaderOnly} does. Has no effect if it is one already. */
+    /** Joins the named election, as {@link LeaderOnly} does. Does nothing if this instance has already joined it. */
     public synchronized void standFor(String office) {
         if (!offices.containsKey(office)) {
             Office added = new Office(client, pathOf(office), leading -> announce(office, leading));
@@ -82,27 +84,27 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
         announcer.schedule(() -> events.publishEvent(new LeadershipChangedEvent(office, leading)));
     }
 
-    /** Whether this instance leads the default office. */
+    /** Whether this instance is the leader of the default election. */
     public boolean isLeader() {
         return isLeader(DEFAULT_OFFICE);
     }
 
-    /** False also if this instance is no candidate. */
+    /** Whether this instance is the leader of the named election; false if it has not joined it. */
     public boolean isLeader(String office) {
         return reign(office).isPresent();
     }
 
-    /** The current term, to fence writes with or to resign from; empty unless this instance leads. */
+    /** The current term, for fencing writes or resigning; empty unless this instance is the leader. */
     public Optional<Term> term(String office) {
         return reign(office).map(Reign::term);
     }
 
-    /** The offices that this instance leads now. */
+    /** The names of the elections in which this instance is currently the leader. */
     public List<String> officesLed() {
         return offices.keySet().stream().filter(this::isLeader).toList();
     }
 
-    /** The offices that this instance is a candidate for, and those that are added later. */
+    /** Streams the names of the elections that this instance has joined, and of those it joins later. */
     public Flux<String> offices() {
         return names.asFlux();
     }

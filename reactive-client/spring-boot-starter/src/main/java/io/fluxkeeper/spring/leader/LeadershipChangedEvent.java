@@ -1,4 +1,6 @@
 package io.fluxkeeper.spring.leader;
 
-/** Published after this instance has gained or lost an office, in that order. Listeners may block. */
+/**
+ * Published after this instance has gained or lost leadership. Events are delivered in order, and listeners may block.
+ */
 public record LeadershipChangedEvent(String office, boolean leading) {}

@@ -14,7 +14,10 @@ import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
 
-/** This instance's candidacy for one office. Terms begin on the client's event loop, and end there, by a timer or by a shutdown. */
+/**
+ * This instance's candidacy in one election. A term begins on the client's event loop, and ends on that loop, on a
+ * timer thread or during shutdown.
+ */
 final class Office {
     private static final Logger LOG = LoggerFactory.getLogger(Office.class);
 
@@ -50,14 +53,17 @@ final class Office {
         onChange.accept(false);
     }
 
-    /** Looks at the lease too: after a pause of the process, a job may wake up before the timer that ends the term. */
+    /**
+     * Returns the current term, if any. Also checks the lease, because after a process pause a job may wake up before
+     * the timer that ends the term.
+     */
     Optional<Reign> reign() {
         return Optional.ofNullable(latest)
                 .filter(reign ->
                         standing && !reign.isOver() && !client.leaseLeft().isZero());
     }
 
-    /** Ends the work, and frees the office once it has returned or the time is up. */
+    /** Stops the work, and leaves the election once the work has returned or the timeout has passed. */
     Mono<Void> withdraw(Duration patience) {
         standing = false;
         return Mono.justOrEmpty(latest)

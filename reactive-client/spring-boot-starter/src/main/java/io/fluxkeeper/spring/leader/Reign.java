@@ -13,7 +13,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
-/** The work of one term, which ends with it. */
+/** Tracks the work running in one term, and stops it when the term ends. */
 final class Reign {
     private static final Logger LOG = LoggerFactory.getLogger(Reign.class);
 
@@ -21,7 +21,10 @@ final class Reign {
     private final Sinks.Empty<Void> ended = Sinks.empty();
     private final Sinks.Empty<Void> returned = Sinks.empty();
 
-    /** An entry per call. Guarded by this, so that no thread is interrupted after it has gone on to other work. */
+    /**
+     * One entry per running call. Guarded by this, so that no thread is interrupted after it has moved on to other
+     * work.
+     */
     private final List<Thread> working = new ArrayList<>();
 
     private volatile boolean over;
@@ -62,12 +65,15 @@ final class Reign {
     private synchronized void leave() {
         working.remove(Thread.currentThread());
         if (over && !working.contains(Thread.currentThread())) {
-            Thread.interrupted(); // it was meant for this work alone
+            Thread.interrupted(); // clear the interrupt, which was meant only for this work
             reportIfIdle();
         }
     }
 
-    /** The same work, cancelled if the term ends meanwhile. It then fails, so that nobody takes half of it for the whole. */
+    /**
+     * Cancels the work if the term ends first, and then signals an error so that partial output is not mistaken for a
+     * complete result.
+     */
     <T> Flux<T> guard(Flux<T> work) {
         AtomicBoolean done = new AtomicBoolean();
         return work.doOnComplete(() -> done.set(true))

@@ -1,4 +1,4 @@
-/** Work that one instance of an application does; begin with {@link io.fluxkeeper.spring.leader.LeaderOnly}. */
+/** Leader election among an application's instances. Start with {@link io.fluxkeeper.spring.leader.LeaderOnly}. */
 @NullMarked
 package io.fluxkeeper.spring.leader;
 

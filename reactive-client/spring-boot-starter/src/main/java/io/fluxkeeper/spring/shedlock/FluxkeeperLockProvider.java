@@ -20,15 +20,15 @@ import net.javacrumbs.shedlock.core.SimpleLock;
 import reactor.core.publisher.Mono;
 
 /**
- * ShedLock's locks as persistent znodes, each with the time until which it is held. ShedLock's provider for ZooKeeper has the same
- * layout, so instances with either exclude each other. Calls block, as ShedLock expects, and fail with a
+ * Stores ShedLock's locks as persistent znodes, each holding its expiry time. The layout matches ShedLock's ZooKeeper
+ * provider, so instances using either provider exclude each other. Calls block, as ShedLock expects, and fail with a
  * {@link io.fluxkeeper.client.FluxkeeperException} after the client's request timeout.
  */
 public final class FluxkeeperLockProvider implements ExtensibleLockProvider {
     private final FluxkeeperClient client;
     private final String prefix;
 
-    /** @param path the znode below which the locks are; it is created when needed */
+    /** @param path the parent znode of the locks, which is created on demand */
     public FluxkeeperLockProvider(FluxkeeperClient client, String path) {
         this.client = client;
         this.prefix = ZnodePath.of(path).equals(ZnodePath.ROOT) ? path : path + "/";
@@ -54,7 +54,7 @@ public final class FluxkeeperLockProvider implements ExtensibleLockProvider {
                 .onErrorComplete(NodeExistsException.class);
     }
 
-    /** Emits the new version; empty if somebody else has written or deleted the znode since that one. */
+    /** Emits the new version; empty if the znode no longer has the expected version or was deleted. */
     private Mono<Integer> replace(String znode, int version, Instant until) {
         return client.set(znode, bytesOf(until), version)
                 .map(set -> set.stat().version())
@@ -62,7 +62,7 @@ public final class FluxkeeperLockProvider implements ExtensibleLockProvider {
                 .onErrorComplete(NoNodeException.class);
     }
 
-    /** Empty if the write has waited through an outage for longer than the lock lasts. */
+    /** Empty if the lock has already expired, for example because an outage delayed the write. */
     private Mono<SimpleLock> held(String znode, int version, LockConfiguration wanted) {
         return hasPassed(wanted.getLockAtMostUntil()) ? Mono.empty() : Mono.just(new Held(znode, version, wanted));
     }
@@ -84,7 +84,7 @@ public final class FluxkeeperLockProvider implements ExtensibleLockProvider {
         }
     }
 
-    /** Writes by version, so that a holder whose time ran out cannot free its successor's lock. */
+    /** Uses conditional writes, so that a holder whose lock has expired cannot release its successor's lock. */
     private final class Held extends AbstractSimpleLock {
         private final String znode;
         private final int version;

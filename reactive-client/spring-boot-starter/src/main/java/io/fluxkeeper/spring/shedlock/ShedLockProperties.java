@@ -5,9 +5,9 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * Where ShedLock's locks are.
+ * Settings for the ShedLock provider.
  *
- * @param path Znode below which ShedLock's locks are.
+ * @param path Parent znode of ShedLock's locks.
  */
 @ConfigurationProperties("fluxkeeper.shedlock")
 public record ShedLockProperties(@DefaultValue("/shedlock") String path) {

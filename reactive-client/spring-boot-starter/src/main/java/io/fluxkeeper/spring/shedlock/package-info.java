@@ -1,4 +1,4 @@
-/** Fluxkeeper as the store of ShedLock. */
+/** A ShedLock lock provider backed by Fluxkeeper. */
 @NullMarked
 package io.fluxkeeper.spring.shedlock;
 

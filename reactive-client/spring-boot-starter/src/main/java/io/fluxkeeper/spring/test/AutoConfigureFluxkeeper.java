@@ -16,8 +16,8 @@ import org.springframework.test.context.ContextCustomizerFactories;
 import org.springframework.test.context.TestPropertySource;
 
 /**
- * Gives a Spring Boot test an ensemble in its own process, in place of the one that the application's properties name. It lives as
- * long as the application context, in which it is the bean of type {@link io.fluxkeeper.server.EmbeddedEnsemble}.
+ * Runs a Spring Boot test against an embedded, in-process ensemble instead of the configured one. The ensemble lives as
+ * long as the application context and is available as a bean of type {@link io.fluxkeeper.server.EmbeddedEnsemble}.
  */
 @Documented
 @Inherited
@@ -34,9 +34,9 @@ import org.springframework.test.context.TestPropertySource;
     FluxkeeperShedLockAutoConfiguration.class
 })
 public @interface AutoConfigureFluxkeeper {
-    /** 1 starts quickest; 3 survive the death of their leader. */
+    /** The number of peers. One starts fastest; three tolerate the loss of the leader. */
     int peers() default 1;
 
-    /** Znodes that exist before any bean, each as {@code PATH=TEXT}. Parents are created too. */
+    /** Znodes to create, with their parents, before any bean is created. Each is given as {@code PATH=TEXT}. */
     String[] znodes() default {};
 }

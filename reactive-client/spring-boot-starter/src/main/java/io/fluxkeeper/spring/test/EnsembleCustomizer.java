@@ -50,7 +50,7 @@ record EnsembleCustomizer(int peers, List<String> znodes, boolean slice) impleme
             throw failed;
         }
         beans.registerSingleton(NAME, ensemble);
-        beans.registerDisposableBean(NAME, () -> ensemble.close().block(PATIENCE)); // the first, so destroyed last
+        beans.registerDisposableBean(NAME, () -> ensemble.close().block(PATIENCE)); // registered first, so destroyed last
     }
 
     private static void pointAt(EmbeddedEnsemble ensemble, ConfigurableEnvironment environment) {
@@ -79,7 +79,10 @@ record EnsembleCustomizer(int peers, List<String> znodes, boolean slice) impleme
                 FluxkeeperClient::close);
     }
 
-    /** A new ensemble serves a moment before it has all features. */
+    /**
+     * Waits for the latest semantics version, because a new ensemble starts serving shortly before all features are
+     * enabled.
+     */
     private static Mono<?> upgraded(FluxkeeperClient client) {
         return client.settings()
                 .flatMapIterable(all -> all.settings())

@@ -11,9 +11,9 @@ import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.core.annotation.AliasFor;
 
 /**
- * A slice of the application with an embedded ensemble: the starter's beans, the application's class and its
- * {@code @ConfigurationProperties}, and whatever the test names in {@code @Import}. For the whole application, combine
- * {@code @SpringBootTest} with {@link AutoConfigureFluxkeeper}.
+ * A test slice with an embedded ensemble. It contains the starter's beans, the application class, its
+ * {@code @ConfigurationProperties}, and anything the test adds with {@code @Import}. To test the whole application,
+ * combine {@code @SpringBootTest} with {@link AutoConfigureFluxkeeper}.
  */
 @Documented
 @Inherited

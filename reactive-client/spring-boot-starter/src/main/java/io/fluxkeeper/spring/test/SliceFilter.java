@@ -6,7 +6,7 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.core.type.classreading.MetadataReader;
 import org.springframework.core.type.classreading.MetadataReaderFactory;
 
-/** Keeps everything but {@code @ConfigurationProperties} out of the application's scans. */
+/** Excludes everything except {@code @ConfigurationProperties} from component scanning. */
 final class SliceFilter extends TypeExcludeFilter {
     @Override
     public boolean match(MetadataReader type, MetadataReaderFactory readers) {

@@ -1,4 +1,4 @@
-/** For an application's tests, which need {@code fluxkeeper-server} and {@code spring-boot-starter-test}. */
+/** Test support for applications. Requires {@code fluxkeeper-server} and {@code spring-boot-starter-test}. */
 @NullMarked
 package io.fluxkeeper.spring.test;
 
