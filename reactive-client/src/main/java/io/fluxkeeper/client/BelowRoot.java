@@ -85,7 +85,7 @@ final class BelowRoot {
         } else if (read instanceof ReadOperation.GetAcl) {
             return new ReadOperation.GetAcl(path);
         }
-        throw new IllegalArgumentException("a client with a root cannot read " + read);
+        throw new IllegalArgumentException("unsupported read for a client with a root: " + read);
     }
 
     private static final class Operations implements Operation.Handler<RootPath, Operation> {

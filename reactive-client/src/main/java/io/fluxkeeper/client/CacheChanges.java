@@ -122,7 +122,7 @@ final class CacheChanges implements Subscription {
         try {
             actual.onNext(change);
         } catch (RuntimeException | Error thrown) {
-            LOG.error("a subscriber of a cache threw an exception; it is unsubscribed", thrown);
+            LOG.error("a cache subscriber threw an exception and was unsubscribed", thrown);
             cancel();
         }
     }

@@ -20,7 +20,7 @@ public record ChildrenSpec(ZnodePath path, @Nullable String after, int pageSize,
     public ChildrenSpec {
         if (pageSize < 1 || pageSize > ClientRequest.CHILDREN_LIMIT_MAX) {
             throw new IllegalArgumentException(
-                    "pageSize is 1.." + ClientRequest.CHILDREN_LIMIT_MAX + ", not " + pageSize);
+                    "pageSize must be 1.." + ClientRequest.CHILDREN_LIMIT_MAX + ", not " + pageSize);
         }
     }
 

@@ -18,7 +18,7 @@ final class ChildrenWithStats {
     /** @throws IllegalArgumentException if the spec is pinned; only name listings can be pinned */
     ChildrenWithStats(ClientSession session, ChildrenSpec spec, boolean data) {
         if (spec.pinned()) {
-            throw new IllegalArgumentException("only names can be listed as of one moment, not stats and data");
+            throw new IllegalArgumentException("asOfOneMoment() supports only names, not stats and data");
         }
         this.session = session;
         this.spec = spec;

@@ -42,16 +42,16 @@ public record ClientOptions(
     public ClientOptions {
         addresses = List.copyOf(addresses);
         proofs = List.copyOf(proofs);
-        require(!addresses.isEmpty(), "addresses: at least one is needed");
-        require(addresses.stream().distinct().count() == addresses.size(), "addresses: one is listed twice");
+        require(!addresses.isEmpty(), "addresses must not be empty");
+        require(addresses.stream().distinct().count() == addresses.size(), "addresses must not contain duplicates");
         positive("sessionTimeout", sessionTimeout);
         require(
                 sessionTimeout.toMillis() >= 1 && sessionTimeout.toMillis() <= Integer.MAX_VALUE,
-                "sessionTimeout is 1 ms to 24 days, not " + sessionTimeout);
+                "sessionTimeout must be 1 ms to 24 days, not " + sessionTimeout);
         positive("connectTimeout", connectTimeout);
         require(
                 !requestTimeout.isNegative() && requestTimeout.compareTo(DURATION_MAX) <= 0,
-                "requestTimeout is zero (no bound) to 365 days, not " + requestTimeout);
+                "requestTimeout must be zero (no limit) to 365 days, not " + requestTimeout);
         positive("retryDelayMin", retryDelayMin);
         positive("retryDelayMax", retryDelayMax);
         require(
@@ -62,8 +62,8 @@ public record ClientOptions(
         require(
                 keepAliveTimeout.compareTo(keepAlive) > 0,
                 "keepAliveTimeout (" + keepAliveTimeout + ") must exceed keepAlive (" + keepAlive + ")");
-        require(pendingWritesMax >= 1, "pendingWritesMax is 1 or more, not " + pendingWritesMax);
-        require(pendingReadsMax >= 1, "pendingReadsMax is 1 or more, not " + pendingReadsMax);
+        require(pendingWritesMax >= 1, "pendingWritesMax must be 1 or more, not " + pendingWritesMax);
+        require(pendingReadsMax >= 1, "pendingReadsMax must be 1 or more, not " + pendingReadsMax);
     }
 
     /** Creates options for a client that closes when its session expires. */
@@ -102,7 +102,7 @@ public record ClientOptions(
     static void positive(String name, Duration value) {
         require(
                 !value.isNegative() && !value.isZero() && value.compareTo(DURATION_MAX) <= 0,
-                name + " is longer than zero, and 365 days at most, not " + value);
+                name + " must be positive and at most 365 days, not " + value);
     }
 
     private static void require(boolean holds, String sentence) {

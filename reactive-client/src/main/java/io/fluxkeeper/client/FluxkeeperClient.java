@@ -505,7 +505,7 @@ public final class FluxkeeperClient {
             List<Operation> all = BelowRoot.operations(root, operations);
             if (all.isEmpty() || all.size() > ClientRequest.MULTI_OPERATIONS_MAX) {
                 throw new IllegalArgumentException(
-                        "a multi has 1.." + ClientRequest.MULTI_OPERATIONS_MAX + " operations, not " + all.size());
+                        "a multi must have 1.." + ClientRequest.MULTI_OPERATIONS_MAX + " operations, not " + all.size());
             }
             return session.write(Routes.ZNODE_MULTI, only, stamp -> new ClientRequest.Multi(all, stamp));
         });

@@ -57,7 +57,7 @@ final class MissingZnodes {
                 .filter(path -> !path.isRoot())
                 .sort()
                 .flatMap(path ->
-                        client.create(path.value(), null).onErrorComplete(RefusedException.class)) // exists, or not permitted
+                        client.create(path.value(), null).onErrorComplete(RefusedException.class)) // exists, or denied
                 .retryWhen(Retry.fixedDelay(Long.MAX_VALUE, PAUSE).filter(RetryableException.class::isInstance))
                 .onErrorComplete(FluxkeeperException.class) // the application's own calls report the same error
                 .subscribe();

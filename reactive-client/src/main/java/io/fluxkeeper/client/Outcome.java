@@ -82,7 +82,7 @@ public final class Outcome {
     }
 
     private static IllegalArgumentException isNo(int operation, String kinds) {
-        return new IllegalArgumentException("operation " + operation + " is no " + kinds);
+        return new IllegalArgumentException("operation " + operation + " is not a " + kinds);
     }
 
     @Override

@@ -20,7 +20,7 @@ final class QuotaZnodes {
     /** @throws IllegalArgumentException if that path cannot have a quota */
     QuotaZnodes(FluxkeeperClient client, ZnodePath path) {
         if (!QuotaPaths.canHaveOne(path.value())) {
-            throw new IllegalArgumentException(path + " cannot have a quota; / and /zookeeper have none");
+            throw new IllegalArgumentException(path + " cannot have a quota: / and /zookeeper do not support quotas");
         }
         this.client = client;
         this.path = path.value();

@@ -31,11 +31,11 @@ public record WatchSpec(
         boolean conflated) {
     public WatchSpec {
         if (depth != null && (depth < 0 || scope != WatchScope.SUBTREE)) {
-            throw new IllegalArgumentException("depth is 0 or more, and for a subtree");
+            throw new IllegalArgumentException("depth must be 0 or more and requires a subtree watch");
         }
         types = types == null ? null : Set.copyOf(types);
         if (types != null && types.isEmpty()) {
-            throw new IllegalArgumentException("types: at least one is needed");
+            throw new IllegalArgumentException("types must not be empty");
         }
     }
 

@@ -15,32 +15,32 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ClientOptionsTest {
     static Stream<Arguments> wrong() {
         return Stream.of(
-                wrong(b -> FluxkeeperClient.builder(), "addresses: at least one is needed"),
-                wrong(b -> b.addresses("a:1"), "addresses: one is listed twice"),
+                wrong(b -> FluxkeeperClient.builder(), "addresses must not be empty"),
+                wrong(b -> b.addresses("a:1"), "addresses must not contain duplicates"),
                 wrong(
                         b -> b.sessionTimeout(Duration.ZERO),
-                        "sessionTimeout is longer than zero, and 365 days at most, not PT0S"),
-                wrong(b -> b.sessionTimeout(Duration.ofDays(25)), "sessionTimeout is 1 ms to 24 days, not PT600H"),
+                        "sessionTimeout must be positive and at most 365 days, not PT0S"),
+                wrong(b -> b.sessionTimeout(Duration.ofDays(25)), "sessionTimeout must be 1 ms to 24 days, not PT600H"),
                 wrong(
                         b -> b.connectTimeout(Duration.ZERO),
-                        "connectTimeout is longer than zero, and 365 days at most, not PT0S"),
+                        "connectTimeout must be positive and at most 365 days, not PT0S"),
                 wrong(
                         b -> b.connectTimeout(Duration.ofDays(366)),
-                        "connectTimeout is longer than zero, and 365 days at most, not PT8784H"),
+                        "connectTimeout must be positive and at most 365 days, not PT8784H"),
                 wrong(
                         b -> b.requestTimeout(Duration.ofSeconds(-1)),
-                        "requestTimeout is zero (no bound) to 365 days, not PT-1S"),
+                        "requestTimeout must be zero (no limit) to 365 days, not PT-1S"),
                 wrong(
                         b -> b.requestTimeout(Duration.ofSeconds(Long.MAX_VALUE)),
-                        "requestTimeout is zero (no bound) to 365 days, not PT2562047788015215H30M7S"),
+                        "requestTimeout must be zero (no limit) to 365 days, not PT2562047788015215H30M7S"),
                 wrong(
                         b -> b.retryDelay(Duration.ofSeconds(2), Duration.ofSeconds(1)),
                         "retryDelayMax (PT1S) must be at least retryDelayMin (PT2S)"),
                 wrong(
                         b -> b.keepAlive(Duration.ofSeconds(1), Duration.ofSeconds(1)),
                         "keepAliveTimeout (PT1S) must exceed keepAlive (PT1S)"),
-                wrong(b -> b.pendingWritesMax(0), "pendingWritesMax is 1 or more, not 0"),
-                wrong(b -> b.pendingReadsMax(0), "pendingReadsMax is 1 or more, not 0"));
+                wrong(b -> b.pendingWritesMax(0), "pendingWritesMax must be 1 or more, not 0"),
+                wrong(b -> b.pendingReadsMax(0), "pendingReadsMax must be 1 or more, not 0"));
     }
 
     private static Arguments wrong(UnaryOperator<FluxkeeperClientBuilder> change, String sentence) {
@@ -67,6 +67,6 @@ class ClientOptionsTest {
                 .containsExactly("a:1", "b:2", "[::1]:3", "c:4");
         assertThatThrownBy(() -> FluxkeeperClient.builder().addresses("a:1,,b:2"))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("an address is HOST:PORT, not \"\"");
+                .hasMessage("an address must be HOST:PORT, not \"\"");
     }
 }

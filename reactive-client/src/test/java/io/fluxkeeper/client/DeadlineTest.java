@@ -105,10 +105,10 @@ class DeadlineTest {
     void aTimeoutIsLongerThanZero() {
         assertThatThrownBy(() -> silentFirst().statusOfAllPeers(Duration.ZERO))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("timeout is longer than zero, and 365 days at most, not PT0S");
+                .hasMessage("timeout must be positive and at most 365 days, not PT0S");
         FluxkeeperClient client = scene.connect();
         assertThatThrownBy(() -> get(call(client.statusOfAllPeers(Duration.ZERO).next())))
                 .isInstanceOf(BadRequestException.class)
-                .hasMessage("BAD_ARGUMENTS: timeout is longer than zero, and 365 days at most, not PT0S");
+                .hasMessage("BAD_ARGUMENTS: timeout must be positive and at most 365 days, not PT0S");
     }
 }

@@ -134,7 +134,7 @@ class LastingClientTest {
         TestServer.Received<OpenSession> open = expire(FIRST);
         assertThatThrownBy(() -> get(sent))
                 .isInstanceOf(OutcomeUnknownException.class)
-                .hasMessage("write 1 may or may not have been applied: the session ended first");
+                .hasMessage("write 1 may or may not have been applied: the session ended before the response arrived");
         open.reply(session(SECOND));
 
         TestServer.Received<SetData> first = server.expect(SetData.class);

@@ -179,7 +179,7 @@ class ReadsTest {
         });
         assertThatThrownBy(() -> get(read))
                 .isInstanceOf(NotReachableException.class)
-                .hasMessage("no peer answered znode.get in time; the last: connection refused");
+                .hasMessage("no peer answered znode.get in time; last error: connection refused");
     }
 
     @Test
@@ -326,7 +326,7 @@ class ReadsTest {
                 .isInstanceOf(BadRequestException.class)
                 .hasMessage("BAD_ARGUMENTS: a path is not empty; the root is /");
         assertThatThrownBy(() -> get(call(client.multi().commit())))
-                .hasMessage("BAD_ARGUMENTS: a multi has 1..1000 operations, not 0");
+                .hasMessage("BAD_ARGUMENTS: a multi must have 1..1000 operations, not 0");
         assertThatThrownBy(() -> get(call(client.watch("a").next()))).isInstanceOf(BadRequestException.class);
         server.expectNothing();
     }

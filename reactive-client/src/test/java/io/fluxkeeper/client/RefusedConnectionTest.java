@@ -37,7 +37,7 @@ class RefusedConnectionTest {
                 .withThrowableThat()
                 .havingCause()
                 .isInstanceOf(NotReachableException.class)
-                .withMessage("no peer of [" + address + "] accepts this client; the last: it refuses the connection:"
+                .withMessage("no peer of [" + address + "] accepts this client; last error: the peer rejected the connection:"
                         + " the keep-alive interval is 500..60000 ms, not 100")
                 .withCauseInstanceOf(RejectedSetupException.class);
         peer.dispose();
@@ -55,8 +55,8 @@ class RefusedConnectionTest {
                 .withThrowableThat()
                 .havingCause()
                 .isInstanceOf(NotReachableException.class)
-                .withMessage("no peer of [" + address + "] accepts this client; the last: it speaks another protocol;"
-                        + " is this the port for clients?");
+                .withMessage("no peer of [" + address + "] accepts this client; last error: the server speaks another protocol;"
+                        + " check that this is the client port");
         web.disposeNow();
     }
 

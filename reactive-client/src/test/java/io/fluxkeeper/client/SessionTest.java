@@ -114,7 +114,7 @@ class SessionTest {
         assertThatThrownBy(() -> get(connecting))
                 .isInstanceOf(NotReachableException.class)
                 .hasMessage("no peer of [" + server.address() + ", " + other.address()
-                        + "] opened a session within 1500 ms; the last: " + server.address()
+                        + "] opened a session within 1500 ms; last error: " + server.address()
                         + " did not answer within 1000 ms");
     }
 
@@ -132,7 +132,7 @@ class SessionTest {
         assertThatThrownBy(() -> get(connecting))
                 .isInstanceOf(NotReachableException.class)
                 .hasMessage("no peer of [" + server.address() + ", " + other.address()
-                        + "] opened a session within 5000 ms; the last: connection refused");
+                        + "] opened a session within 5000 ms; last error: connection refused");
     }
 
     @Test
@@ -162,12 +162,12 @@ class SessionTest {
 
         assertThatThrownBy(() -> get(sent))
                 .isInstanceOf(OutcomeUnknownException.class)
-                .hasMessage("write 1 may or may not have been applied: the session ended first");
+                .hasMessage("write 1 may or may not have been applied: the session ended before the response arrived");
         assertThatThrownBy(() -> get(waits))
                 .isInstanceOfSatisfying(
                         SessionExpiredException.class,
                         expired -> assertThat(expired.session()).isEqualTo(Scene.SESSION))
-                .hasMessage("session s1:1 is over");
+                .hasMessage("session s1:1 has expired or was closed");
         assertThatThrownBy(() -> get(read)).isInstanceOf(SessionExpiredException.class);
         StepVerifier.create(client.sessionStates())
                 .expectNext(new SessionState.Expired())

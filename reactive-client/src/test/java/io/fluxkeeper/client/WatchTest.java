@@ -476,7 +476,7 @@ class WatchTest {
                 .expectErrorSatisfies(error -> assertThat(error)
                         .isInstanceOf(TooBusyException.class)
                         .hasMessageContaining(
-                                "this peer is of an earlier version, which takes 1000 watches of a client"))
+                                "this peer runs an older version, which allows only 1000 watches per client"))
                 .verify(PATIENCE);
         server.expectNothing();
     }

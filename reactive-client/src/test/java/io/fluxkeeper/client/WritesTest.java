@@ -254,7 +254,7 @@ class WritesTest {
         send(client.set("/waits", null));
         assertThatThrownBy(() -> get(call(client.set("/refused", null))))
                 .isInstanceOf(TooBusyException.class)
-                .hasMessage("1 calls are pending, which is the limit");
+                .hasMessage("1 calls are pending, which is the limit; slow down and retry");
     }
 
     @Test
@@ -343,7 +343,7 @@ class WritesTest {
                 .isInstanceOfSatisfying(
                         OutcomeUnknownException.class,
                         unknown -> assertThat(unknown.cxid()).isEqualTo(1))
-                .hasMessage("write 1 may or may not have been applied: it was not answered in time");
+                .hasMessage("write 1 may or may not have been applied: no response arrived in time");
         sent.reply(new ServerReply.Created(zxid(2), ZnodePath.of("/a"), stat(2)));
         CompletableFuture<?> behindIt = call(client.get("/a")); // its reply comes behind the late one
         server.expect(GetData.class).reply(new ServerReply.Data(zxid(2), null, stat(2)));
@@ -361,7 +361,7 @@ class WritesTest {
         assertThatThrownBy(() -> get(cut))
                 .isInstanceOf(OutcomeUnknownException.class)
                 .hasMessage(
-                        "the write may or may not have been applied: the connection was lost before it was answered");
+                        "the write may or may not have been applied: the connection was lost before the response arrived");
         assertThatThrownBy(() -> get(call(client.create("/e", null, CreateMode.EPHEMERAL))))
                 .isInstanceOf(BadRequestException.class)
                 .hasMessage("BAD_ARGUMENTS: an ephemeral znode needs a session; this client has none");
@@ -414,6 +414,6 @@ class WritesTest {
         assertThatThrownBy(() -> get(call(call)))
                 .isInstanceOf(BadRequestException.class)
                 .hasMessageMatching("TOO_LARGE: a " + route
-                        + " of 157[0-9]{5} bytes is not sent: no peer takes more than 15727616");
+                        + " of 157[0-9]{5} bytes was not sent: the maximum request size is 15727616");
     }
 }

@@ -19,7 +19,7 @@ final class TextCheck extends ChannelInboundHandlerAdapter {
         context.pipeline().remove(this);
         if (message instanceof ByteBuf in && isText(in)) {
             in.release();
-            context.fireExceptionCaught(new CorruptedFrameException("it begins with text"));
+            context.fireExceptionCaught(new CorruptedFrameException("received text instead of an RSocket frame"));
         } else {
             context.fireChannelRead(message);
         }

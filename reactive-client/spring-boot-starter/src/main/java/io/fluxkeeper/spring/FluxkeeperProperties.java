@@ -44,7 +44,7 @@ public record FluxkeeperProperties(
             throw new IllegalArgumentException("set both fluxkeeper.username and fluxkeeper.password, or neither");
         }
         if (shutdownTimeout.isNegative()) {
-            throw new IllegalArgumentException("fluxkeeper.shutdown-timeout is 0 or more, not " + shutdownTimeout);
+            throw new IllegalArgumentException("fluxkeeper.shutdown-timeout must be 0 or more, not " + shutdownTimeout);
         }
     }
 

@@ -9,10 +9,10 @@ package io.fluxkeeper.client.connection;
 public record Address(String host, int port) {
     public Address {
         if (host.isEmpty()) {
-            throw new IllegalArgumentException("an address is HOST:PORT; the host is missing");
+            throw new IllegalArgumentException("an address must be HOST:PORT; the host is missing");
         }
         if (port < 1 || port > 65_535) {
-            throw new IllegalArgumentException("a port is 1..65535, not " + port);
+            throw new IllegalArgumentException("a port must be 1..65535, not " + port);
         }
     }
 
@@ -24,12 +24,12 @@ public record Address(String host, int port) {
     public static Address parse(String text) {
         int colon = text.lastIndexOf(':');
         if (colon < 0) {
-            throw new IllegalArgumentException("an address is HOST:PORT, not \"" + text + "\"");
+            throw new IllegalArgumentException("an address must be HOST:PORT, not \"" + text + "\"");
         }
         String host = text.substring(0, colon);
         boolean bracketed = host.startsWith("[") && host.endsWith("]");
         if (!bracketed && host.indexOf(':') >= 0) {
-            throw new IllegalArgumentException("an IPv6 address is written [ADDRESS]:PORT, not \"" + text + "\"");
+            throw new IllegalArgumentException("an IPv6 address must be written as [ADDRESS]:PORT, not \"" + text + "\"");
         }
         try {
             return new Address(

@@ -47,20 +47,20 @@ public final class Failures {
             return "the connection was closed";
         } else if (error instanceof SetupException
                 && PEERS_PORT.matcher(String.valueOf(message)).matches()) {
-            return "this is the port for other peers; clients have one of their own";
+            return "this is the peer port; connect to the client port instead";
         } else if (error instanceof SetupException) {
-            return "it refuses the connection: " + message;
+            return "the peer rejected the connection: " + message;
         } else if (error instanceof NotSslRecordException || error.getCause() instanceof NotSslRecordException) {
-            return "it does not speak TLS";
+            return "the peer does not use TLS on this port";
         } else if (error.getCause() instanceof SSLException refused) {
             String why = String.valueOf(refused.getMessage());
             return why.contains("certificate")
-                    ? "it wants a certificate that it trusts from this client: " + why
+                    ? "the peer requires a trusted client certificate: " + why
                     : "TLS failed: " + why;
         } else if (isDistrust(error)) {
-            return "its certificate is not trusted here, or is for another name: " + message;
+            return "the peer's certificate is not trusted or does not match the host name: " + message;
         } else if (error instanceof DecoderException) {
-            return "it speaks another protocol; is this the port for clients?";
+            return "the server speaks another protocol; check that this is the client port";
         }
         return message == null ? error.getClass().getSimpleName() : message;
     }

@@ -173,7 +173,7 @@ public final class Link {
             data.release();
             throw new BadRequestException(
                     ErrorCode.TOO_LARGE,
-                    "a " + route.name() + " of " + length + " bytes is not sent: no peer takes more than " + bytesMax,
+                    "a " + route.name() + " of " + length + " bytes was not sent: the maximum request size is " + bytesMax,
                     null);
         }
         return ByteBufPayload.create(
@@ -184,6 +184,6 @@ public final class Link {
     /** Writing to memory cannot fail, so an I/O error means that the request contains invalid Unicode. */
     static BadRequestException cannotBeWritten(Routes.Route<?, ?> route, IOException why) {
         return new BadRequestException(
-                ErrorCode.BAD_ARGUMENTS, "a " + route.name() + " cannot be written: " + why.getMessage(), null);
+                ErrorCode.BAD_ARGUMENTS, "a " + route.name() + " cannot be encoded: " + why.getMessage(), null);
     }
 }

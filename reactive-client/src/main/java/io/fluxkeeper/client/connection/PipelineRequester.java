@@ -260,7 +260,7 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
     private void emit(Payload payload) {
         if (payloads.tryEmitNext(payload).isFailure()) {
             payload.release();
-            end(new IllegalStateException("the peer takes no more requests"), false);
+            end(new IllegalStateException("the peer no longer accepts requests"), false);
         }
     }
 
@@ -352,7 +352,7 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
         try {
             signal.run();
         } catch (RuntimeException thrown) {
-            LOG.error("a subscriber threw an exception when it got its answer", thrown);
+            LOG.error("a subscriber threw an exception while handling a response", thrown);
         }
     }
 }

@@ -171,8 +171,8 @@ final class SharedStreamsRequester {
                     : ServerReply.Refused.of(
                             refused.zxid(),
                             ErrorCode.LIMIT_REACHED,
-                            "this peer is of an earlier version, which takes " + Link.OWN_STREAMS_MAX
-                                    + " watches of a client");
+                            "this peer runs an older version, which allows only " + Link.OWN_STREAMS_MAX
+                                    + " watches per client");
         }
 
         private void askHeld() {

@@ -105,7 +105,7 @@ abstract class Answer<R> implements Subscription {
         try {
             signal.run();
         } catch (RuntimeException | Error thrown) {
-            LOG.error("a subscriber threw an exception when it got its answer", thrown);
+            LOG.error("a subscriber threw an exception while handling a response", thrown);
         }
     }
 }

@@ -116,7 +116,7 @@ final class Attaching {
         }
         if (failures == addresses.size()) {
             LOG.warn(
-                    "no peer can be reached, and all are tried again and again; the last failure: {}",
+                    "no peer can be reached; still retrying all of them. Last error: {}",
                     lastFailure == null ? "none" : Failures.inWords(lastFailure));
         }
         if (failures % addresses.size() == 0) {

@@ -266,7 +266,7 @@ public final class ClientSession implements CallHost, Attaching.Listener {
         Throwable last = attaching.lastFailure();
         return new NotReachableException(
                 "no peer of " + options.addresses() + what
-                        + (last == null ? "" : "; the last: " + Failures.inWords(last)),
+                        + (last == null ? "" : "; last error: " + Failures.inWords(last)),
                 last);
     }
 
@@ -423,7 +423,7 @@ public final class ClientSession implements CallHost, Attaching.Listener {
             return false;
         }
         addresses.startOver();
-        detach("the peer that it prefers is back", null);
+        detach("returning to the preferred peer", null);
         return true;
     }
 
@@ -559,7 +559,7 @@ public final class ClientSession implements CallHost, Attaching.Listener {
         Zxid now = Zxid.max(zxid, seenHere);
         if (before != null && before.isAfter(now)) {
             LOG.warn(
-                    "{}: the service is at {}, but was at {} before: it was set up anew, or restored from a backup",
+                    "{}: the zxid went back to {} from {}: the service was reinitialised or restored from a backup",
                     name(),
                     now,
                     before);

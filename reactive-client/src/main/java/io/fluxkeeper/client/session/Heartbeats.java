@@ -104,7 +104,7 @@ final class Heartbeats {
         }
         long now = host.loop().nanos();
         if (now - confirmed.fromNanos >= timeoutNanos / PER_TIMEOUT * 2) {
-            host.moveOn("it confirmed no heartbeat");
+            host.moveOn("the peer stopped acknowledging heartbeats");
             return;
         }
         schedule();

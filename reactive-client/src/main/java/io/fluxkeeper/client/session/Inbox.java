@@ -36,7 +36,7 @@ final class Inbox {
     void submit(Operation<?> operation, CoreSubscriber<?> actual, PendingCalls pending) {
         actual.onSubscribe(operation);
         if (!pending.add()) {
-            operation.fail(new TooBusyException(null, pending.max() + " calls are pending, which is the limit"));
+            operation.fail(new TooBusyException(null, pending.max() + " calls are pending, which is the limit; slow down and retry"));
             return;
         }
         operation.place = pending;

@@ -82,7 +82,7 @@ abstract class Operation<R> extends Answer<R> implements ReplyHandler<R> {
         }
         return new NotReachableException(
                 "no peer answered " + route + " in time"
-                        + (unreached == null ? "" : "; the last: " + Failures.inWords(unreached)),
+                        + (unreached == null ? "" : "; last error: " + Failures.inWords(unreached)),
                 unreached == null ? lastFailure : unreached);
     }
 }

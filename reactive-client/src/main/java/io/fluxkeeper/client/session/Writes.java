@@ -270,7 +270,7 @@ final class Writes {
         Write<?> first = numbered.peekFirst();
         long from = expected == null || first == null ? write.cxid : Math.max(expected, first.cxid);
         if (expected != null && from > expected) {
-            LOG.warn("{}: the peer expects write {}, which has been answered", host.session(), expected);
+            LOG.warn("{}: the peer expects write {}, which was already acknowledged", host.session(), expected);
             resendLater(from);
         } else if (resendFrom != NONE || from <= gapFilled) {
             resendLater(from);
@@ -433,7 +433,7 @@ final class Writes {
             if (cxid == 0 && chain == unnumbered) {
                 Chain.remove(this);
                 freePlace();
-                fail(new OutcomeUnknownException(0, "the connection was lost before it was answered", cause));
+                fail(new OutcomeUnknownException(0, "the connection was lost before the response arrived", cause));
             }
         }
 
@@ -488,7 +488,7 @@ final class Writes {
                 end(notAnswered(host.unreached()));
             } else if (!answered) {
                 expired = true;
-                fail(new OutcomeUnknownException(cxid, "it was not answered in time", lastFailure));
+                fail(new OutcomeUnknownException(cxid, "no response arrived in time", lastFailure));
             }
         }
 
@@ -497,7 +497,7 @@ final class Writes {
             Chain.remove(this);
             freePlace();
             if (!answered) {
-                fail(unknown ? new OutcomeUnknownException(cxid, "the session ended first", notApplied) : notApplied);
+                fail(unknown ? new OutcomeUnknownException(cxid, "the session ended before the response arrived", notApplied) : notApplied);
             }
         }
     }

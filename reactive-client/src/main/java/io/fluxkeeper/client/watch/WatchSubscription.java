@@ -139,7 +139,7 @@ public final class WatchSubscription implements Subscription {
         } catch (BadRequestException tooLong) {
             end(tooLong);
         } catch (OutOfMemoryError noRoom) {
-            LOG.warn("{} waits: {}", spec.route().name(), noRoom.getMessage());
+            LOG.warn("{} failed and will be retried: {}", spec.route().name(), noRoom.getMessage());
             retryLater();
         }
     }
@@ -345,7 +345,7 @@ public final class WatchSubscription implements Subscription {
         } else if (refused.code().passes() || refused.code() == ErrorCode.LIMIT_REACHED && taken && hasPatience()) {
             if (waitsSinceNanos == null) {
                 waitsSinceNanos = host.loop().nanos();
-                LOG.warn("{} waits: {}: {}", spec.route().name(), refused.code(), refused.message());
+                LOG.warn("{} failed and will be retried: {}: {}", spec.route().name(), refused.code(), refused.message());
             }
             retryLater();
         } else {

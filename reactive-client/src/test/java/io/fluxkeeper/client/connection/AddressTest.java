@@ -20,11 +20,11 @@ class AddressTest {
 
     @ParameterizedTest
     @CsvSource({
-        "peer,'an address is HOST:PORT, not \"peer\"'",
-        ":1,an address is HOST:PORT; the host is missing",
-        "peer:0,'a port is 1..65535, not 0'",
+        "peer,'an address must be HOST:PORT, not \"peer\"'",
+        ":1,an address must be HOST:PORT; the host is missing",
+        "peer:0,'a port must be 1..65535, not 0'",
         "peer:x,'the port is missing or not a number in \"peer:x\"'",
-        "::1:7401,'an IPv6 address is written [ADDRESS]:PORT, not \"::1:7401\"'"
+        "::1:7401,'an IPv6 address must be written as [ADDRESS]:PORT, not \"::1:7401\"'"
     })
     void saysWhatIsWrongWithAnAddress(String text, String wrong) {
         assertThatThrownBy(() -> Address.parse(text))

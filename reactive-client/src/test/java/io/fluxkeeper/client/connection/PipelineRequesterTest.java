@@ -238,7 +238,7 @@ class PipelineRequesterTest {
         onLoop(() -> {});
         assertThat(heard)
                 .containsExactlyInAnyOrder(
-                        "a: lost: the peer takes no more requests", "b: lost: the peer takes no more requests");
+                        "a: lost: the peer no longer accepts requests", "b: lost: the peer no longer accepts requests");
         assertThat(peer.closed).isTrue();
         assertThat(link.violation()).isNull();
     }

@@ -58,7 +58,7 @@ class InboxTest {
         TestCall tooMany = submit();
         assertThat(tooMany.failure())
                 .isInstanceOf(TooBusyException.class)
-                .hasMessage("3 calls are pending, which is the limit");
+                .hasMessage("3 calls are pending, which is the limit; slow down and retry");
         tooMany.freePlace(); // it never had one
 
         first.freePlace();

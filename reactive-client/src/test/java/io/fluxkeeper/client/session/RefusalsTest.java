@@ -34,7 +34,7 @@ class RefusalsTest {
         switch (code.next()) {
             case OUTCOME_UNKNOWN ->
                 assertThat(failure).hasMessage("write 7 may or may not have been applied: as the peer says");
-            case SESSION_OVER -> assertThat(failure).hasMessage("the session is over");
+            case SESSION_OVER -> assertThat(failure).hasMessage("the session has expired or was closed");
             default -> assertThat(failure).hasMessage(code + ": as the peer says");
         }
     }

@@ -255,13 +255,13 @@ class TlsTest {
     void whoeverHasNoRightOneIsRefusedInWords() {
         assertThatThrownBy(() -> who(strict, client -> client)).hasMessageContaining("this port requires TLS");
         assertThatThrownBy(() -> who(strict, client -> client.tls(ca)))
-                .hasMessageContaining("it wants a certificate that it trusts");
+                .hasMessageContaining("the peer requires a trusted client certificate");
         assertThatThrownBy(() -> who(strict, client -> client.tls(ca).certificate(expired, expired)))
-                .hasMessageContaining("it wants a certificate that it trusts");
+                .hasMessageContaining("the peer requires a trusted client certificate");
         assertThatThrownBy(() -> who(strict, client -> client.tls(ca).certificate(stranger, stranger)))
-                .hasMessageContaining("it wants a certificate that it trusts");
+                .hasMessageContaining("the peer requires a trusted client certificate");
         assertThatThrownBy(() -> who(lenient, client -> client.tls(otherCa)))
-                .hasMessageContaining("its certificate is not trusted here");
+                .hasMessageContaining("the peer's certificate is not trusted");
         assertThatThrownBy(() -> who(lenient, client -> client.tls(ca).tlsServerName("elsewhere.example")))
                 .hasMessageContaining("elsewhere.example");
     }

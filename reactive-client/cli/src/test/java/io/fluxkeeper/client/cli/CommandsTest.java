@@ -778,7 +778,7 @@ class CommandsTest {
         Run run = Run.withInput("delete /a\ndelete /a\n", atPeer("shell"));
 
         assertThat(run.code()).as(run.err()).isZero();
-        assertThat(run.err()).isEqualTo("fluxkeeper: session s1:1 is over\n");
+        assertThat(run.err()).isEqualTo("fluxkeeper: session s1:1 has expired or was closed\n");
         assertThat(peer.received(ClientRequest.OpenSession.class)).hasSize(2);
     }
 
@@ -790,7 +790,7 @@ class CommandsTest {
 
         Run run = Run.withInput("delete /a\nget /a\ncreate -e /me\n", atPeer("shell"));
 
-        assertThat(run.err()).isEqualTo("fluxkeeper: session s1:1 is over\n");
+        assertThat(run.err()).isEqualTo("fluxkeeper: session s1:1 has expired or was closed\n");
         assertThat(run.out()).isEqualTo("x\n/me\n");
         assertThat(run.code()).isZero();
         assertThat(peer.received(ClientRequest.OpenSession.class)).hasSize(2);

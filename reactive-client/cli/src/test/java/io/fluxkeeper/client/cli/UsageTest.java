@@ -69,9 +69,9 @@ class UsageTest {
             --timeout 1441m get /a | --timeout: a time is at most 24h, not '1441m' (see fluxkeeper --help)
             set /a x\uFFFDy | DATA: it has bytes that are not text in this locale (UTF-8); set LC_ALL=C.UTF-8 (see fluxkeeper set --help)
             --timeout 0s get /a | --timeout: a time must be longer than zero (see fluxkeeper --help)
-            -c localhost get /a | --connect: an address is HOST:PORT, not "localhost" (see fluxkeeper --help)
-            -c , get /a | --connect: addresses: at least one is needed (see fluxkeeper --help)
-            -c a:1,a:1 get /a | --connect: addresses: one is listed twice (see fluxkeeper --help)
+            -c localhost get /a | --connect: an address must be HOST:PORT, not "localhost" (see fluxkeeper --help)
+            -c , get /a | --connect: addresses must not be empty (see fluxkeeper --help)
+            -c a:1,a:1 get /a | --connect: addresses must not contain duplicates (see fluxkeeper --help)
             -c a:1,a:x get /a | --connect: the port is missing or not a number in "a:x" (see fluxkeeper --help)
             """)
     void aWrongCommandLineIsRefusedInOneLine(String line, String message) {
@@ -188,7 +188,7 @@ class UsageTest {
         assertThat(run.out()).isEmpty();
         assertThat(run.err())
                 .isEqualTo(
-                        "fluxkeeper: no peer of [127.0.0.1:1] was reached within 300 ms; the last: connection refused\n");
+                        "fluxkeeper: no peer of [127.0.0.1:1] was reached within 300 ms; last error: connection refused\n");
     }
 
     @Test

@@ -53,9 +53,9 @@ public final class CurrentTls {
         contents = now;
         try {
             context = read.get();
-            LOG.info("new connections use what is now in {}", files.inWords());
+            LOG.info("reloaded the TLS files for new connections: {}", files.inWords());
         } catch (IllegalArgumentException notYet) {
-            LOG.warn("the earlier TLS files stay in use: {}", notYet.getMessage());
+            LOG.warn("cannot reload the TLS files; keeping the previous ones: {}", notYet.getMessage());
         }
     }
 

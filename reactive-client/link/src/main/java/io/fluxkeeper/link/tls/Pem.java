@@ -97,7 +97,7 @@ final class Pem {
                 first = first == null ? another : first;
             }
         }
-        throw new TlsFileException(file, "has a private key that cannot be read; RSA, EC and EdDSA can", first);
+        throw new TlsFileException(file, "has a private key that cannot be read; it must be an RSA, EC or EdDSA key", first);
     }
 
     private static List<Block> blocks(Path file) {
@@ -123,7 +123,7 @@ final class Pem {
         byte[] bytes;
         try {
             if (Files.size(file) > BYTES_MAX) {
-                throw new TlsFileException(file, "is larger than any PEM file", null);
+                throw new TlsFileException(file, "is too large to be a PEM file", null);
             }
             bytes = Files.readAllBytes(file);
         } catch (NoSuchFileException absent) {

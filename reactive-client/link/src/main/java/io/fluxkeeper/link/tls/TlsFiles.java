@@ -33,7 +33,7 @@ public record TlsFiles(
 
     public TlsFiles {
         if ((certificate == null) != (key == null)) {
-            throw new IllegalArgumentException("TLS needs a certificate and its key, not one of the two");
+            throw new IllegalArgumentException("a TLS certificate and its key must be set together");
         }
     }
 
@@ -100,7 +100,7 @@ public record TlsFiles(
         try {
             return builder.build();
         } catch (SSLException refused) {
-            throw new IllegalArgumentException("these files give no TLS: " + refused.getMessage(), refused);
+            throw new IllegalArgumentException("cannot create a TLS context from these files: " + refused.getMessage(), refused);
         }
     }
 

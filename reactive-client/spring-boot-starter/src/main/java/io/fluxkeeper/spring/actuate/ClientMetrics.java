@@ -20,10 +20,10 @@ record ClientMetrics(ConnectionMonitor connection, Leadership leadership, Proper
                 .register(registry);
         TimeGauge.builder(
                         "fluxkeeper.client.lease", () -> connection.leaseLeft().toMillis(), TimeUnit.MILLISECONDS)
-                .description("How long the session is certain to live")
+                .description("Remaining session lease")
                 .register(registry);
         FunctionCounter.builder("fluxkeeper.client.disconnections", connection, ConnectionMonitor::disconnections)
-                .description("Connections to peers that have ended")
+                .description("Disconnections from peers")
                 .register(registry);
         FunctionCounter.builder("fluxkeeper.client.expirations", connection, ConnectionMonitor::expirations)
                 .description("Sessions that have expired")
@@ -36,7 +36,7 @@ record ClientMetrics(ConnectionMonitor connection, Leadership leadership, Proper
                 .subscribe(
                         office -> Gauge.builder("fluxkeeper.client.leader", () -> leadership.isLeader(office) ? 1 : 0)
                                 .tag("office", office)
-                                .description("1 while this instance leads the office")
+                                .description("1 while this instance is the leader of the tagged election")
                                 .register(registry));
     }
 }

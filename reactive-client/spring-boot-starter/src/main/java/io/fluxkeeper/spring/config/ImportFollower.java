@@ -63,7 +63,7 @@ final class ImportFollower implements SmartLifecycle {
                         .maxBackoff(PAUSE_MAX)
                         .transientErrors(true)
                         .doBeforeRetry(again -> LOG.warn(
-                                "{} stays as it is until it can be read: {}",
+                                "Cannot read {}; keeping its current values and retrying: {}",
                                 source.getName(),
                                 again.failure().getMessage())));
         if (refresh) {
@@ -83,7 +83,7 @@ final class ImportFollower implements SmartLifecycle {
             rebinder.rebind();
             context.publishEvent(new ConfigurationChangedEvent(keys));
         } catch (RuntimeException failed) {
-            LOG.error("A listener has failed at the change of {}", keys, failed);
+            LOG.error("A listener failed to handle the change of {}", keys, failed);
         }
     }
 

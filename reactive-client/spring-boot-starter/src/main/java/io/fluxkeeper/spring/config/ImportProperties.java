@@ -18,7 +18,7 @@ public record ImportProperties(
 
     public ImportProperties {
         if (timeout.isNegative()) {
-            throw new IllegalArgumentException("fluxkeeper.config.timeout is 0 or more, not " + timeout);
+            throw new IllegalArgumentException("fluxkeeper.config.timeout must be 0 or more, not " + timeout);
         }
     }
 }

@@ -51,7 +51,7 @@ public final class PropertiesRebinder implements ApplicationListener<ContextClos
         }
         if (!AnnotatedElementUtils.hasAnnotation(type, ConfigurationProperties.class)) {
             throw new SetupException(
-                    "LiveProperties<" + type.getName() + "> cannot make new objects of a @Bean method",
+                    "LiveProperties<" + type.getName() + "> cannot rebind properties declared by a @Bean method",
                     "Put @ConfigurationProperties on a class or record of your own.");
         }
         return () -> context.getBeanFactory().createBean(type);

@@ -69,11 +69,11 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
                     "Set spring.application.name or fluxkeeper.leader.path.");
         }
         try {
-            Assert.isTrue(!office.isEmpty() && !office.contains("/"), "its name is one part of a path");
+            Assert.isTrue(!office.isEmpty() && !office.contains("/"), "the name must be a single path segment");
             return ZnodePath.of(path).child(office);
         } catch (IllegalArgumentException wrong) {
             throw new SetupException(
-                    "There can be no office \"" + office + "\" below " + path + ": " + wrong.getMessage(),
+                    "Invalid election name \"" + office + "\" below " + path + ": " + wrong.getMessage(),
                     "Correct its name, or fluxkeeper.leader.path.",
                     wrong);
         }

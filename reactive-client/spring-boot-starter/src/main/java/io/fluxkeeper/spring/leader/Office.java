@@ -71,7 +71,7 @@ final class Office {
                 .flatMap(Reign::returned)
                 .timeout(
                         patience,
-                        Mono.fromRunnable(() -> LOG.warn("Leaving {}, although its interrupted work still runs", path)))
+                        Mono.fromRunnable(() -> LOG.warn("Giving up leadership of {} although the interrupted work is still running", path)))
                 .doOnTerminate(candidacy::dispose);
     }
 }

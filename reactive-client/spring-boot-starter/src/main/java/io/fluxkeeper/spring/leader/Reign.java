@@ -80,7 +80,7 @@ final class Reign {
                 .takeUntilOther(ended.asMono())
                 .concatWith(Mono.defer(() -> done.get()
                         ? Mono.empty()
-                        : Mono.error(new CancellationException("this instance no longer has " + term.fence()))));
+                        : Mono.error(new CancellationException("this instance no longer holds " + term.fence()))));
     }
 
     void end() {

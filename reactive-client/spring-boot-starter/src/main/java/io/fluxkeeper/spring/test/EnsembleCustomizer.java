@@ -27,10 +27,10 @@ record EnsembleCustomizer(int peers, List<String> znodes, boolean slice) impleme
     private static final Duration LOOK = Duration.ofMillis(20);
 
     EnsembleCustomizer {
-        Assert.isTrue(peers > 0, "an ensemble has 1 peer or more, not " + peers);
+        Assert.isTrue(peers > 0, "an ensemble must have 1 peer or more, not " + peers);
         for (String znode : znodes) {
             Assert.isTrue(
-                    znode.startsWith("/") && znode.contains("="), "a znode is given as /PATH=TEXT, not as " + znode);
+                    znode.startsWith("/") && znode.contains("="), "a znode must be given as /PATH=TEXT, not as " + znode);
         }
     }
 
@@ -50,7 +50,7 @@ record EnsembleCustomizer(int peers, List<String> znodes, boolean slice) impleme
             throw failed;
         }
         beans.registerSingleton(NAME, ensemble);
-        beans.registerDisposableBean(NAME, () -> ensemble.close().block(PATIENCE)); // registered first, so destroyed last
+        beans.registerDisposableBean(NAME, () -> ensemble.close().block(PATIENCE)); // first in, destroyed last
     }
 
     private static void pointAt(EmbeddedEnsemble ensemble, ConfigurableEnvironment environment) {

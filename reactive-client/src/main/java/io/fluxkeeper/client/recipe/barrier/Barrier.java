@@ -32,7 +32,7 @@ public final class Barrier {
      */
     public static Barrier of(String path, int parties) {
         if (parties < 1) {
-            throw new IllegalArgumentException("parties are 1 or more, not " + parties);
+            throw new IllegalArgumentException("parties must be 1 or more, not " + parties);
         }
         return new Barrier(ZnodePath.of(path), parties);
     }

@@ -17,7 +17,7 @@ public final class LiveValue<T> implements Supplier<T>, AutoCloseable {
         this.value = initial;
         this.following = values.subscribe(
                 next -> value = next,
-                failed -> LOG.warn("a setting is not followed any more; its last value stays", failed));
+                failed -> LOG.warn("stopped watching a setting; keeping its last value", failed));
     }
 
     /** Returns the latest value without blocking. */

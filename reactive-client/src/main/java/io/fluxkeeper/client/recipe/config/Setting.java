@@ -55,7 +55,7 @@ public final class Setting<T> {
     }
 
     private static void log(InvalidSettingException invalid) {
-        LOG.warn("{}; the last good value stays", invalid.getMessage());
+        LOG.warn("{}; keeping the last valid value", invalid.getMessage());
     }
 
     /**

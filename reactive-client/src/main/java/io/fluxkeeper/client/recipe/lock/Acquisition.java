@@ -211,7 +211,7 @@ final class Acquisition implements Subscription {
         if (lostItsPlace) {
             begin();
         } else {
-            LOG.info("the lock of {} waits: {}", spec, failure.toString());
+            LOG.info("acquiring the lock of {} failed and will be retried: {}", spec, failure.toString());
             follow(Mono.delay(PAUSE), this::begin);
         }
     }

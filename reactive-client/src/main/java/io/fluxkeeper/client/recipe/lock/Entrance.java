@@ -105,7 +105,7 @@ final class Entrance {
             for (int permit = 0; permit < part.permits(); permit++) {
                 Ticket ticket = Ticket.of(paths.get(next++).name());
                 if (ticket == null) {
-                    throw new IllegalStateException("the service gave a name without a number: " + paths);
+                    throw new IllegalStateException("the service returned a lock node without a sequence number: " + paths);
                 }
                 tickets.add(ticket);
             }
@@ -123,7 +123,7 @@ final class Entrance {
         return session.multi(List.of(new Operation.Check(ZnodePath.ROOT, Operation.ANY_VERSION)))
                 .onErrorComplete(NoNodeException.class) // the client's root may have been deleted
                 .then()
-                .retryWhen(Outlasting.of("the answer for the lock of " + spec));
+                .retryWhen(Outlasting.of("recovering the lock request for " + spec));
     }
 
     /** Finds this attempt's lock nodes by their unique data; empty if there are none. */
@@ -138,7 +138,7 @@ final class Entrance {
                                 .filter(present -> Arrays.equals(data, present.data()))
                                 .sort(Comparator.comparing(present -> present.path())))
                 .collectList()
-                .retryWhen(Outlasting.of("the search for places of " + spec))
+                .retryWhen(Outlasting.of("finding the lock nodes of " + spec))
                 .filter(found -> !found.isEmpty())
                 .map(found ->
                         placesAt(found.stream().map(TreeEvent.Present::path).toList(), created(found.get(0))));

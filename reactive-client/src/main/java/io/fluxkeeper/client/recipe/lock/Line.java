@@ -58,7 +58,7 @@ final class Line {
         private static final long serialVersionUID = 1L;
 
         PlaceGoneException(String path) {
-            super("the place in the line of " + path + " was deleted", null, true, false);
+            super("the lock node below " + path + " was deleted", null, true, false);
         }
     }
 
@@ -69,7 +69,7 @@ final class Line {
         final transient ZnodePath path;
 
         BehindCuratorException(ZnodePath path) {
-            super("a recipe of Curator is in the line of " + path, null, true, false);
+            super("a Curator lock node is ahead in the queue of " + path, null, true, false);
             this.path = path;
         }
     }

@@ -60,10 +60,10 @@ public final class LockSpec {
      */
     public static LockSpec permits(String path, int permits, int permitsMax) {
         if (permits < 1 || permits > PLACES_MAX) {
-            throw new IllegalArgumentException("permits is 1.." + PLACES_MAX + ", not " + permits);
+            throw new IllegalArgumentException("permits must be 1.." + PLACES_MAX + ", not " + permits);
         }
         if (permits > permitsMax) {
-            throw new IllegalArgumentException(permits + " permits are wanted, and there are only " + permitsMax);
+            throw new IllegalArgumentException(permits + " permits were requested, but the semaphore has only " + permitsMax);
         }
         return of(new Part(ZnodePath.of(path), Kind.PERMIT, permits, permitsMax));
     }
@@ -92,7 +92,7 @@ public final class LockSpec {
         int places = both.stream().mapToInt(Part::permits).sum();
         if (places > PLACES_MAX) {
             throw new IllegalArgumentException(
-                    "at most " + PLACES_MAX + " locks and permits can be had at once, not " + places);
+                    "at most " + PLACES_MAX + " locks and permits can be acquired at once, not " + places);
         }
         return new LockSpec(both, patience, notice, holder);
     }
@@ -124,7 +124,7 @@ public final class LockSpec {
 
     private static Duration notNegative(String option, Duration value) {
         if (value.isNegative()) {
-            throw new IllegalArgumentException(option + " is zero or more, not " + value);
+            throw new IllegalArgumentException(option + " must be zero or more, not " + value);
         }
         return value;
     }

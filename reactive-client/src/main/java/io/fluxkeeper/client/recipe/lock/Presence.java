@@ -45,7 +45,7 @@ final class Presence {
     private Mono<Void> over() {
         return Mono.defer(this::mayBeOver)
                 .then(Mono.defer(this::areAllThere))
-                .retryWhen(Outlasting.of("the look at " + place.part().path()))
+                .retryWhen(Outlasting.of("checking the lock nodes of " + place.part().path()))
                 .repeat()
                 .takeWhile(all -> all)
                 .then();

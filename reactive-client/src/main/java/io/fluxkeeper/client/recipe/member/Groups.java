@@ -47,7 +47,7 @@ public final class Groups {
             }
             ZnodePath member = ZnodePath.of(path).child(name);
             if (name.isEmpty() || name.indexOf('/') >= 0) {
-                throw new IllegalArgumentException("a name is one part of a path, not \"" + name + "\"");
+                throw new IllegalArgumentException("a member name must be a single path segment, not \"" + name + "\"");
             }
             return Membership.join(client, member, data);
         }));

@@ -175,7 +175,7 @@ public final class Membership {
         if (before == null || before.data() == data) {
             return false;
         }
-        LOG.warn("{} keeps its earlier data: {}", path, wrong.getMessage());
+        LOG.warn("{} keeps its previous data because the update was rejected: {}", path, wrong.getMessage());
         data = before.data();
         return true;
     }
@@ -233,7 +233,7 @@ public final class Membership {
                 .flatMap(ours -> here.delete(path.value()))
                 .then()
                 .onErrorComplete(NoNodeException.class)
-                .retryWhen(Outlasting.of("the end of the member " + path))
+                .retryWhen(Outlasting.of("removing the member " + path))
                 .onErrorComplete();
     }
 }

@@ -87,7 +87,7 @@ public final class Services {
         }
         JsonNode written = payload.path(CLASS);
         if (!payload.isObject() || !written.isMissingNode() && !written.asText().equals(payloadClass)) {
-            throw new IllegalArgumentException("the payload of " + instance.id() + " is an object of " + payloadClass
+            throw new IllegalArgumentException("the payload of " + instance.id() + " must be an object of " + payloadClass
                     + ", or null, not " + payload);
         }
         ObjectNode ofClass = JSON.createObjectNode().put(CLASS, payloadClass);
@@ -115,7 +115,7 @@ public final class Services {
         try {
             return data == null ? null : JSON.readValue(data, ServiceInstance.class);
         } catch (IOException unreadable) {
-            LOG.debug("{}/{} is no instance of a service", pathOf(service), member.name(), unreadable);
+            LOG.debug("{}/{} is not a valid service instance", pathOf(service), member.name(), unreadable);
             return null;
         }
     }

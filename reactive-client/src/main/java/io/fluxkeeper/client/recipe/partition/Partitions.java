@@ -73,7 +73,7 @@ public final class Partitions {
      */
     public static Partitions of(String path, int count) {
         if (count < 1 || count > PARTITIONS_MAX) {
-            throw new IllegalArgumentException("partitions are 1.." + PARTITIONS_MAX + ", not " + count);
+            throw new IllegalArgumentException("the partition count must be 1.." + PARTITIONS_MAX + ", not " + count);
         }
         return new Partitions(ZnodePath.of(path), count);
     }
@@ -148,7 +148,7 @@ public final class Partitions {
                         .maxBackoff(CANDIDACY_RETRY_MAX)
                         .transientErrors(true)
                         .doBeforeRetry(again -> LOG.info(
-                                "a worker of {} stands again for its leader: {}",
+                                "a worker of {} rejoins the leader election after an error: {}",
                                 path,
                                 String.valueOf(again.failure())))
                         .filter(failure -> !(failure instanceof ClientClosedException)))

@@ -213,7 +213,7 @@ final class Registration {
         session.delete(path.value())
                 .then()
                 .onErrorComplete(NoNodeException.class)
-                .retryWhen(Outlasting.of("the end of the worker " + path))
+                .retryWhen(Outlasting.of("removing the worker " + path))
                 .subscribe(null, goesWithItsSession -> {});
     }
 }

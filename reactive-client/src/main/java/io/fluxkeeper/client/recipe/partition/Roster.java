@@ -60,7 +60,7 @@ final class Roster {
             put(shown, id, Entry.of(data == null ? new byte[0] : data, partitions), stat.version());
         } catch (IOException | RuntimeException notOurs) {
             LOG.warn(
-                    "{} is not a worker of {}, or its data were changed: {}",
+                    "{} is not a worker of {}, or its data is invalid: {}",
                     event.path(),
                     directory,
                     notOurs.getMessage());

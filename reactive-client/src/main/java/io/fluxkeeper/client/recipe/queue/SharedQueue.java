@@ -66,7 +66,7 @@ public final class SharedQueue<T> {
      */
     public SharedQueue<T> capacity(int most) {
         if (most < 1) {
-            throw new IllegalArgumentException("capacity is 1 or more, not " + most);
+            throw new IllegalArgumentException("capacity must be 1 or more, not " + most);
         }
         return new SharedQueue<>(shelf, elements, most, attempts);
     }
@@ -78,7 +78,7 @@ public final class SharedQueue<T> {
      */
     public SharedQueue<T> attempts(int most) {
         if (most < 1) {
-            throw new IllegalArgumentException("attempts is 1 or more, not " + most);
+            throw new IllegalArgumentException("attempts must be 1 or more, not " + most);
         }
         return new SharedQueue<>(shelf, elements, capacity, most);
     }
@@ -96,7 +96,7 @@ public final class SharedQueue<T> {
      */
     public Mono<Void> put(FluxkeeperClient client, T value, int priority, Duration delay) {
         if (priority < 0 || priority > PRIORITY_MAX) {
-            return Mono.error(new IllegalArgumentException("priority is 0.." + PRIORITY_MAX + ", not " + priority));
+            return Mono.error(new IllegalArgumentException("priority must be 0.." + PRIORITY_MAX + ", not " + priority));
         }
         return Mono.defer(() -> {
             byte[] data = elements.write(value);
@@ -176,7 +176,7 @@ public final class SharedQueue<T> {
     public <R> Flux<R> consume(
             FluxkeeperClient client, int concurrency, Function<? super T, ? extends Publisher<? extends R>> work) {
         if (concurrency < 1) {
-            return Flux.error(new IllegalArgumentException("concurrency is 1 or more, not " + concurrency));
+            return Flux.error(new IllegalArgumentException("concurrency must be 1 or more, not " + concurrency));
         }
         if (client.sessionTimeout().isZero()) {
             return Flux.error(new IllegalArgumentException("a consumer needs a session; this client has none"));

@@ -48,7 +48,7 @@ public final class Outlasting {
                 .filter(Outlasting::passes)
                 .doBeforeRetry(again -> {
                     if (again.totalRetriesInARow() == QUIET_TRIES) {
-                        LOG.warn("{} waits: {}", what, String.valueOf(again.failure()));
+                        LOG.warn("{} failed and will be retried: {}", what, String.valueOf(again.failure()));
                     }
                 });
     }

@@ -62,7 +62,7 @@ public final class Overrun {
             Throwable where = new IllegalStateException("blocked by the work");
             where.setStackTrace(blocked.getStackTrace());
             LOG.error(
-                    "{} is over, and the work under it goes on: it blocks {}, so it cannot be cancelled",
+                    "{} has ended, but its work is still running: it blocks thread {} and cannot be cancelled",
                     right,
                     blocked.getName(),
                     where);

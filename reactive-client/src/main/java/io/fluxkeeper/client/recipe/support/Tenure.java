@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
- * Tracks how long it is safe to act on a session's locks: the session lease minus a safety margin ({@code notice}) in
+ * Tracks how long it is safe to act on a session's locks: the session lease minus a safety margin in
  * which work can stop. The lease is measured by the local clock from when the last acknowledged heartbeat was sent. The
  * timers run outside the client's event loop, so they fire even if work blocks that loop.
  *
@@ -39,7 +39,7 @@ public record Tenure(FluxkeeperClient client, SessionId session, Duration notice
         Duration notice = wanted == null ? timeout.dividedBy(NOTICE_SHARE) : wanted;
         Duration longest = timeout.dividedBy(NOTICE_SHARE_MAX);
         if (notice.compareTo(longest) > 0) {
-            throw new IllegalArgumentException("notice is at most half of the session's timeout, which is "
+            throw new IllegalArgumentException("notice must be at most half of the session timeout, which is "
                     + timeout.toMillis() + " ms, not " + notice.toMillis() + " ms");
         }
         return new Tenure(client, session, notice);

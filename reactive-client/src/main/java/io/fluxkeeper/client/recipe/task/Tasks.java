@@ -82,7 +82,7 @@ public final class Tasks<I, R> {
     /** Sets the maximum number of attempts per task for runs submitted through the result; 3 by default. */
     public Tasks<I, R> attempts(int most) {
         if (most < 1) {
-            throw new IllegalArgumentException("attempts is 1 or more, not " + most);
+            throw new IllegalArgumentException("attempts must be 1 or more, not " + most);
         }
         return new Tasks<>(layout.run(), inputs, results, most);
     }
@@ -96,7 +96,7 @@ public final class Tasks<I, R> {
         return Mono.defer(() -> {
             if (tasks.isEmpty() || tasks.size() > TASKS_MAX) {
                 return Mono.error(
-                        new IllegalArgumentException("a run has 1.." + TASKS_MAX + " tasks, not " + tasks.size()));
+                        new IllegalArgumentException("a run must have 1.." + TASKS_MAX + " tasks, not " + tasks.size()));
             }
             String submission = Long.toHexString(Chance.current().nextLong());
             Plan plan = new Plan(tasks.size(), Math.min(tasks.size(), PAGES_MAX), attempts, submission);

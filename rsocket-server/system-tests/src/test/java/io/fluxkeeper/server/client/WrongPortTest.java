@@ -46,11 +46,11 @@ class WrongPortTest {
 
     @Test
     void thePortForPeers() {
-        expect(peer.peerAddress().orElseThrow(), "this is the port for other peers; clients have one of their own");
+        expect(peer.peerAddress().orElseThrow(), "this is the peer port; connect to the client port instead");
     }
 
     @Test
     void thePortForBrowsers() {
-        expect(peer.webSocketAddress().orElseThrow(), "it speaks another protocol; is this the port for clients?");
+        expect(peer.webSocketAddress().orElseThrow(), "the server speaks another protocol; check that this is the client port");
     }
 }

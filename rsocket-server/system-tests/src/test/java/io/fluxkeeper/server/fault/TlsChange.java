@@ -170,7 +170,7 @@ class TlsChange {
                 .until(() -> ensemble.peers.stream()
                         .allMatch(peer -> peer.outputSinceStart()
                                         .lines()
-                                        .filter(line -> line.contains("new connections use what is now in"))
+                                        .filter(line -> line.contains("reloaded the TLS files for new connections:"))
                                         .count()
                                 >= 2L * times));
         awaitProgress();
@@ -187,7 +187,7 @@ class TlsChange {
                             .requestTimeout(Duration.ofSeconds(5))
                             .connect()
                             .block(PATIENCE))
-                    .hasMessageContaining("it wants a certificate that it trusts");
+                    .hasMessageContaining("the peer requires a trusted client certificate");
         }
     }
 

@@ -158,13 +158,13 @@ class MembersTest {
         assertThatThrownBy(() -> services.register(new ServiceInstance("web", "wrong", "h", 80, null, text, true))
                         .block(SOON))
                 .hasMessageEndingWith(
-                        "the payload of wrong is an object of " + Details.class.getName() + ", or null, not [1]");
+                        "the payload of wrong must be an object of " + Details.class.getName() + ", or null, not [1]");
     }
 
     @Test
     void saysWhatIsWrong() {
         assertThatThrownBy(() -> Groups.of(client).join("/a", "b/c", null).block(SOON))
-                .hasMessageContaining("a name is one part of a path, not \"b/c\"");
+                .hasMessageContaining("a member name must be a single path segment, not \"b/c\"");
         assertThatThrownBy(() -> Groups.of(client).members("a").blockFirst(SOON))
                 .hasMessageContaining("a");
     }

@@ -123,10 +123,10 @@ class PartitionsTest {
     @Test
     void saysWhatIsWrong() {
         FluxkeeperClient client = fluxkeeper.client();
-        assertThatThrownBy(() -> Partitions.of("/a", 0)).hasMessage("partitions are 1..100000, not 0");
-        assertThatThrownBy(() -> Worker.named("a").weight(0)).hasMessage("weight is 1..1000, not 0");
+        assertThatThrownBy(() -> Partitions.of("/a", 0)).hasMessage("the partition count must be 1..100000, not 0");
+        assertThatThrownBy(() -> Worker.named("a").weight(0)).hasMessage("weight must be 1..1000, not 0");
         assertThatThrownBy(() -> Worker.named("a".repeat(1_001)))
-                .hasMessage("a name has at most 1000 characters, not 1001");
+                .hasMessage("a name must have at most 1000 characters, not 1001");
         Disposable ten =
                 Partitions.of("/count", 10).join(client, Worker.named("a")).subscribe();
         Partitions same = Partitions.of("/count", 10);

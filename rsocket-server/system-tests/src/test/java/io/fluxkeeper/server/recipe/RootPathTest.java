@@ -181,7 +181,7 @@ class RootPathTest {
     void wrongRootsAndPathsAreNamed() {
         assertThatThrownBy(() -> below("app")).hasMessage("root: a path starts with /: \"app\"");
         assertThatThrownBy(() -> FluxkeeperClient.builder().addresses("127.0.0.1:1/a,127.0.0.1:2/b"))
-                .hasMessage("a client has one root, not both /a and /b");
+                .hasMessage("a client must have only one root, not both /a and /b");
         FluxkeeperClient client = below("/teams/wrong");
         for (String path : List.of("x", "", "/../x")) {
             assertThatThrownBy(() -> client.create(path, null).block(SOON)).isInstanceOf(BadRequestException.class);

@@ -107,7 +107,7 @@ class ZnodeHandleTest {
         assertThat(outcome.stat(3).aversion()).isEqualTo(1);
         assertThat(outcome.more(4)).isFalse();
         assertThat(outcome.previous(5).text()).isEqualTo("second");
-        assertThatThrownBy(() -> outcome.stat(5)).hasMessage("operation 5 is no create, set or setAcl");
+        assertThatThrownBy(() -> outcome.stat(5)).hasMessage("operation 5 is not a create, set or setAcl");
         assertThatThrownBy(() -> outcome.path(6))
                 .hasMessage("there is no operation 6: 6 were applied, numbered from 0");
     }
