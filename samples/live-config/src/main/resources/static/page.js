@@ -1,13 +1,13 @@
 "use strict";
 
-// Shows the state that the application sends, whole each time, so that nothing depends on what was sent before. What people
-// have written is only ever set as text.
+// Renders the state that the application sends. Every event carries the full state, so none depends on an earlier one.
+// User input is only ever inserted as text, never as HTML.
 
 const LOG_MAX = 50;
 const RETRY_MILLIS = 2000;
 
 const $ = id => document.getElementById(id);
-const rows = new Map(); // of entries, by path
+const rows = new Map(); // the row of each entry, by path
 let before = null;
 
 connect();
@@ -18,7 +18,7 @@ function connect() {
   events.onmessage = event => show(JSON.parse(event.data));
   events.onerror = () => {
     link("broken", "application not reached, trying again");
-    if (events.readyState === EventSource.CLOSED) { // refused, which the browser takes for final
+    if (events.readyState === EventSource.CLOSED) { // the browser does not retry after an HTTP error
       setTimeout(connect, RETRY_MILLIS);
     }
   };
@@ -59,7 +59,7 @@ function showApplied(state) {
   text($("reason"), state.failure || "");
 }
 
-/** As [["limits/requests", "100"], …]. */
+/** Flattens an object to [["limits/requests", "100"], …]. */
 function flat(value, prefix = "") {
   return Object.entries(value).flatMap(([name, field]) =>
     field !== null && typeof field === "object" ? flat(field, prefix + name + "/") : [[prefix + name, String(field)]]);
@@ -84,13 +84,13 @@ function showEntries(state) {
   text($("more"), "and " + state.more + " more");
 }
 
-/** An entry that can be changed. What somebody is typing stays until it is saved or undone. */
+/** Creates the row of an editable entry. Unsaved input is kept until the user saves or undoes it. */
 function newRow(first) {
   const element = $("entry").content.firstElementChild.cloneNode(true);
   const part = selector => element.querySelector(selector);
   const [form, input, save, undo, said] = ["form", "textarea", "[type=submit]", "[type=reset]", ".said"].map(part);
   let latest = first;
-  let base = first; // what the reader has seen, and changes
+  let base = first; // the version that the user is editing
   const isEdited = () => input.value !== base.value;
 
   function tell(words, good) {
@@ -194,7 +194,7 @@ async function ask(method, url, body) {
   }
 }
 
-/** What is different, in words. After a lost connection this is what changed meanwhile. */
+/** Describes the differences between two states. After a reconnect, these are the changes that the page missed. */
 function news(old, now) {
   return [
     ...differences(old.entries, now.entries, entry => entry.path, entry => entry.changed,
@@ -225,7 +225,7 @@ function log(words) {
 
 function flash(element) {
   element.classList.remove("changed");
-  void element.offsetWidth; // so that the animation begins again
+  void element.offsetWidth; // force a reflow, which restarts the animation
   element.classList.add("changed");
 }
 

@@ -8,7 +8,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
-/** However many instances run, one of them greets, with the words that are in Fluxkeeper now. */
+/** Only the leader among the running instances greets, using the text currently stored in Fluxkeeper. */
 @SpringBootApplication
 @EnableScheduling
 public class Greeter {

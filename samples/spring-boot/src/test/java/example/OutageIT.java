@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** The packaged application in a process of its own, while the service comes and goes. */
+/** Runs the packaged application in a child process while Fluxkeeper is stopped and started. */
 class OutageIT {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final PeerId PEER = new PeerId(1);

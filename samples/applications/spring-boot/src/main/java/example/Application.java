@@ -7,7 +7,7 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.annotation.Bean;
 
-/** A web service with one client for all its requests, and an ensemble of three peers in its own process. */
+/** A web service with one client shared by all requests, and an embedded ensemble of three peers. */
 @SpringBootApplication
 public class Application {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -16,14 +16,14 @@ public class Application {
         SpringApplication.run(Application.class, args);
     }
 
-    @Bean(destroyMethod = "") // the peers end with the process
+    @Bean(destroyMethod = "") // the peers stop when the process exits
     EmbeddedEnsemble ensemble() {
         EmbeddedEnsemble ensemble = EmbeddedEnsemble.start(3).block(PATIENCE);
         ensemble.ready().block(PATIENCE);
         return ensemble;
     }
 
-    @Bean(destroyMethod = "") // its session ends with the ensemble
+    @Bean(destroyMethod = "") // the session ends when the ensemble stops
     FluxkeeperClient client(EmbeddedEnsemble ensemble) {
         String[] addresses = ensemble.addresses().stream().map(Object::toString).toArray(String[]::new);
         FluxkeeperClient client = FluxkeeperClient.builder()

@@ -15,7 +15,7 @@ import org.springframework.web.bind.annotation.RestController;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** One znode over HTTP. */
+/** Exposes one znode over HTTP. */
 @RestController
 class Greeting {
     static final String PATH = "/greeting";
@@ -33,14 +33,14 @@ class Greeting {
         return client.get(PATH).map(read -> text(read.data()));
     }
 
-    /** Answers with its new version. */
+    /** Sets the value and responds with the znode's new version. */
     @PutMapping(PATH)
     Mono<Integer> set(@RequestBody String greeting) {
         return client.set(PATH, greeting.getBytes(StandardCharsets.UTF_8))
                 .map(set -> set.stat().version());
     }
 
-    /** What it is, then every change. */
+    /** Streams the current value, then every change. */
     @GetMapping(path = PATH + "/changes", produces = MediaType.TEXT_EVENT_STREAM_VALUE)
     Flux<String> changes() {
         return client.observe(ObserveSpec.znode(PATH).includingData())
@@ -48,7 +48,7 @@ class Greeting {
                 .map(event -> text(event.data()));
     }
 
-    /** Stops the leader as a crash would, and answers with its id: for trying out what happens then. */
+    /** Simulates a leader crash to demonstrate failover, and responds with the id of the stopped peer. */
     @DeleteMapping("/leader")
     Mono<String> killLeader() {
         PeerId leader = ensemble.leader().orElseThrow();

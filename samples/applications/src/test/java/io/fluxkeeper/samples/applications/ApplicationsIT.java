@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs each application through the death of a leader. */
+/** Checks that each application survives the loss of the leader. */
 class ApplicationsIT {
     private static final Duration PATIENCE = Duration.ofSeconds(40);
 
@@ -110,7 +110,7 @@ class ApplicationsIT {
         return http.send(request, BodyHandlers.ofString()).body();
     }
 
-    /** Asks until one says that it leads. */
+    /** Polls the peers until one reports that it is the leader. */
     private static int leaderOf(LocalEnsemble ensemble) {
         return FluxkeeperClient.builder()
                 .addresses(ensemble.addresses().toArray(String[]::new))

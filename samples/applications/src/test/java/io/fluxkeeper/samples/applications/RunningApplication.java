@@ -13,12 +13,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/** An application as the build has left it, in a process of its own, with the class path that Maven gave it. */
+/** A built application, running in a child process with the class path that Maven resolved for it. */
 final class RunningApplication implements AutoCloseable {
     private static final Path BUILT = Path.of("target", "applications");
 
     private final Process process;
-    /** Guarded by itself: the reading thread adds, and wakes whoever waits. */
+    /** Guarded by its own monitor. The reader thread appends lines and notifies waiting threads. */
     private final List<String> lines = new ArrayList<>();
 
     private boolean ended;
@@ -27,7 +27,7 @@ final class RunningApplication implements AutoCloseable {
         this.process = process;
     }
 
-    /** @param name of its folder */
+    /** @param name the application's directory name */
     static RunningApplication start(String name, List<String> args) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -45,14 +45,14 @@ final class RunningApplication implements AutoCloseable {
         return application;
     }
 
-    /** The jars that Maven chose for it. */
+    /** The jars that Maven resolved for the application. */
     static List<String> classPath(String name) throws IOException {
         return List.of(Files.readString(BUILT.resolve(name).resolve("target/classpath"))
                 .strip()
                 .split(File.pathSeparator));
     }
 
-    /** Waits for a line that is so, also one that came before. */
+    /** Waits for a matching output line. Lines printed before this call also count. */
     String await(Predicate<String> wanted, Duration timeout) throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
         synchronized (lines) {
@@ -91,7 +91,7 @@ final class RunningApplication implements AutoCloseable {
                 }
             }
         } catch (IOException | UncheckedIOException closed) {
-            // The process was ended.
+            // The process was stopped.
         }
         synchronized (lines) {
             ended = true;

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Applications with the published starter, against a peer that the archive's launcher runs with TLS. */
+/** Tests applications that use the published starter, against a TLS peer started by the distribution's launcher. */
 @Timeout(120)
 class StarterIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
-/** Runs one workload and prints a line of a table. Exit codes: 0 measured, 1 it failed, 2 wrong usage. */
+/** Runs one workload and prints a table row. Exit codes: 0 success, 1 failure, 2 usage error. */
 public final class Benchmark {
-    /** Two on either side, whatever the machine: the default would be one a processor, but four at least. */
+    /** Fixes two event loops for both client and server. The default is one per processor, with a minimum of four. */
     static final String EVENT_LOOPS = "-Dreactor.netty.ioWorkerCount=2";
 
     private static final int WARM_SECONDS_MIN = 20;
@@ -111,7 +111,7 @@ public final class Benchmark {
         }
     }
 
-    /** @param own null for peers that were there before: they are left as they were found */
+    /** @param own the ensemble that this run started, or null for existing peers, which are left as they were found */
     private void ofEnsemble(List<String> addresses, @Nullable LocalEnsemble own)
             throws IOException, InterruptedException {
         List<ProcessHandle> servers = own == null
@@ -148,7 +148,7 @@ public final class Benchmark {
         return null;
     }
 
-    /** A round of each in turn: a machine that is slower for a while is slower for both. */
+    /** Alternates workload and echo rounds, so that a temporary slowdown of the machine affects both. */
     private Measurement roundsInTurn(Trial trial) throws IOException, InterruptedException {
         try (Echo echo = Echo.start(options)) {
             Trial echoTrial = echo.trial();

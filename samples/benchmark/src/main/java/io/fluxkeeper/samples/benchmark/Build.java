@@ -9,7 +9,7 @@ import java.util.List;
 
 /** A checkout of Fluxkeeper that has been packaged. */
 record Build(Path directory) {
-    /** The one that this program is of. */
+    /** The checkout that this program was built from. */
     static Build own() throws IOException {
         return new Build(ownJar().resolve("../../../..").normalize());
     }
@@ -31,12 +31,15 @@ record Build(Path directory) {
         return directory.resolve("rsocket-server/target/fluxkeeper-server.jar");
     }
 
-    /** It has that build's client. */
+    /** The build's benchmark jar, which contains the build's client. */
     Path benchmark() {
         return directory.resolve("samples/benchmark/target/benchmark.jar");
     }
 
-    /** What its launcher tells a peer's JVM, and then those; earlier launchers say nothing that matters here. */
+    /**
+     * The JVM options that the build's launcher gives a peer, followed by {@code more}. Older launchers set no options
+     * that matter here.
+     */
     List<String> jvmOptions(String... more) {
         Path file = directory.resolve("rsocket-server/src/package/bin/server.options");
         List<String> options = new ArrayList<>(Files.exists(file) ? List.of("@" + file) : List.of());

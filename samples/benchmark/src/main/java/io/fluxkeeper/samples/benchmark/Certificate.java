@@ -10,14 +10,14 @@ import java.security.KeyStore;
 import java.util.Base64;
 import java.util.List;
 
-/** A certificate for this machine that is its own authority, made by the JDK's tool: what peers and clients need for TLS. */
+/** Creates a self-signed certificate for this machine with {@code keytool}, for TLS between peers and clients. */
 final class Certificate {
     private static final String NAME = "benchmark";
     private static final char[] PASSWORD = "benchmark".toCharArray();
 
     private Certificate() {}
 
-    /** @return a PEM file in that directory, with the key too */
+    /** @return a PEM file in the directory, holding the certificate and its private key */
     static Path in(Path directory) throws IOException, InterruptedException {
         Path store = directory.resolve("certificate.p12");
         Process keytool = new ProcessBuilder(List.of(

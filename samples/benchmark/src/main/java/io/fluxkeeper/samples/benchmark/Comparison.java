@@ -15,15 +15,15 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * Compares services in alternating rounds of one run: a machine that is slower for a while is slower for all. One launch of
- * a JVM differs from the next by what its compiler makes of it, so all are launched several times.
+ * Compares services in alternating rounds, so that a temporary slowdown of the machine affects all of them. Each
+ * service is launched several times, because JIT compilation differs from one launch to the next.
  */
 final class Comparison {
     private static final String ZOOKEEPER = "zookeeper";
     private static final String TLS = "tls";
     private static final long ROUND_MILLIS = 1_000;
 
-    /** Warm-up is taken in turn, too. */
+    /** The length of one warm-up turn. The services also alternate during warm-up. */
     private static final long TURN_MILLIS = 5_000;
 
     private final Options options;
@@ -111,7 +111,7 @@ final class Comparison {
                 new Competitor("Fluxkeeper", fluxkeeper, Client.FLUXKEEPER, own));
     }
 
-    /** The same build each time. */
+    /** Compares this build with and without TLS. */
     private static List<Competitor> withTls() throws IOException {
         return List.of(with("without TLS", Encryption.NONE), with("with TLS", Encryption.TLS));
     }
@@ -122,7 +122,10 @@ final class Comparison {
                 name, new Ensembles(own, false, false, encryption, Build.own().jvmOptions()), Client.FLUXKEEPER, own);
     }
 
-    /** Each with its own server and client; the load is this one's, which uses what every version has. */
+    /**
+     * Compares this build with others. Each uses its own server and client, but this build's load generator, which
+     * needs only API that every version has.
+     */
     private static List<Competitor> withOthers(String directories) throws IOException {
         List<Build> others = Stream.of(directories.split(","))
                 .map(directory -> new Build(Path.of(directory).toAbsolutePath()))

@@ -8,7 +8,7 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import org.HdrHistogram.Histogram;
 
-/** A comparison as a table in Markdown: medians over the launches, and the first row is what the others are compared with. */
+/** Formats a comparison as a Markdown table of medians over the launches. The first row is the baseline. */
 final class ComparisonTable {
     static final String HEADER =
             "| workload, bytes, connections / in flight | service | operations/s | launches | ratio | p50 ms"
@@ -17,7 +17,7 @@ final class ComparisonTable {
 
     private ComparisonTable() {}
 
-    /** @param launches of each service, in the order of their names */
+    /** @param launches the launches of each service, in the same order as {@code names} */
     static List<String> lines(Options options, List<String> names, List<List<Launch>> launches) {
         List<String> lines = new ArrayList<>(List.of(HEADER, HEADER.replaceAll("[^|]+", "---")));
         String workload = String.format(
@@ -67,7 +67,7 @@ final class ComparisonTable {
                 + " |";
     }
 
-    /** Of neighbouring rounds. */
+    /** The median throughput ratio to the baseline, comparing adjacent rounds. */
     private static double ratio(Launch launch, Launch first) {
         List<Double> ratios = new ArrayList<>();
         for (int i = 0; i < launch.rates().size(); i++) {

@@ -3,9 +3,9 @@ package io.fluxkeeper.samples.benchmark;
 import io.fluxkeeper.samples.benchmark.LoadProcess.Client;
 
 /**
- * Who takes part in a comparison.
+ * Describes one service in a comparison.
  *
- * @param name in the table
- * @param loadClassPath with the client that loads it
+ * @param name the label in the result table
+ * @param loadClassPath the class path of the load generator, including the client library
  */
 record Competitor(String name, Ensembles ensemble, Client client, String loadClassPath) {}

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.HdrHistogram.Histogram;
 
-/** What takes part in a comparison: an ensemble of its own, and a process that loads it when told to. */
+/** A running service in a comparison: its ensemble, and a process that generates load on command. */
 final class Contender implements AutoCloseable {
     private final ProcessGroup group;
     private final List<ProcessHandle> servers;
@@ -30,16 +30,16 @@ final class Contender implements AutoCloseable {
     private double pausedMillis;
 
     /**
-     * What one launch showed.
+     * The results of one launch.
      *
      * @param rates operations/s of each round
-     * @param serverCpuMicros each operation took of all servers together
-     * @param withoutCompilerMicros the same, without what the servers' compilers took
-     * @param clientCpuMicros each operation took of the client
-     * @param pausedPercent of the time that a server's garbage collector stood in its way, in the mean
-     * @param writtenBytes of all servers, for each operation; negative if not known
-     * @param peakMegabytes of each server
-     * @param startSeconds of processor time that a server took until all served, in the mean; negative if not known
+     * @param serverCpuMicros CPU time per operation, summed over all servers
+     * @param withoutCompilerMicros server CPU time per operation, excluding JIT compilation
+     * @param clientCpuMicros client CPU time per operation
+     * @param pausedPercent the share of time spent in GC pauses, averaged over the servers
+     * @param writtenBytes bytes written to disk per operation, by all servers; negative if unknown
+     * @param peakMegabytes peak resident memory of each server
+     * @param startSeconds mean CPU time that a server used until all were serving; negative if unknown
      */
     record Launch(
             List<Double> rates,
@@ -90,7 +90,7 @@ final class Contender implements AutoCloseable {
         }
     }
 
-    /** The rest is what libraries have to say. */
+    /** Reads the next result line of the load process, skipping log output from libraries. */
     private String answer() throws IOException {
         String last = "said nothing";
         for (String line = answers.readLine(); line != null; line = answers.readLine()) {
@@ -102,7 +102,7 @@ final class Contender implements AutoCloseable {
         throw new IOException("the load ended: " + last);
     }
 
-    /** Runs it for so long; nothing of it counts. */
+    /** Runs the load for the given time without recording results. */
     void warmUp(long millis) throws IOException {
         run(millis);
     }
@@ -117,7 +117,7 @@ final class Contender implements AutoCloseable {
         return Answer.parse(answer);
     }
 
-    /** All that its servers do from now on counts, also between its rounds: they may put work off for seconds. */
+    /** Starts measuring the servers. The time between rounds counts too, because servers may defer work for seconds. */
     void beginCounting() {
         serverCpuBefore = Usage.cpuMicros(servers);
         compilerBefore = Usage.compilerMicros(servers);
@@ -128,7 +128,7 @@ final class Contender implements AutoCloseable {
         long written = DiskCounter.writtenBytes(group.directory());
         paused();
         Answer answer = run(millis);
-        Thread.sleep(Trial.SETTLE_MILLIS); // what it leaves to be done is its own cost, not the next one's
+        Thread.sleep(Trial.SETTLE_MILLIS); // let deferred work finish before the next service's round
 
         clientCpuMicros += Usage.cpuMicros(List.of(load.toHandle())) - client;
         writtenBytes += written < 0 ? -1 : DiskCounter.writtenBytes(group.directory()) - written;
@@ -138,7 +138,7 @@ final class Contender implements AutoCloseable {
         rates.add(answer.latencies().getTotalCount() * 1e9 / answer.nanos());
     }
 
-    /** Of all servers, since the last call. */
+    /** The total GC pause time of all servers since the last call. */
     private double paused() throws IOException {
         double sum = 0;
         for (GcLog log : pauses) {

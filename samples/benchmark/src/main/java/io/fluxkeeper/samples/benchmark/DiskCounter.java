@@ -5,8 +5,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * What a disk has been given to write, by all processes. A process's own count ({@code /proc/PID/io}) has a whole page of the
- * cache, which may be large, for each small write into it.
+ * Counts the bytes that all processes write to a disk. The per-process counter ({@code /proc/PID/io}) is unsuitable: it
+ * charges a whole page-cache page, which may be large, for each small write.
  */
 final class DiskCounter {
     private static final int SECTORS_WRITTEN_FIELD = 6;
@@ -14,7 +14,10 @@ final class DiskCounter {
 
     private DiskCounter() {}
 
-    /** Bytes so far, of the disk that has the directory; negative if not known, as outside Linux or without a block device. */
+    /**
+     * Bytes written so far to the disk that holds the directory. Negative if unknown, for example outside Linux or
+     * without a block device.
+     */
     static long writtenBytes(Path directory) {
         try {
             long device = (Long) Files.getAttribute(directory, "unix:dev");
@@ -24,12 +27,12 @@ final class DiskCounter {
         }
     }
 
-    /** Its major and minor number. */
+    /** Formats a device number as {@code major:minor}. */
     static String nameOf(long device) {
         return (device >> 8 & 0xfff) + ":" + (device & 0xff | device >> 12 & 0xfff00);
     }
 
-    /** @param stat as Linux has it for a block device */
+    /** @param stat the contents of a Linux block device's {@code stat} file */
     static long writtenBytes(String stat) {
         return Long.parseLong(stat.strip().split("\\s+")[SECTORS_WRITTEN_FIELD]) * SECTOR_BYTES;
     }

@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** The echo: the same connections, requests in flight and bytes, without a service behind them. */
+/** The baseline: a bare RSocket echo with the same connections, requests in flight and payload size. */
 final class Echo implements AutoCloseable {
     private static final Duration READY_TIME = Duration.ofSeconds(20);
 
@@ -28,7 +28,7 @@ final class Echo implements AutoCloseable {
         this.server = server;
     }
 
-    /** Starts its server and connects. */
+    /** Starts the echo server and connects to it. */
     static Echo start(Options options) throws IOException, InterruptedException {
         int port = Ports.free(1).get(0);
         ChildProcess server = ChildProcess.start(

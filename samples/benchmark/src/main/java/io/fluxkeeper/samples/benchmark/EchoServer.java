@@ -7,7 +7,7 @@ import io.rsocket.transport.netty.server.CloseableChannel;
 import io.rsocket.transport.netty.server.TcpServerTransport;
 import reactor.core.publisher.Mono;
 
-/** The least that an RSocket server can do: it answers each request with what it got. */
+/** A minimal RSocket server that responds to each request with the request's payload. */
 final class EchoServer {
     static final String READY = "echo: clients at ";
 

@@ -1,6 +1,6 @@
 package io.fluxkeeper.samples.benchmark;
 
-/** How the peers and clients of a Fluxkeeper connect. */
+/** Whether the connections of Fluxkeeper peers and clients use TLS. */
 enum Encryption {
     NONE,
     TLS

@@ -14,12 +14,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ways to start an ensemble of three peers.
+ * Launches an ensemble of three peers.
  *
- * @param classPath of its servers
- * @param isZooKeeper whether it is ZooKeeper, and not Fluxkeeper
- * @param servesZooKeeper whether a Fluxkeeper also takes ZooKeeper's clients: its first release cannot
- * @param shipped what its launcher tells the JVM
+ * @param classPath the class path of the servers
+ * @param isZooKeeper true for ZooKeeper, false for Fluxkeeper
+ * @param servesZooKeeper whether the servers accept ZooKeeper clients, which Fluxkeeper's first release cannot
+ * @param shipped the JVM options that the product's launcher sets
  */
 record Ensembles(
         String classPath, boolean isZooKeeper, boolean servesZooKeeper, Encryption encryption, List<String> shipped) {
@@ -27,10 +27,10 @@ record Ensembles(
     private static final Duration READY_TIME = Duration.ofSeconds(60);
 
     /**
-     * One that was started.
+     * A started ensemble.
      *
-     * @param certificate of its peers, with their authority; null without TLS
-     * @param startSeconds as in {@link Contender.Launch}
+     * @param certificate the peers' certificate, which is also their CA; null without TLS
+     * @param startSeconds see {@link Contender.Launch}
      */
     record Running(
             List<ChildProcess> peers,
@@ -61,7 +61,7 @@ record Ensembles(
                             ? zooKeeper(group, id, ports, jvmOptions)
                             : peer(group, id, ports, jvmOptions, options, certificate));
         }
-        if (!isZooKeeper) { // which says nothing
+        if (!isZooKeeper) { // ZooKeeper prints no ready line
             for (ChildProcess peer : peers) {
                 peer.awaitReady(READY_TIME);
             }
@@ -124,7 +124,7 @@ record Ensembles(
                 """.formatted(certificate, certificate));
     }
 
-    /** As its own manual configures three servers, without the page for administrators. */
+    /** Starts one of three ZooKeeper servers, configured as in ZooKeeper's manual but without the AdminServer. */
     private ChildProcess zooKeeper(ProcessGroup group, int id, List<Integer> ports, List<String> jvmOptions)
             throws IOException {
         Path data = Files.createDirectories(group.directory().resolve("zookeeper-" + id));

@@ -7,20 +7,20 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The pauses that a JVM's garbage collector has written down, by {@code -Xlog:gc}. */
+/** Reads GC pause times from a JVM's {@code -Xlog:gc} output. */
 final class GcLog {
-    /** As in {@code [12.345s][info][gc] GC(7) Pause Young (Normal) (G1 Evacuation Pause) 24M->4M(512M) 1.234ms}. */
+    /** Matches {@code [12.345s][info][gc] GC(7) Pause Young (Normal) (G1 Evacuation Pause) 24M->4M(512M) 1.234ms}. */
     private static final Pattern PAUSE = Pattern.compile("GC\\(\\d+\\) Pause .* (\\d+\\.\\d+)ms$");
 
     private final Path file;
     private int linesRead;
 
-    /** @param file that the JVM writes, of which this reads what is new */
+    /** @param file the JVM's GC log, which is read incrementally */
     GcLog(Path file) {
         this.file = file;
     }
 
-    /** The option with which a JVM writes it. */
+    /** The JVM option that enables this log. */
     String jvmOption() {
         return "-Xlog:gc:file=" + file + ":uptime,level,tags:filecount=0";
     }
@@ -35,7 +35,7 @@ final class GcLog {
         return sum;
     }
 
-    /** 0 for a line that tells of none. */
+    /** The pause in milliseconds, or 0 if the line does not report a pause. */
     static double pauseIn(String line) {
         Matcher matcher = PAUSE.matcher(line);
         return matcher.find() ? Double.parseDouble(matcher.group(1)) : 0;

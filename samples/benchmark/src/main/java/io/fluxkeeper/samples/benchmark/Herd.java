@@ -17,14 +17,15 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thousands of clients of ZooKeeper on one thread; ZooKeeper's own would need two threads each. Like those, each that loses
- * its connection tries the next server at once, and waits up to a second before each further try.
+ * Runs thousands of ZooKeeper clients on one thread, where the official client would need two threads each. As in the
+ * official client, a disconnected client tries the next server immediately, then waits up to a second before each
+ * further attempt.
  */
 final class Herd implements AutoCloseable {
-    /** As many as one address has ports for. */
+    /** Limited by the number of ephemeral ports of one address. */
     static final int CLIENTS_MAX = 25_000;
 
-    /** So many connect for the first time at once; all of them do when they come back. */
+    /** The limit on concurrent initial connections. Reconnects are not limited. */
     private static final int OPENING_MAX = 500;
 
     private static final long RETRY_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
@@ -48,7 +49,7 @@ final class Herd implements AutoCloseable {
     private volatile int left = -1;
     private volatile boolean closed;
 
-    /** @param home index of the server where all of them open their sessions */
+    /** @param home the index of the server on which all clients open their sessions */
     Herd(List<String> addresses, int home, int count) throws IOException {
         for (String address : addresses) {
             String[] parts = address.split(":");
@@ -63,7 +64,11 @@ final class Herd implements AutoCloseable {
         thread.start();
     }
 
-    /** When each was answered, in order. @throws IOException that says why not all are */
+    /**
+     * Waits until every client has received a response, and returns the arrival times in order.
+     *
+     * @throws IOException if a client fails or the wait times out
+     */
     synchronized List<Long> awaitAll(Duration atMost) throws IOException, InterruptedException {
         long end = System.nanoTime() + atMost.toNanos();
         while (served.size() < count && failure == null) {
@@ -82,7 +87,7 @@ final class Herd implements AutoCloseable {
         return all;
     }
 
-    /** From now on that server is lost, and all begin anew. Before it dies. */
+    /** Marks the server as lost and resets the measurement. Call this before killing the server. */
     synchronized void leave(int server) {
         served.clear();
         tries = 0;

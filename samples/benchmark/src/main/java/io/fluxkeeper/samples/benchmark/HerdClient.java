@@ -10,9 +10,9 @@ import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import org.jspecify.annotations.Nullable;
 
-/** A client that speaks as much of ZooKeeper's protocol as it takes to have a session, keep it, and ask for one znode. */
+/** A minimal ZooKeeper client that can open a session, keep it alive, and query one znode. */
 final class HerdClient {
-    /** The server does not know its session any more. */
+    /** The server no longer knows this client's session. */
     static final class SessionLostException extends IOException {
         private static final long serialVersionUID = 1;
 
@@ -34,7 +34,7 @@ final class HerdClient {
     private long seen;
     private int tries;
 
-    /** Whether it has its session on this connection. */
+    /** Whether the session is established on the current connection. */
     private boolean attached;
 
     HerdClient(int number) {
@@ -45,7 +45,7 @@ final class HerdClient {
         return number;
     }
 
-    /** Since it was last answered. */
+    /** The number of connection attempts since the last response. */
     int tries() {
         return tries;
     }
@@ -61,7 +61,7 @@ final class HerdClient {
         channel.connect(server);
     }
 
-    /** @return whether it was the first try since it was last answered */
+    /** @return whether this was the first attempt since the last response */
     boolean disconnected() throws IOException {
         if (channel != null) {
             channel.close();
@@ -70,9 +70,9 @@ final class HerdClient {
     }
 
     /**
-     * Goes on as far as it can.
+     * Performs as much I/O as is possible without blocking.
      *
-     * @return whether it has just been answered in its session
+     * @return whether a response has just arrived within the client's session
      * @throws IOException if the connection is lost
      */
     boolean ready(SelectionKey key) throws IOException {
@@ -92,7 +92,7 @@ final class HerdClient {
         answer.flip().position(Integer.BYTES);
         boolean served = attached;
         if (attached) {
-            answer.getInt(); // the request's number
+            answer.getInt(); // xid
             seen = answer.getLong();
             tries = 0;
         } else {
@@ -104,14 +104,14 @@ final class HerdClient {
     }
 
     private void attach() throws SessionLostException {
-        answer.getInt(); // the protocol's version
+        answer.getInt(); // protocol version
         int timeout = answer.getInt();
         long given = answer.getLong();
         if (timeout == 0 || session != 0 && given != session) {
             throw new SessionLostException(number);
         }
         session = given;
-        answer.getInt(); // the password's length
+        answer.getInt(); // password length
         answer.get(password);
         attached = true;
     }
@@ -130,7 +130,7 @@ final class HerdClient {
         return request;
     }
 
-    /** So short that a new connection always has room for it. */
+    /** Needs only one write, because a request always fits in the send buffer of a new connection. */
     private static void send(SocketChannel connection, ByteBuffer request) throws IOException {
         request.putInt(0, request.position() - Integer.BYTES).flip();
         connection.write(request);

@@ -3,7 +3,7 @@ package io.fluxkeeper.samples.benchmark;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** The znodes that are read and written, the same for every client. */
+/** The znode paths that the workloads read and write. All clients use the same paths. */
 final class Keys {
     static final String ROOT = "/fluxkeeper-benchmark";
     static final long SEED = 42;
@@ -23,12 +23,12 @@ final class Keys {
         return List.of(paths);
     }
 
-    /** Evenly at random. */
+    /** Picks a path uniformly at random. */
     String any(SplittableRandom random) {
         return paths[random.nextInt(paths.length)];
     }
 
-    /** Of the mixed workload. */
+    /** Decides whether the next operation of the mixed workload is a read. */
     static boolean isRead(SplittableRandom random) {
         return random.nextInt(10) < READS_OF_TEN;
     }

@@ -14,8 +14,9 @@ import org.reactivestreams.Subscription;
 import reactor.core.CoreSubscriber;
 
 /**
- * A closed loop: each slot sends its next request when the one before is answered. One recorder a connection, since all
- * answers of a connection come on one event loop. Any failure ends the run: figures with errors in them mean nothing.
+ * A closed-loop load generator: each slot sends its next request when the previous response arrives. Each connection
+ * has one recorder, since all its responses arrive on one event loop. Any failed request aborts the run, because errors
+ * would distort the results.
  */
 final class Load {
     private static final long LATENCY_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
@@ -24,19 +25,19 @@ final class Load {
     private final List<Slot> slots = new ArrayList<>();
     private final List<SingleWriterRecorder> recorders = new ArrayList<>();
     private final AtomicInteger active = new AtomicInteger();
-    /** Of the present run; a load can run again. */
+    /** Completes when the current run ends. Replaced each time the load is started. */
     private volatile CompletableFuture<Void> stopped = new CompletableFuture<>();
 
     private volatile boolean running;
 
-    /** @param slotOperations of the slots of one connection */
+    /** @param slotOperations one source of requests for each slot of the connection */
     void connection(List<Operations> slotOperations) {
         SingleWriterRecorder recorder = new SingleWriterRecorder(1_000, LATENCY_NANOS_MAX, 3);
         recorders.add(recorder);
         slotOperations.forEach(operations -> slots.add(new Slot(operations, recorder)));
     }
 
-    /** Not while it runs. */
+    /** Must not be called while the load is running. */
     void start() {
         stopped = new CompletableFuture<>();
         running = true;
@@ -44,7 +45,11 @@ final class Load {
         slots.forEach(Slot::next);
     }
 
-    /** Moves what was recorded since the last call into the histogram. @return how many operations that is */
+    /**
+     * Moves the latencies recorded since the last call into the histogram.
+     *
+     * @return the number of operations moved
+     */
     long drainInto(Histogram all) {
         long operations = 0;
         for (SingleWriterRecorder recorder : recorders) {
@@ -62,7 +67,11 @@ final class Load {
         }
     }
 
-    /** Lets what is under way end. @throws LoadFailedException if a request has failed */
+    /**
+     * Stops sending, and waits for the requests in flight.
+     *
+     * @throws LoadFailedException if a request has failed
+     */
     void stop() {
         running = false;
         try {
@@ -77,7 +86,7 @@ final class Load {
         }
     }
 
-    /** The run is worth nothing; the message says why. */
+    /** The run is invalid. The message gives the reason. */
     static final class LoadFailedException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -86,7 +95,7 @@ final class Load {
         }
     }
 
-    /** One request after the other. The signals come on one event loop, the first call on the starting thread. */
+    /** Keeps one request in flight. The first is sent on the starting thread; all callbacks run on one event loop. */
     private final class Slot implements CoreSubscriber<Object> {
         private final Operations operations;
         private final SingleWriterRecorder recorder;
@@ -113,7 +122,7 @@ final class Load {
             subscription.request(Long.MAX_VALUE);
         }
 
-        /** An echo's payload is counted by reference; the client's replies are not. */
+        /** Echo payloads are reference-counted and must be released. The client's replies are not. */
         @Override
         public void onNext(Object reply) {
             ReferenceCountUtil.release(reply);

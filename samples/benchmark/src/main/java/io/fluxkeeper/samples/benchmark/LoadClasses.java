@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 
-/** The classes of this package by themselves, to be put before the jar of another build. */
+/** Extracts this package's classes, so that they can precede another build's jar on the class path. */
 final class LoadClasses {
     private static final String PACKAGE = LoadClasses.class.getPackageName().replace('.', '/') + "/";
 
     private LoadClasses() {}
 
-    /** Takes them out of the jar into a directory beside it. */
+    /** Extracts the classes from the jar into a directory next to it. */
     static Path beside(Path jar) throws IOException {
         Path directory = jar.resolveSibling("load-classes");
         try (JarFile file = new JarFile(jar.toFile())) {

@@ -12,18 +12,19 @@ import org.HdrHistogram.Histogram;
 import picocli.CommandLine;
 
 /**
- * Loads one ensemble by one client, in rounds: each line that it reads is the length of one in milliseconds, and is answered
- * by a line with what it came to. Ends with its input, so that nobody is left behind.
+ * A child process that generates load on one ensemble with one client library. Each input line gives the length of a
+ * round in milliseconds, and each round prints one result line. The process exits at the end of its input, so it never
+ * outlives its parent.
  */
 public final class LoadProcess {
-    /** Begins each line that is an answer. */
+    /** The prefix of every result line. */
     static final String ANSWER = "load: ";
 
     static final String READY = ANSWER + "ready";
 
     private LoadProcess() {}
 
-    /** @param args the {@link Client}, then options of the benchmark with {@code --connect} */
+    /** @param args the {@link Client}, followed by benchmark options that include {@code --connect} */
     public static void main(String[] args) throws Exception {
         System.setProperty("reactor.netty.ioWorkerCount", "2");
         Options options = new Options();
@@ -63,17 +64,17 @@ public final class LoadProcess {
         return new Answer(nanos, latencies);
     }
 
-    /** By which protocol, and whose client, an ensemble is loaded. */
+    /** The client library and protocol that generate the load. */
     enum Client {
         FLUXKEEPER,
         ZOOKEEPER
     }
 
     /**
-     * What a round came to.
+     * The result of one round.
      *
-     * @param nanos until the last answer
-     * @param latencies of all its operations, in nanoseconds
+     * @param nanos the time from the start of the round to its last response
+     * @param latencies the latencies of all operations, in nanoseconds
      */
     record Answer(long nanos, Histogram latencies) {
         static Answer parse(String text) {

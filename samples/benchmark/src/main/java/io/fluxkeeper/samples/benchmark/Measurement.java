@@ -5,13 +5,13 @@ import java.util.List;
 import org.HdrHistogram.Histogram;
 
 /**
- * What a trial showed.
+ * The results of a trial.
  *
  * @param roundRates operations/s of each round
- * @param latencies of all operations, in nanoseconds
- * @param operations within the rounds
- * @param serverCpuMicros used by the servers in that time; negative if not known
- * @param clientCpuMicros used by this process in that time; negative if not known
+ * @param latencies the latencies of all operations, in nanoseconds
+ * @param operations the number of operations completed within the rounds
+ * @param serverCpuMicros CPU time that the servers used during the rounds; negative if unknown
+ * @param clientCpuMicros CPU time that this process used during the rounds; negative if unknown
  */
 record Measurement(
         List<Double> roundRates, Histogram latencies, long operations, long serverCpuMicros, long clientCpuMicros) {
@@ -24,7 +24,10 @@ record Measurement(
         return latencies.getValueAtPercentile(percentile) / 1e6;
     }
 
-    /** The median of each round's rate to that of the other's round next to it: what slows both cancels out. */
+    /**
+     * The median ratio of each round's rate to the rate of the adjacent round in {@code other}. Slowdowns that affect
+     * both cancel out.
+     */
     double medianRatioTo(Measurement other) {
         List<Double> ratios = new ArrayList<>();
         for (int i = 0; i < roundRates.size(); i++) {

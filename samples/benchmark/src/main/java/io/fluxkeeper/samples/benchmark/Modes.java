@@ -6,14 +6,14 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 
-/** Asks servers at ZooKeeper's port what they are. */
+/** Queries the mode of servers, such as leader or follower, on their ZooKeeper port. */
 final class Modes {
     private static final int ANSWER_MILLIS_MAX = 5_000;
     private static final long LOOK_MILLIS = 100;
 
     private Modes() {}
 
-    /** @return its place among the addresses */
+    /** @return the leader's index in {@code addresses} */
     static int awaitLeader(List<String> addresses, Duration patience) throws IOException, InterruptedException {
         return await(addresses, "Mode: leader", patience);
     }

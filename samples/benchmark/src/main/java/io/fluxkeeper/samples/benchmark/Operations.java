@@ -2,7 +2,7 @@ package io.fluxkeeper.samples.benchmark;
 
 import reactor.core.publisher.Mono;
 
-/** What one slot sends, one after the other. For one thread at a time. */
+/** Supplies the requests of one slot. Not thread-safe. */
 interface Operations {
     /** The next request, not subscribed to yet. */
     Mono<?> next();

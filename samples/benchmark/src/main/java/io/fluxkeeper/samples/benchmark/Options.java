@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** What is measured, and how long. */
+/** The benchmark's command-line options: what to measure, and for how long. */
 @Command(
         name = "benchmark",
         sortOptions = false,
@@ -103,7 +103,7 @@ final class Options {
     @Spec
     CommandSpec spec = CommandSpec.create();
 
-    /** @throws ParameterException that says which one is wrong, and what is allowed */
+    /** @throws ParameterException if an option is invalid; the message names it and its allowed values */
     void check() {
         atLeast("--connections", 1, connections);
         require(inFlight >= connections, "--in-flight is --connections (%d) or more, not %d", connections, inFlight);
@@ -125,7 +125,11 @@ final class Options {
         require(CONSENSUS.contains(consensus), "--consensus is one of %s, not '%s'", CONSENSUS, consensus);
     }
 
-    /** The options of a process that puts the same load on those peers. @param authority null for plain connections */
+    /**
+     * The arguments for a load process that runs the same workload against the given peers.
+     *
+     * @param authority the CA certificate file, or null for plaintext connections
+     */
     List<String> ofLoad(List<String> peers, @Nullable Path authority) {
         List<String> load = new ArrayList<>(List.of(
                 "--workload",
@@ -146,7 +150,7 @@ final class Options {
         return load;
     }
 
-    /** How many requests the connection with this index keeps under way. */
+    /** The number of requests that the connection with this index keeps in flight. */
     int slotsOf(int connection) {
         return inFlight / connections + (connection < inFlight % connections ? 1 : 0);
     }

@@ -15,8 +15,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
 /**
- * Measures how long it takes until thousands of clients of ZooKeeper are back in their sessions after the leader, which all
- * of them were connected to, has died. Exit codes: 0 all are back, 1 it failed, 2 wrong usage.
+ * Connects thousands of ZooKeeper clients to the leader, kills the leader, and measures how long the clients take to
+ * resume their sessions. Exit codes: 0 all sessions resumed, 1 failure, 2 usage error.
  */
 @Command(
         name = "reconnect",

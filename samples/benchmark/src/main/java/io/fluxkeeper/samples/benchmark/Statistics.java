@@ -3,11 +3,11 @@ package io.fluxkeeper.samples.benchmark;
 import java.util.Collections;
 import java.util.List;
 
-/** Of the rounds. */
+/** Summary statistics over the rounds. */
 final class Statistics {
     private Statistics() {}
 
-    /** The middle one, or the mean of the two in the middle. */
+    /** For an even number of values, returns the mean of the two middle ones. */
     static double median(List<Double> values) {
         List<Double> sorted = values.stream().sorted().toList();
         int middle = sorted.size() / 2;

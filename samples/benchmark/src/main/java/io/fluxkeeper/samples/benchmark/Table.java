@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The result as a table in Markdown, ready to be pasted. */
+/** Formats the result as a Markdown table. */
 final class Table {
     private static final String NOT_KNOWN = "-";
 
@@ -20,10 +20,10 @@ final class Table {
     }
 
     /**
-     * One line.
+     * Formats one row.
      *
-     * @param peakMegabytes of each server; negative where not known, empty where there is none to know of
-     * @param echo measured in the same run; null when it was not, or when this is it
+     * @param peakMegabytes peak memory of each server, negative if unknown; empty if there is no local server process
+     * @param echo the echo baseline of the same run; null if it was not measured, or if this row is the echo
      */
     static String row(
             Options options, Workload workload, Measurement run, List<Long> peakMegabytes, @Nullable Measurement echo) {

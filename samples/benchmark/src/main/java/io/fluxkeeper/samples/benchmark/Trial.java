@@ -6,9 +6,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.HdrHistogram.Histogram;
 
-/** A load in rounds, and what they showed. Between rounds it rests, so that two trials can take turns. */
+/** Runs a load in rounds and collects the results. The load pauses between rounds, so two trials can alternate. */
 final class Trial {
-    /** For what a load leaves behind in the background, so that the other one's round does not pay for it. */
+    /** Time for background work to finish, so that it does not slow the other trial's next round. */
     static final long SETTLE_MILLIS = 300;
 
     private final Load load;
@@ -22,8 +22,8 @@ final class Trial {
     private long clientCpuMicros;
 
     /**
-     * @param serverCpu microseconds the servers have used; negative if not known
-     * @param clientCpu the same of this process
+     * @param serverCpu supplies the servers' CPU time in microseconds; negative if unknown
+     * @param clientCpu supplies this process's CPU time in microseconds; negative if unknown
      */
     Trial(Load load, LongSupplier serverCpu, LongSupplier clientCpu) {
         this.load = load;
@@ -57,7 +57,7 @@ final class Trial {
         rates.add(inRound * 1e9 / nanos);
         operations += inRound;
         load.stop();
-        // What was still under way counts for latency: leaving the slowest out would flatter.
+        // Include the latencies of requests that were still in flight. Omitting the slowest would bias the result.
         load.drainInto(latencies);
     }
 

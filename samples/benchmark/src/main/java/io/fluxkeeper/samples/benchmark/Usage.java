@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What processes used, as far as the system says. */
+/** Reads the CPU and memory usage of processes, where the operating system reports it. */
 final class Usage {
     private static final String PEAK = "VmHWM:";
 
     private Usage() {}
 
-    /** Microseconds of CPU over all of them since each began; negative if not known. */
+    /** The total CPU time of the processes since they started, in microseconds; negative if unknown. */
     static long cpuMicros(List<ProcessHandle> processes) {
         long sum = 0;
         for (ProcessHandle process : processes) {
@@ -29,8 +29,8 @@ final class Usage {
     }
 
     /**
-     * How much of {@link #cpuMicros} Java's compiler has used so far: it is busy for minutes, and the more so the less a
-     * shared machine lets it run. Negative if not known, as outside Linux.
+     * The part of {@link #cpuMicros} used by the JIT compiler. Compilation continues for minutes, and longer on a busy
+     * machine. Negative if unknown, for example outside Linux.
      */
     static long compilerMicros(List<ProcessHandle> processes) {
         long sum = 0;
@@ -58,7 +58,7 @@ final class Usage {
         }
     }
 
-    /** Most memory the process has had resident, in MB of 2^20 bytes; negative if not known, as outside Linux. */
+    /** The peak resident memory of the process in MiB; negative if unknown, for example outside Linux. */
     static long peakMegabytes(long pid) {
         try {
             return peakMegabytes(Files.readAllLines(Path.of("/proc", Long.toString(pid), "status")));
@@ -67,7 +67,7 @@ final class Usage {
         }
     }
 
-    /** @param status as Linux has it in {@code /proc/PID/status}, in kB */
+    /** @param status the lines of {@code /proc/PID/status}, which gives sizes in kB */
     static long peakMegabytes(List<String> status) {
         return status.stream()
                 .filter(line -> line.startsWith(PEAK))

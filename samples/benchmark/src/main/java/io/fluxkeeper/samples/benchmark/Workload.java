@@ -1,15 +1,15 @@
 package io.fluxkeeper.samples.benchmark;
 
-/** What is asked again and again; keys are chosen evenly at random. */
+/** The operations that the benchmark repeats. Keys are chosen uniformly at random. */
 enum Workload {
     /** Reads of existing znodes. */
     GET,
-    /** Data of existing znodes replaced. */
+    /** Overwrites the data of existing znodes. */
     SET,
-    /** A znode created and deleted again, in turn; each is an operation. So the tree stays as large as it was. */
+    /** Alternately creates and deletes a znode, so the tree does not grow. Each counts as one operation. */
     CREATE,
-    /** Nine reads to one replacement. */
+    /** Nine reads for every write. */
     MIXED,
-    /** A bare RSocket request-response that returns what it gets: what the transport alone can do on this machine. */
+    /** A bare RSocket request-response echo, which shows the limit of the transport on this machine. */
     ECHO
 }

@@ -12,10 +12,10 @@ import java.util.SplittableRandom;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** The clients of an ensemble, the znodes they work on, and what each slot asks. */
+/** Generates load with Fluxkeeper's native client: owns the clients, the znodes and each slot's requests. */
 final class ZnodeLoad implements ZnodeSource {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
-    /** Requests at once while filling, far below any bound. */
+    /** The number of requests in flight while creating the znodes. Well below every server limit. */
     private static final int FILLING = 256;
 
     private final Options options;
@@ -46,7 +46,7 @@ final class ZnodeLoad implements ZnodeSource {
         }
     }
 
-    /** Znodes of an earlier run are taken over. */
+    /** Creates the znodes, reusing any that an earlier run left behind. */
     @Override
     public void fill() {
         FluxkeeperClient client = clients.get(0);
@@ -64,7 +64,7 @@ final class ZnodeLoad implements ZnodeSource {
                 .block(PATIENCE);
     }
 
-    /** Removes it again. */
+    /** Deletes the benchmark's znodes. */
     void clear() {
         FluxkeeperClient client = clients.get(0);
         client.children(Keys.ROOT)
@@ -106,7 +106,7 @@ final class ZnodeLoad implements ZnodeSource {
         Mono.when(clients.stream().map(FluxkeeperClient::close).toList()).block(PATIENCE);
     }
 
-    /** In turn. */
+    /** Alternates between creating and deleting one znode. */
     private static final class CreateAndDelete implements Operations {
         private final FluxkeeperClient client;
         private final String path;

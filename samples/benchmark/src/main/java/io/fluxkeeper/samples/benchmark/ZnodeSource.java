@@ -4,12 +4,12 @@ import java.util.List;
 
 /** The clients of an ensemble, and the znodes they work on. */
 interface ZnodeSource {
-    /** Connects client after client to peer after peer, each to one alone, so that the load is spread evenly. */
+    /** Assigns the clients to the peers round-robin, one peer per client, so that the load is spread evenly. */
     void connect(List<String> addresses) throws Exception;
 
-    /** Creates what is read and written. */
+    /** Creates the znodes that the workload reads and writes. */
     void fill() throws Exception;
 
-    /** A load over all connections; not started. */
+    /** Returns a load that uses all connections. The caller starts it. */
     Load load();
 }

@@ -17,17 +17,17 @@ import reactor.core.CoreSubscriber;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Operators;
 
-/** The same as {@link ZnodeLoad}, by ZooKeeper's own client. */
+/** The equivalent of {@link ZnodeLoad} for the official ZooKeeper client. */
 final class ZooKeeperLoad implements ZnodeSource {
     private static final int SESSION_MILLIS = 30_000;
     private static final int PATIENCE_SECONDS = 120;
 
-    /** Requests at once while filling. */
+    /** The number of requests in flight while creating the znodes. */
     private static final int FILLING = 256;
 
     private static final int ANY_VERSION = -1;
 
-    /** What each asks with is the subscriber that waits for the answer. */
+    /** The context object of each callback is the subscriber that waits for the response. */
     private static final AsyncCallback.DataCallback GOT =
             (code, path, waits, data, stat) -> answered(code, path, waits);
 
@@ -150,7 +150,7 @@ final class ZooKeeperLoad implements ZnodeSource {
         }
     }
 
-    /** Nothing between the client and whoever waits: what is measured is ZooKeeper's client. */
+    /** Calls the subscriber directly, without Reactor operators, so that only ZooKeeper's client is measured. */
     private static final class Request extends Mono<Object> {
         private final Consumer<CoreSubscriber<?>> send;
 

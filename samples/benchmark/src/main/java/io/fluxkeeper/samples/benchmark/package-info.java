@@ -1,7 +1,6 @@
 /**
- * Measures an ensemble under a closed loop of requests, beside a bare RSocket echo, ZooKeeper or another build. Imports the
- * clients of both services, RSocket for the
- * echo, HdrHistogram and the helper for child processes. Begin with
+ * Measures an ensemble under closed-loop load, and compares it with a bare RSocket echo, ZooKeeper or another build.
+ * Depends on both client libraries, RSocket, HdrHistogram and the child process helpers. Start with
  * {@link io.fluxkeeper.samples.benchmark.Benchmark}.
  */
 @NullMarked

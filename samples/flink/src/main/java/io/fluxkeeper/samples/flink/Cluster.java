@@ -16,12 +16,12 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Flink on this machine: two JobManagers, one of them a standby, and two TaskManagers, all processes of their own. */
+/** A local Flink cluster of four processes: an active JobManager, a standby JobManager and two TaskManagers. */
 final class Cluster implements AutoCloseable {
     static final int TASK_MANAGERS = 2;
-    /** After which the standby takes over from a JobManager that is gone. */
+    /** The standby takes over from a dead JobManager after this timeout. */
     static final Duration SESSION_TIMEOUT = Duration.ofSeconds(6);
-    /** Below which Flink keeps everything. */
+    /** The parent of all of Flink's znodes. */
     static final String ROOT = "/flink";
 
     private static final int JOB_MANAGERS = 2;
@@ -45,7 +45,7 @@ final class Cluster implements AutoCloseable {
                         .collect(Collectors.joining()));
     }
 
-    /** Starts it and waits until a job can be handed in. */
+    /** Starts the cluster and waits until it accepts jobs. */
     static Cluster start(Path jars, String zooKeeper) throws IOException, InterruptedException {
         Cluster cluster = new Cluster(jars, zooKeeper);
         try {
@@ -84,7 +84,7 @@ final class Cluster implements AutoCloseable {
         settings.put(
                 "high-availability.storageDir", group.directory().resolve("ha").toUri());
         settings.put("high-availability.zookeeper.client.session-timeout", SESSION_TIMEOUT.toMillis() + "ms");
-        // A connection that moves to another peer is no reason to start jobs again.
+        // Do not restart jobs when the client reconnects to another peer.
         settings.put("high-availability.zookeeper.client.tolerate-suspended-connections", true);
         settings.put("execution.checkpointing.interval", "1s");
         settings.put(
@@ -100,7 +100,7 @@ final class Cluster implements AutoCloseable {
                 "rest.bind-address")) {
             settings.put(host, "127.0.0.1");
         }
-        // Of a TaskManager, as Flink's own start script would work them out.
+        // TaskManager resources, which Flink's start script would normally compute.
         settings.put("taskmanager.numberOfTaskSlots", 1);
         settings.put("taskmanager.cpu.cores", 1.0);
         Map<String, Integer> megabytes = Map.of(
@@ -119,8 +119,7 @@ final class Cluster implements AutoCloseable {
     }
 
     private JavaProgram program(String mainClass, String... args) {
-        // Flink reaches into the JDK; and processes that live for a minute start faster without the optimising
-        // compiler.
+        // Flink needs access to JDK internals. Short-lived processes start faster without the optimising compiler.
         List<String> options = Stream.concat(
                         Stream.of("-Xmx320m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"),
                         Stream.of("lang", "lang.reflect", "net", "nio", "text", "time", "util", "util.concurrent")
@@ -130,24 +129,28 @@ final class Cluster implements AutoCloseable {
                 .withEnvironment(Map.of("FLINK_CONF_DIR", configuration.toString()));
     }
 
-    /** Hands in a job, as {@code flink run --detached} does. */
+    /** Submits a job, as {@code flink run --detached} does. */
     void submit(Path jar, Class<?> job, String... args) throws IOException, InterruptedException {
         List<String> all = new ArrayList<>(List.of("run", "--detached", "--class", job.getName(), jar.toString()));
         all.addAll(List.of(args));
         group.run("flink run", program(COMMAND_LINE, all.toArray(String[]::new)), PATIENCE);
     }
 
-    /** Where each JobManager answers questions over HTTP, in the order of their numbers. */
+    /** The REST address of each JobManager, ordered by id. */
     List<String> restAddresses() {
         return restPorts.stream().map(port -> "http://127.0.0.1:" + port).toList();
     }
 
-    /** Ends one as {@code kill -9} does. @param id 1 for the first */
+    /**
+     * Kills a JobManager, as {@code kill -9} does.
+     *
+     * @param id the JobManager's number, starting at 1
+     */
     void killJobManager(int id) throws InterruptedException {
         jobManagers.get(id - 1).kill();
     }
 
-    /** Where files of this sample may lie. */
+    /** The temporary directory for this sample's files. */
     Path directory() {
         return group.directory();
     }

@@ -15,15 +15,15 @@ import org.apache.flink.streaming.api.functions.KeyedProcessFunction;
 import org.apache.flink.util.Collector;
 
 /**
- * The job that runs in Flink: counts numbers by their last digit, while they arrive in as many partitions as the job is
- * wide. At the end of the input it writes each count once.
+ * The Flink job. It counts numbers by their last digit, with one input partition per parallel task, and writes each
+ * count once at the end of the input.
  */
 public final class CountJob {
     static final int DIGITS = 10;
 
     private CountJob() {}
 
-    /** @param args how many numbers, how many a second, and the directory for the result */
+    /** @param args the count of numbers, the rate per second, and the output directory */
     public static void main(String[] args) throws Exception {
         StreamExecutionEnvironment environment = StreamExecutionEnvironment.getExecutionEnvironment();
         DataGeneratorSource<Long> numbers = new DataGeneratorSource<>(
@@ -40,7 +40,7 @@ public final class CountJob {
         environment.execute("count");
     }
 
-    /** Keeps a count for each digit in Flink's state, and tells it when the input has ended. */
+    /** Keeps one count per digit in Flink's state, and emits it at the end of the input. */
     private static final class Count extends KeyedProcessFunction<Long, Long, String> {
         private static final long serialVersionUID = 1;
 

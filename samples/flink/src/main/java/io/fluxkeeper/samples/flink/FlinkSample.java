@@ -16,9 +16,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Two JobManagers of Flink elect their leader in three peers of Fluxkeeper, and keep there what their job is and where its
- * checkpoints lie. While the job counts, the leader of Fluxkeeper is killed, then the JobManager that leads. Ends by itself,
- * with exit code 0 if every number was counted exactly once.
+ * Two Flink JobManagers use three Fluxkeeper peers for leader election, job metadata and checkpoint locations. While
+ * the job runs, the sample kills the Fluxkeeper leader and then the leading JobManager. Exits with code 0 if every
+ * number was counted exactly once.
  */
 public final class FlinkSample {
     private static final Duration AT_MOST = Duration.ofMinutes(8);
@@ -27,7 +27,7 @@ public final class FlinkSample {
     private static final int NUMBERS = 60_000;
     private static final int A_SECOND = 1000;
     private static final int CHECKPOINTS = 3;
-    /** The module's own jar, without what it depends on. */
+    /** This module's jar, without its dependencies. */
     private static final String JOB_JAR = "count-job.jar";
 
     private final Story story;
@@ -77,13 +77,13 @@ public final class FlinkSample {
         verify(result);
     }
 
-    /** Says it once the job has made some more. */
+    /** Waits until the job has completed enough checkpoints, then prints the message. */
     private void awaitCheckpoints(String format, Object... args) throws InterruptedException {
         await("the job makes checkpoints", PATIENCE, () -> rest.job().checkpoints() >= CHECKPOINTS);
         story.say(format, args);
     }
 
-    /** The sessions of the JobManagers outlive it, so that the job runs on. */
+    /** Kills the Fluxkeeper leader. The JobManagers' sessions survive, so the job keeps running. */
     private void killPeer() throws IOException, InterruptedException {
         int before = rest.job().checkpoints();
         peers.killLeader(ELECTION, Cluster.SESSION_TIMEOUT);
@@ -103,7 +103,7 @@ public final class FlinkSample {
         story.say("JobManager %d leads, and the job goes on from its last checkpoint.", leader());
     }
 
-    /** The JobManager whose address the leaders have published. */
+    /** The id of the JobManager whose address is published as the leader's. */
     private int leader() {
         String address = peers.subtree(ELECTION).text(ELECTION + "/rest_server/connection_info");
         if (address == null) {
@@ -117,7 +117,7 @@ public final class FlinkSample {
                         .orElseThrow(() -> new IllegalStateException("no JobManager is at " + address));
     }
 
-    /** What the job wrote: each digit once, with its exact count. */
+    /** Checks that the job's output lists each digit once, with the exact count. */
     private void verify(Path result) throws IOException {
         List<String> found;
         try (Stream<Path> files = Files.walk(result)) {

@@ -5,24 +5,24 @@ import io.fluxkeeper.samples.systems.JsonServers;
 import java.io.IOException;
 import java.util.List;
 
-/** Asks Flink about its one job. */
+/** Queries Flink's REST API for the state of the sample's job. */
 final class Rest {
     private final JsonServers flink;
 
-    /** @param addresses of all JobManagers; each that lives can answer */
+    /** @param addresses the addresses of all JobManagers; any live one can respond */
     Rest(List<String> addresses) {
         flink = new JsonServers(addresses);
     }
 
     /**
-     * What there is to know of the job.
+     * The job's status.
      *
-     * @param checkpoints completed, as far as the present JobManager knows
-     * @param restored how often the present JobManager went on from a checkpoint
+     * @param checkpoints the number of completed checkpoints that the current JobManager knows of
+     * @param restored how often the current JobManager has restored the job from a checkpoint
      */
     record Job(String state, int checkpoints, int restored) {}
 
-    /** @throws IOException if no JobManager can tell, as between the death of one and the rise of the next */
+    /** @throws IOException if no JobManager can respond, for example during failover */
     Job job() throws IOException, InterruptedException {
         JsonNode job = flink.get("/jobs/overview").path("jobs").path(0);
         if (job.isMissingNode()) {

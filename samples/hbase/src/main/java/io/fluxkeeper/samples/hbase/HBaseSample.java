@@ -16,9 +16,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The master and the region servers of HBase find each other in three peers of Fluxkeeper. While rows are written and
- * scanned, the leader of Fluxkeeper is killed, then the region server that knows where all regions are. Ends by itself, with
- * exit code 0 if every row that was taken is there.
+ * An HBase master and its region servers coordinate through three Fluxkeeper peers. While rows are written and scanned,
+ * the sample kills the Fluxkeeper leader and then the region server that hosts {@code hbase:meta}. Exits with code 0 if
+ * every acknowledged row is present.
  */
 public final class HBaseSample {
     private static final Duration AT_MOST = Duration.ofMinutes(8);
@@ -72,7 +72,7 @@ public final class HBaseSample {
         kept.print(story);
     }
 
-    /** So many more rows go in, and a scan sees them. */
+    /** Waits until another {@code BETWEEN_DEATHS} rows are written and visible to a scan. */
     private void awaitMore(NumberFeed feed) throws IOException, InterruptedException {
         int before = feed.taken();
         await("more rows are taken", PATIENCE, () -> feed.taken() >= before + BETWEEN_DEATHS);
@@ -82,7 +82,7 @@ public final class HBaseSample {
         story.say("%d rows written, %d scanned.", written, scanned);
     }
 
-    /** The sessions of master and region servers outlive it, so that HBase has nothing to do. */
+    /** Kills the Fluxkeeper leader. HBase's sessions survive, so HBase does not fail over. */
     private void killLeader(NumberFeed feed) throws IOException, InterruptedException {
         Set<String> kept = peers.killLeader(Servers.ROOT, Servers.SESSION_TIMEOUT);
         awaitMore(feed);

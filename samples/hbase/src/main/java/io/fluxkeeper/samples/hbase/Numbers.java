@@ -24,8 +24,8 @@ import org.apache.hadoop.hbase.client.Table;
 import org.apache.hadoop.hbase.client.TableDescriptorBuilder;
 
 /**
- * A table of numbers, number n in region n modulo their count, in a row called after both. Its client finds the servers in
- * Fluxkeeper, as they find each other.
+ * An HBase table of numbers. Number n is stored in region n modulo the region count, and its row key contains both. The
+ * HBase client discovers the servers through Fluxkeeper.
  */
 final class Numbers implements AutoCloseable {
     static final int REGIONS = 4;
@@ -42,7 +42,7 @@ final class Numbers implements AutoCloseable {
         this.table = connection.getTable(NAME);
     }
 
-    /** Makes the table. */
+    /** Creates the table. */
     static Numbers create(String zooKeeper) throws IOException {
         Configuration settings = HBaseConfiguration.create();
         settings.set("hbase.zookeeper.quorum", zooKeeper);
@@ -71,7 +71,7 @@ final class Numbers implements AutoCloseable {
         return number % REGIONS + "-" + number;
     }
 
-    /** Returns once its region server has it in its log. */
+    /** Returns once the row is in the region server's write-ahead log. */
     void put(int number) throws IOException {
         table.put(new Put(bytes(row(number))).addColumn(FAMILY, COLUMN, bytes(square(number))));
     }
@@ -80,7 +80,11 @@ final class Numbers implements AutoCloseable {
         return Long.toString((long) number * number);
     }
 
-    /** All that are there now. @throws IOException if one is not as it was written */
+    /**
+     * Returns all numbers in the table.
+     *
+     * @throws IOException if a row differs from what was written
+     */
     Set<Integer> scan() throws IOException {
         Set<Integer> numbers = new TreeSet<>();
         try (ResultScanner rows = table.getScanner(new Scan())) {
@@ -102,7 +106,7 @@ final class Numbers implements AutoCloseable {
         return portsOf(NAME);
     }
 
-    /** The port of the region server that keeps where the regions of all tables are. */
+    /** The port of the region server that hosts {@code hbase:meta}. */
     int regionServerOfMeta() throws IOException {
         return portsOf(TableName.META_TABLE_NAME).get(0);
     }

@@ -18,12 +18,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** HBase on this machine: a master and two region servers, all processes of their own, with their files on the local disk. */
+/** A local HBase cluster: a master and two region servers, each in a separate process, using the local file system. */
 final class Servers implements AutoCloseable {
     static final int REGION_SERVERS = 2;
-    /** After which the others take over from a region server that is gone. */
+    /** The regions of a dead region server are reassigned after this timeout. */
     static final Duration SESSION_TIMEOUT = Duration.ofSeconds(6);
-    /** Below which HBase keeps everything. */
+    /** The parent of all of HBase's znodes. */
     static final String ROOT = "/hbase";
 
     private static final Duration PATIENCE = Duration.ofSeconds(180);
@@ -45,9 +45,9 @@ final class Servers implements AutoCloseable {
     }
 
     /**
-     * Starts them and waits until a table can be made.
+     * Starts the servers and waits until a table can be created.
      *
-     * @param jars where HBase's are
+     * @param jars the directory with HBase's jars
      */
     static Servers start(Path jars, String zooKeeper) throws IOException, InterruptedException {
         Servers servers = new Servers(jars, zooKeeper);
@@ -84,12 +84,12 @@ final class Servers implements AutoCloseable {
         settings.put("hbase.cluster.distributed", true);
         settings.put("hbase.rootdir", group.directory().resolve("data").toUri());
         settings.put("hbase.tmp.dir", group.directory().resolve("temporary"));
-        // The one with checksums keeps back what was written last, which a dead region server would lose.
+        // The default, checksummed file system buffers the latest writes, which a killed region server would lose.
         settings.put("fs.file.impl", "org.apache.hadoop.fs.RawLocalFileSystem");
         for (String role : List.of("master", "regionserver")) {
             settings.put("hbase." + role + ".hostname", ADDRESS);
             settings.put("hbase." + role + ".ipc.address", ADDRESS);
-            // No pages for browsers.
+            // Disable the web UI.
             settings.put("hbase." + role + ".info.port", -1);
         }
         settings.put("hbase.master.wait.on.regionservers.mintostart", REGION_SERVERS);
@@ -97,8 +97,7 @@ final class Servers implements AutoCloseable {
     }
 
     private JavaProgram program(String mainClass, String... args) {
-        // HBase reaches into the JDK; and processes that live for a minute start faster without the optimising
-        // compiler.
+        // HBase needs access to JDK internals. Short-lived processes start faster without the optimising compiler.
         List<String> options = Stream.concat(
                         Stream.of("-Xmx384m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"),
                         Stream.of("java.lang", "java.lang.reflect", "java.nio", "java.util", "sun.nio.ch")
@@ -107,12 +106,12 @@ final class Servers implements AutoCloseable {
         return new JavaProgram(classPath, options, mainClass, List.of(args));
     }
 
-    /** The ports of the region servers, which are their names here. */
+    /** The ports of the region servers. The sample identifies each region server by its port. */
     List<Integer> regionServers() {
         return new ArrayList<>(regionServers.keySet());
     }
 
-    /** Ends it as {@code kill -9} does. */
+    /** Kills a region server, as {@code kill -9} does. */
     void killRegionServer(int port) throws InterruptedException {
         ChildProcess regionServer = regionServers.get(port);
         if (regionServer == null) {

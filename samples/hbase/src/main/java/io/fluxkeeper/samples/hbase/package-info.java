@@ -1,4 +1,4 @@
-/** HBase whose servers meet in Fluxkeeper. Begin with {@link io.fluxkeeper.samples.hbase.HBaseSample}. */
+/** HBase coordinated by Fluxkeeper. Start with {@link io.fluxkeeper.samples.hbase.HBaseSample}. */
 @NullMarked
 package io.fluxkeeper.samples.hbase;
 

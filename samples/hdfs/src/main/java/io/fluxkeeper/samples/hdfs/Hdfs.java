@@ -12,7 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** HDFS on this machine: two NameNodes, each with its fail-over controller, and a DataNode, all processes of their own. */
+/** A local HDFS cluster of separate processes: two NameNodes, a failover controller for each, and a DataNode. */
 final class Hdfs implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(120);
     private static final String NAME_NODE = "org.apache.hadoop.hdfs.server.namenode.NameNode";
@@ -31,7 +31,7 @@ final class Hdfs implements AutoCloseable {
         classPath = configuration + File.pathSeparator + JavaProgram.jarsOf(jars);
     }
 
-    /** Makes a new file system as its manual says, and waits until it serves. */
+    /** Formats a new file system as the HDFS manual describes, and waits until it is available. */
     static Hdfs start(Path jars, String zooKeeper) throws IOException, InterruptedException {
         Hdfs hdfs = new Hdfs(jars, zooKeeper);
         try {
@@ -73,7 +73,7 @@ final class Hdfs implements AutoCloseable {
         return nameNode;
     }
 
-    /** Both run on one machine, so each is told which one it is. */
+    /** Prepends the NameNode's id to the arguments. HDFS cannot infer the id, since both NameNodes share a host. */
     private static List<String> as(String nameNode, String... args) {
         List<String> all = new ArrayList<>(List.of("-D", "dfs.ha.namenode.id=" + nameNode));
         all.addAll(List.of(args));
@@ -95,7 +95,7 @@ final class Hdfs implements AutoCloseable {
         run("hdfs dfs " + String.join(" ", args), SHELL, List.of(args));
     }
 
-    /** Ends a NameNode and its controller as {@code kill -9} does, as if their machine had gone. */
+    /** Kills a NameNode and its failover controller, as {@code kill -9} does, to simulate the loss of their host. */
     void kill(String nameNode) throws InterruptedException {
         of(controllers, nameNode).kill();
         of(nameNodes, nameNode).kill();
@@ -109,7 +109,7 @@ final class Hdfs implements AutoCloseable {
         return process;
     }
 
-    /** Where files of this sample may lie. */
+    /** The temporary directory for this sample's files. */
     Path directory() {
         return group.directory();
     }

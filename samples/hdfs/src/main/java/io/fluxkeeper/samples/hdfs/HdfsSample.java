@@ -16,9 +16,9 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * Two NameNodes of HDFS elect the active one in three peers of Fluxkeeper. Files are written, the leader of Fluxkeeper is
- * killed, then the active NameNode with its fail-over controller. Ends by itself, with exit code 0 if the standby took over
- * and every file is read as it was written.
+ * Two HDFS NameNodes elect the active one through three Fluxkeeper peers. The sample writes files, kills the Fluxkeeper
+ * leader, and then kills the active NameNode and its failover controller. Exits with code 0 if the standby took over
+ * and every file reads back intact.
  */
 public final class HdfsSample {
     private static final Duration AT_MOST = Duration.ofMinutes(8);
@@ -69,7 +69,7 @@ public final class HdfsSample {
         peers.subtree(ROOT).print(story);
     }
 
-    /** The sessions of the controllers outlive it, so that HDFS has nothing to do. */
+    /** Kills the Fluxkeeper leader. The failover controllers' sessions survive, so HDFS does not fail over. */
     private void killLeader() throws InterruptedException {
         Set<String> kept = peers.killLeader(ROOT, Duration.ofMillis(Settings.SESSION_TIMEOUT_MILLIS));
         check(kept.contains(LOCK), "nobody held %s", LOCK);
@@ -84,7 +84,7 @@ public final class HdfsSample {
         story.say("%s is active.", active());
     }
 
-    /** The NameNode that its controller names in the lock; empty while nobody holds it. */
+    /** The NameNode named in the lock znode, or an empty string while the lock is free. */
     private String active() {
         String holder = peers.subtree(LOCK).text(LOCK);
         return holder == null

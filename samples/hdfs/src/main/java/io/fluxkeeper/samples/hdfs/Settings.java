@@ -11,18 +11,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Writes what an administrator of HDFS would: {@code core-site.xml} and {@code hdfs-site.xml}. */
+/** Writes the HDFS configuration files {@code core-site.xml} and {@code hdfs-site.xml}. */
 final class Settings {
     static final String NAME_SERVICE = "cluster";
     static final List<String> NAME_NODES = List.of("nn1", "nn2");
-    /** After which the standby takes over from one whose machine is gone. */
+    /** The standby takes over from a NameNode on a dead host after this timeout. */
     static final int SESSION_TIMEOUT_MILLIS = 5000;
 
     private static final String ADDRESS = "127.0.0.1:";
 
     private Settings() {}
 
-    /** Writes them, and how to log, into a new directory, which goes first on the class path. */
+    /** Writes the site files and the logging configuration to a new directory, which goes first on the class path. */
     static void write(Path configuration, Path data, String zooKeeper) throws IOException {
         Files.createDirectory(configuration);
         SiteFile.write(configuration.resolve("core-site.xml"), core(data, zooKeeper));
@@ -30,7 +30,7 @@ final class Settings {
         try (InputStream logging = Settings.class.getResourceAsStream("/log4j.properties")) {
             Files.copy(Objects.requireNonNull(logging), configuration.resolve("log4j.properties"));
         }
-        // The pages of the web interfaces are not among the published jars; without their folders nothing starts.
+        // The published jars lack the web UI's files, and the servers do not start unless these directories exist.
         for (String pages : List.of("hdfs", "datanode")) {
             Files.createDirectories(configuration.resolve("webapps").resolve(pages));
         }

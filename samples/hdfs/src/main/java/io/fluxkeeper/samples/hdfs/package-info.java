@@ -1,4 +1,4 @@
-/** HDFS whose fail-over is decided in Fluxkeeper. Begin with {@link io.fluxkeeper.samples.hdfs.HdfsSample}. */
+/** HDFS with automatic failover through Fluxkeeper. Start with {@link io.fluxkeeper.samples.hdfs.HdfsSample}. */
 @NullMarked
 package io.fluxkeeper.samples.hdfs;
 

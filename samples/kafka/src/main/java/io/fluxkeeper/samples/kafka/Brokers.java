@@ -14,10 +14,10 @@ import java.util.List;
 import java.util.Properties;
 import java.util.stream.Collectors;
 
-/** Brokers of Kafka on this machine, each a process, in ZooKeeper mode. */
+/** Local Kafka brokers in ZooKeeper mode, each in a separate process. */
 final class Brokers implements AutoCloseable {
     static final int COUNT = 2;
-    /** After which the others take over from a broker that is gone. */
+    /** The remaining brokers take over from a dead broker after this timeout. */
     static final Duration SESSION_TIMEOUT = Duration.ofSeconds(6);
 
     private static final Duration START_TIME = Duration.ofSeconds(120);
@@ -29,10 +29,10 @@ final class Brokers implements AutoCloseable {
     private Brokers() throws IOException {}
 
     /**
-     * Starts brokers 1 to {@link #COUNT} and waits until they serve.
+     * Starts brokers 1 to {@link #COUNT} and waits until they are ready.
      *
-     * @param jars where Kafka's are
-     * @param zooKeeper the connect string, with the path below which they keep their metadata
+     * @param jars the directory with Kafka's jars
+     * @param zooKeeper the connect string, including the chroot path for Kafka's metadata
      */
     static Brokers start(Path jars, String zooKeeper) throws IOException, InterruptedException {
         Brokers brokers = new Brokers();
@@ -70,11 +70,11 @@ final class Brokers implements AutoCloseable {
         settings.put("log.dirs", directory.resolve("log").toString());
         settings.put("zookeeper.connect", zooKeeper);
         settings.put("zookeeper.session.timeout.ms", Long.toString(SESSION_TIMEOUT.toMillis()));
-        // Everything is at both brokers, and one alone may go on.
+        // Replicate everything to both brokers, and let a single broker keep accepting writes.
         settings.put("offsets.topic.replication.factor", Integer.toString(COUNT));
         settings.put("transaction.state.log.replication.factor", Integer.toString(COUNT));
         settings.put("min.insync.replicas", "1");
-        // Small and quick, for a small machine.
+        // Keep memory use and startup time low, for a small machine.
         settings.put("offsets.topic.num.partitions", "2");
         settings.put("group.initial.rebalance.delay.ms", "0");
         settings.put("log.cleaner.dedupe.buffer.size", "4000000");
@@ -85,12 +85,12 @@ final class Brokers implements AutoCloseable {
         return "127.0.0.1:" + ports.get(id - 1);
     }
 
-    /** What clients of Kafka are given. */
+    /** The {@code bootstrap.servers} value for Kafka clients. */
     String bootstrapServers() {
         return ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
     }
 
-    /** Ends it as {@code kill -9} does. */
+    /** Kills a broker, as {@code kill -9} does. */
     void kill(int id) throws InterruptedException {
         brokers.get(id - 1).kill();
     }

@@ -18,14 +18,14 @@ import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.NewTopic;
 
 /**
- * Two brokers of Kafka keep their metadata in three peers of Fluxkeeper. While numbers are produced and consumed, the
- * leader of Fluxkeeper is killed, then the broker that is Kafka's controller. Ends by itself, with exit code 0 if every
- * number that was acknowledged is there once.
+ * Two Kafka brokers keep their metadata in three Fluxkeeper peers. While numbers are produced and consumed, the sample
+ * kills the Fluxkeeper leader and then Kafka's controller. Exits with code 0 if every acknowledged number is stored
+ * exactly once.
  */
 public final class KafkaSample {
     private static final Duration AT_MOST = Duration.ofMinutes(6);
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-    /** Below which Kafka keeps everything. */
+    /** The parent of all of Kafka's znodes. */
     private static final String ROOT = "/kafka";
 
     private static final String CONTROLLER = ROOT + "/controller";
@@ -84,7 +84,7 @@ public final class KafkaSample {
         peers.subtree(ROOT).print(story);
     }
 
-    /** So many more numbers go through. */
+    /** Waits until another {@code BETWEEN_DEATHS} numbers are produced and consumed. */
     private void awaitMore(Numbers numbers, Readers readers) throws InterruptedException {
         int before = numbers.acknowledged();
         await("more numbers are taken", PATIENCE, () -> numbers.acknowledged() >= before + BETWEEN_DEATHS);
@@ -92,7 +92,7 @@ public final class KafkaSample {
         story.say("%d numbers produced, %d consumed.", numbers.acknowledged(), readers.seen());
     }
 
-    /** The sessions of the brokers outlive it, so that Kafka has nothing to do. */
+    /** Kills the Fluxkeeper leader. The brokers' sessions survive, so Kafka does not fail over. */
     private void killLeader(Numbers numbers, Readers readers) throws InterruptedException {
         Set<String> kept = peers.killLeader(ROOT, Brokers.SESSION_TIMEOUT);
         check(kept.size() == Brokers.COUNT + 1, "of the brokers there are only %s", kept);
@@ -120,7 +120,7 @@ public final class KafkaSample {
         return Integer.parseInt(controller.replaceAll(".*\"brokerid\":(\\d+).*", "$1"));
     }
 
-    /** Whether each partition has a leader and so many brokers that have all of it. */
+    /** Whether every partition has a leader and the given number of in-sync replicas. */
     private boolean inSync(int replicas) throws ExecutionException, InterruptedException {
         return admin.describeTopics(List.of(TOPIC)).allTopicNames().get().values().stream()
                 .flatMap(topic -> topic.partitions().stream())
@@ -128,7 +128,7 @@ public final class KafkaSample {
                         partition.leader() != null && partition.isr().size() == replicas);
     }
 
-    /** The last word: what lies at the broker that is left. */
+    /** The final check: rereads the whole topic from the surviving broker. */
     private void readAgain(int count) {
         List<List<Integer>> found = Readers.readAgain(brokers.bootstrapServers(), TOPIC, PARTITIONS);
         List<List<Integer>> expected = IntStream.range(0, PARTITIONS)

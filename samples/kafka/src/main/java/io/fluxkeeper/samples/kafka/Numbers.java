@@ -9,17 +9,19 @@ import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.IntegerSerializer;
 
-/** Sends the numbers from 0 on to a topic, number n to partition n modulo their count, until it is told to stop. */
+/**
+ * Produces the numbers 0, 1, 2, … to a topic until stopped. Number n goes to partition n modulo the partition count.
+ */
 final class Numbers implements AutoCloseable {
     private static final Duration PACE = Duration.ofMillis(5);
-    /** How long the client goes on trying before it says that a number was not taken. */
+    /** How long the producer retries before it reports that a number was not delivered. */
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     private final String topic;
     private final int partitions;
     private final KafkaProducer<Integer, Integer> producer;
     private final Thread thread = new Thread(this::produce, "producer");
-    /** Guarded by itself. */
+    /** Guarded by its own monitor. */
     private final BitSet acknowledged = new BitSet();
 
     private final AtomicReference<Exception> failure = new AtomicReference<>();
@@ -77,7 +79,11 @@ final class Numbers implements AutoCloseable {
         }
     }
 
-    /** How many Kafka has taken for good. @throws IllegalStateException if it has refused one */
+    /**
+     * The count of numbers that Kafka has acknowledged.
+     *
+     * @throws IllegalStateException if a send has failed
+     */
     int acknowledged() {
         Exception failed = failure.get();
         if (failed != null) {
@@ -88,7 +94,7 @@ final class Numbers implements AutoCloseable {
         }
     }
 
-    /** Sends no more, waits until all are taken, and says how many that are: 0 to the result less 1. */
+    /** Stops producing, waits for all acknowledgements, and returns the count n. The numbers sent are 0 to n - 1. */
     int stop() throws InterruptedException {
         isStopping = true;
         thread.join(PATIENCE.toMillis());

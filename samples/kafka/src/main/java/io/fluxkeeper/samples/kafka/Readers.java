@@ -14,14 +14,14 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.IntegerDeserializer;
 
-/** Reads the numbers: as a consumer group while they come, or all of them again from the beginning. */
+/** Consumes the numbers, either live in a consumer group or again from the start of the topic. */
 final class Readers implements AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(200);
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final KafkaConsumer<Integer, Integer> consumer;
     private final Thread thread;
-    /** Guarded by itself. */
+    /** Guarded by its own monitor. */
     private final BitSet seen = new BitSet();
 
     private final AtomicReference<RuntimeException> failure = new AtomicReference<>();
@@ -32,7 +32,7 @@ final class Readers implements AutoCloseable {
         thread = new Thread(() -> follow(topic), "consumer");
     }
 
-    /** Reads the topic in a group, whose positions Kafka keeps. */
+    /** Starts consuming the topic in a consumer group, whose offsets Kafka stores. */
     static Readers follow(String bootstrapServers, String topic) {
         Readers readers = new Readers(bootstrapServers, topic);
         readers.thread.setDaemon(true);
@@ -55,7 +55,7 @@ final class Readers implements AutoCloseable {
         }
     }
 
-    /** How many different numbers it has read. */
+    /** The count of distinct numbers consumed so far. */
     int seen() {
         RuntimeException failed = failure.get();
         if (failed != null) {
@@ -66,7 +66,7 @@ final class Readers implements AutoCloseable {
         }
     }
 
-    /** The numbers of each partition from its beginning to its present end, as they lie there. */
+    /** Reads every partition from its start to its current end, and returns the numbers in stored order. */
     static List<List<Integer>> readAgain(String bootstrapServers, String topic, int partitions) {
         List<TopicPartition> all = IntStream.range(0, partitions)
                 .mapToObj(partition -> new TopicPartition(topic, partition))

@@ -27,23 +27,23 @@ import reactor.core.publisher.Sinks;
 import reactor.util.retry.Retry;
 
 /**
- * What all pages show, observed once however many there are. A page asks for {@link #after the state after} the one that it
- * was sent last, so a slow one skips states, and nothing is kept for it.
+ * The state that all pages show. It is observed once, regardless of the number of pages. Each page asks for
+ * {@link #after the state after} the last one it received, so a slow page skips states and needs no buffer.
  */
 final class Board implements AutoCloseable {
-    /** Where everything of this sample lies. */
+    /** The parent of all of this sample's znodes. */
     static final String ROOT = "/live-config";
 
     static final String MEMBERS = ROOT + "/members";
 
     private static final Logger LOG = LoggerFactory.getLogger(Board.class);
 
-    /** Between two states: a storm of changes costs no more than twenty states a second. */
+    /** The minimum interval between two states, which limits a burst of changes to twenty states per second. */
     private static final Duration PAUSE = Duration.ofMillis(50);
 
     private static final Duration RETRY = Duration.ofSeconds(1);
 
-    /** @param number grows with each */
+    /** @param number increases with every new state */
     record Numbered(long number, byte[] json) {}
 
     private final Ensemble ensemble;
@@ -62,7 +62,9 @@ final class Board implements AutoCloseable {
                 .subscribe();
     }
 
-    /** The latest state as soon as it is newer than that number. Fails when the application stops. */
+    /**
+     * Emits the latest state as soon as its number is greater than {@code number}. Fails when the application stops.
+     */
     Mono<Numbered> after(long number) {
         return latest.asFlux().filter(state -> state.number() > number).next().single();
     }
@@ -95,7 +97,7 @@ final class Board implements AutoCloseable {
         return session instanceof SessionState.Connected || session instanceof SessionState.ReAttached;
     }
 
-    /** The znodes themselves, for whoever wants to change one. */
+    /** Observes the raw configuration znodes, which the page offers for editing. */
     private static Flux<UnaryOperator<State>> stored(FluxkeeperClient client) {
         ObserveSpec spec = ObserveSpec.subtree(Settings.PATH).includingData();
         return Flux.using(
@@ -106,7 +108,7 @@ final class Board implements AutoCloseable {
                 ZnodeCache::close);
     }
 
-    /** The same as an object, which is how an application uses it. */
+    /** Observes the configuration as a typed object, which is how an application normally uses it. */
     private static Flux<UnaryOperator<State>> applied(FluxkeeperClient client) {
         return Flux.create(
                 sink -> {
@@ -123,7 +125,7 @@ final class Board implements AutoCloseable {
                 OverflowStrategy.LATEST);
     }
 
-    /** Stores a first configuration, unless there is one. */
+    /** Stores the initial configuration, unless one exists. */
     static Mono<Void> prepare(FluxkeeperClient client) {
         return client.multi()
                 .create(ROOT, null, PERSISTENT)

@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** The peers and this application's client of them: an ensemble in this process, or one that runs elsewhere. */
+/** The ensemble and this application's client. The ensemble is either embedded in this process or external. */
 final class Ensemble implements AutoCloseable {
     private static final int PEERS = 3;
 
-    /** Starting and stopping take no longer: what hangs is a failure. */
+    /** The timeout for starting and stopping. */
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-    /** A page that waits longer for its change is told that it failed. */
+    /** The timeout for a change requested by a page. */
     private static final Duration REQUEST_TIME = Duration.ofSeconds(10);
 
     private static final Duration LOOK = Duration.ofSeconds(1);
@@ -40,7 +40,7 @@ final class Ensemble implements AutoCloseable {
         Board.prepare(client).block(PATIENCE);
     }
 
-    /** @param addresses of running peers; none to start some */
+    /** @param addresses the addresses of running peers, or empty to start an embedded ensemble */
     static Ensemble of(List<String> addresses) {
         return addresses.isEmpty() ? start() : new Ensemble(null, addresses);
     }
@@ -66,12 +66,12 @@ final class Ensemble implements AutoCloseable {
         return addresses;
     }
 
-    /** Ends a peer as a crash would. */
+    /** Stops a peer abruptly, simulating a crash. */
     Mono<Void> kill(int peer) {
         return Mono.defer(() -> own().kill(checked(peer)));
     }
 
-    /** Starts a peer again, with the data it had. */
+    /** Restarts a peer with its existing data. */
     Mono<Void> restart(int peer) {
         return Mono.defer(() -> own().start(checked(peer)).then());
     }
@@ -90,7 +90,7 @@ final class Ensemble implements AutoCloseable {
         return new PeerId(peer);
     }
 
-    /** How the peers are, asked once a second for all pages together. */
+    /** The status of the peers, polled once per second and shared by all pages. */
     Flux<List<State.Peer>> peers() {
         return Flux.interval(Duration.ZERO, LOOK)
                 .onBackpressureDrop()
@@ -119,7 +119,7 @@ final class Ensemble implements AutoCloseable {
         };
     }
 
-    /** Ends the session, and the peers if they are in this process. */
+    /** Closes the session, and stops the peers if they are embedded. */
     @Override
     public void close() {
         client.close().onErrorComplete().block(PATIENCE);

@@ -18,10 +18,10 @@ import org.springframework.http.client.ReactorResourceFactory;
 public class LiveConfig {
     private static final Map<String, Object> PROPERTIES = Map.of(
             "server.address", "127.0.0.1",
-            "server.shutdown", "immediate", // an open page would never end by itself
+            "server.shutdown", "immediate", // event streams would block a graceful shutdown
             "spring.main.banner-mode", "off",
             "logging.level.root", "WARN",
-            "logging.level.org.springframework", "OFF"); // why it does not start is said in one line, below
+            "logging.level.org.springframework", "OFF"); // main reports a startup failure in one line
 
     public static void main(String[] args) {
         if (List.of("--help", "-h").stream().anyMatch(Arrays.asList(args)::contains)) {
@@ -36,7 +36,7 @@ public class LiveConfig {
         }
     }
 
-    /** What Spring wraps into exceptions of its own. */
+    /** Unwraps Spring's exceptions to find the underlying cause. */
     private static Throwable reason(Throwable failed) {
         Throwable cause = failed.getCause();
         return failed instanceof NestedRuntimeException && cause != null ? reason(cause) : failed;
@@ -60,7 +60,7 @@ public class LiveConfig {
         System.out.println("Ctrl+C ends this.");
     }
 
-    /** Without the two seconds in which Netty's threads wait for more to do. */
+    /** Skips the two-second quiet period that Netty's threads wait for at shutdown. */
     @Bean
     ReactorResourceFactory threads() {
         ReactorResourceFactory threads = new ReactorResourceFactory();

@@ -7,11 +7,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the command line says.
+ * The command-line options.
  *
- * @param port of the page; 0 for a free one
- * @param peers as {@code HOST:PORT}; empty for an ensemble of this application's own
- * @param name of this instance among the members; null for one made of its port
+ * @param port the HTTP port, or 0 for any free port
+ * @param peers the peers as {@code HOST:PORT}, or empty to start an embedded ensemble
+ * @param name this instance's member name, or null to derive one from the port
  */
 record Options(int port, List<String> peers, @Nullable String name) {
     static final String USAGE = """
@@ -23,7 +23,7 @@ record Options(int port, List<String> peers, @Nullable String name) {
     private static final int PORT_MAX = 65_535;
     private static final Pattern PEER = Pattern.compile("\\S+:\\d+");
 
-    /** @throws IllegalArgumentException that says what is wrong */
+    /** @throws IllegalArgumentException if an argument is invalid */
     static Options of(String... args) {
         Options options = new Options(0, List.of(), null);
         Iterator<String> rest = Arrays.asList(args).iterator();
@@ -58,7 +58,7 @@ record Options(int port, List<String> peers, @Nullable String name) {
                 return port;
             }
         } catch (NumberFormatException noNumber) {
-            // Said below.
+            // Reported below.
         }
         throw new IllegalArgumentException("--port takes 0 to " + PORT_MAX + ", not " + text);
     }

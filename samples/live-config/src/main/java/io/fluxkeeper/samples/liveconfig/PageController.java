@@ -28,8 +28,7 @@ import org.springframework.web.server.ServerWebInputException;
 import reactor.core.publisher.Mono;
 
 /**
- * What the page asks for. Whatever changes something is a PUT or a DELETE, which a browser does not send for another site's
- * page.
+ * The HTTP endpoints of the page. All changes use PUT or DELETE, which browsers do not send cross-origin by default.
  */
 @RestController
 class PageController {
@@ -43,17 +42,17 @@ class PageController {
         this.pages = pages;
     }
 
-    /** The state of everything, at once and whenever it has changed. */
+    /** Streams the full state: once immediately, then after every change. */
     @GetMapping("/events")
     Mono<Void> events(ServerHttpResponse response) {
         return pages.serve(ServerHttpResponseDecorator.getNativeResponse(response));
     }
 
     /**
-     * Changes a value, and answers with the entry as it is then.
+     * Changes a value and responds with the updated entry.
      *
-     * @param path below {@link Settings#PATH}
-     * @param version that the reader has seen; it is refused when somebody else was faster
+     * @param path the path relative to {@link Settings#PATH}
+     * @param version the version that the user saw; the change is rejected if the znode has changed since
      */
     @PutMapping("/settings")
     Mono<State.Entry> change(
@@ -109,7 +108,7 @@ class PageController {
         return say(HttpStatus.CONFLICT, String.valueOf(notNow.getMessage()));
     }
 
-    /** What Spring finds wrong with a request, and too many pages. */
+    /** Handles requests that Spring rejects as invalid, and requests over the limit on open pages. */
     @ExceptionHandler
     ResponseEntity<String> refused(ResponseStatusException refusal) {
         MethodParameter parameter =

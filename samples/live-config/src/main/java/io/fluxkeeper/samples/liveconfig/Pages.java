@@ -14,14 +14,15 @@ import reactor.core.publisher.Sinks;
 import reactor.netty.http.server.HttpServerResponse;
 
 /**
- * The open pages, each a stream of server-sent events. An event is made when the one before has been written to the socket: while
- * a browser does not read, there is no queue for it, and then it gets the latest state.
+ * The open pages, each served by a stream of server-sent events. An event is created only after the previous one has
+ * been written to the socket. Nothing is queued for a browser that stops reading; it gets the latest state when it
+ * resumes.
  */
 final class Pages {
-    /** One more is refused. */
+    /** The limit on open pages. Further pages are rejected. */
     static final int PAGES_MAX = 500;
 
-    /** After so long without news a page is sent an empty event, which shows whether somebody is still there. */
+    /** An idle page is sent an empty event after this long, to detect a browser that has gone away. */
     private static final Duration SILENCE_MAX = Duration.ofSeconds(15);
 
     private static final byte[] NOTHING_NEW = ":\n\n".getBytes(StandardCharsets.UTF_8);
@@ -36,14 +37,14 @@ final class Pages {
         this.board = board;
     }
 
-    /** How many there are, now and whenever one comes or goes. */
+    /** Emits the number of open pages, now and after every change. */
     Flux<Integer> counts() {
         return counts.asFlux();
     }
 
     /**
-     * Completes when the browser is gone, or the application stops. It writes to Reactor Netty itself, which would take up to 128
-     * buffers ahead from a stream that Spring hands over.
+     * Streams events until the browser disconnects or the application stops. Writes directly to Reactor Netty, which
+     * would prefetch up to 128 buffers from a stream passed through Spring.
      */
     Mono<Void> serve(HttpServerResponse browser) {
         return Mono.using(this::open, page -> page.follow(browser), page -> close());
@@ -69,7 +70,7 @@ final class Pages {
     }
 
     private final class Page {
-        /** The number of the last state that was sent. Events come one after the other. */
+        /** The number of the last state sent. Events are sent sequentially, so updates never race. */
         private volatile long sent;
 
         Mono<Void> follow(HttpServerResponse browser) {

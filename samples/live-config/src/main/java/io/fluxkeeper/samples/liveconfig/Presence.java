@@ -10,7 +10,7 @@ import org.springframework.context.event.EventListener;
 import org.springframework.stereotype.Component;
 import reactor.core.publisher.Mono;
 
-/** This instance among the members, for as long as its session lives, with the number of its open pages. */
+/** Registers this instance as a member for the life of its session, and publishes its number of open pages. */
 @Component
 class Presence {
     private static final Logger LOG = LoggerFactory.getLogger(Presence.class);
@@ -25,7 +25,7 @@ class Presence {
         this.pages = pages;
     }
 
-    /** Once it can be reached. */
+    /** Joins the group once the web server is listening. */
     @EventListener
     void join(ReactiveWebServerInitializedEvent started) {
         int port = started.getWebServer().getPort();
@@ -37,7 +37,7 @@ class Presence {
                 .subscribe(told -> {}, failed -> LOG.warn("{} is no member: {}", name, failed.toString()));
     }
 
-    /** What cannot be told now is told with the next page. */
+    /** Ignores a failed update, because the next change in the page count publishes the data again. */
     private static Mono<Void> tell(Membership member, byte[] about) {
         return member.update(about).onErrorComplete();
     }

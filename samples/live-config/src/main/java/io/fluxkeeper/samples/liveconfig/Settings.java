@@ -2,9 +2,9 @@ package io.fluxkeeper.samples.liveconfig;
 
 import org.jspecify.annotations.Nullable;
 
-/** The configuration as this application uses it. Each field is a znode, and what is stored there has to be of its type. */
+/** The application's typed configuration. Each field maps to a znode, whose data must be valid for the field's type. */
 record Settings(String greeting, Limits limits, boolean maintenance) {
-    /** Where it is stored. */
+    /** The path of the configuration's root znode. */
     static final String PATH = Board.ROOT + "/settings";
 
     private static final int REQUESTS_MAX = 10_000;

@@ -6,13 +6,13 @@ import org.springframework.boot.web.embedded.netty.NettyReactiveWebServerFactory
 import org.springframework.boot.web.server.WebServerFactoryCustomizer;
 import org.springframework.stereotype.Component;
 
-/** What the connection of a browser that does not read may cost. */
+/** Limits the resources that a browser can hold by not reading from its connection. */
 @Component
 class Sockets implements WebServerFactoryCustomizer<NettyReactiveWebServerFactory> {
-    /** Else the system lets it grow to megabytes, full of states that are old when they are read. */
+    /** Without a limit, the kernel grows the send buffer to megabytes, which fill up with stale states. */
     private static final int SEND_BUFFER_BYTES = 64 * 1024;
 
-    /** A browser that takes this long for a single event is disconnected; it comes back when it can. */
+    /** A browser that takes this long to accept one event is disconnected. It reconnects automatically. */
     private static final int WRITE_SECONDS_MAX = 60;
 
     @Override

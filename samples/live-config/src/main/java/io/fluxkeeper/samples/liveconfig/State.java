@@ -12,12 +12,12 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that a page shows. It has a largest size, however much there is in the tree.
+ * Everything that a page shows. Its size is bounded, regardless of the size of the tree.
  *
- * @param entries the configuration as it is stored
- * @param more how many entries there are beside those
- * @param applied the last configuration that was good; null before the first
- * @param failure why what is stored now is not used; null if it is
+ * @param entries the stored configuration
+ * @param more the number of entries omitted from {@code entries}
+ * @param applied the last valid configuration, or null if there has been none
+ * @param failure why the stored configuration is not applied, or null if it is applied
  * @param connected whether a peer confirms the application's session
  */
 record State(
@@ -30,7 +30,7 @@ record State(
         boolean connected) {
     static final State EMPTY = new State(List.of(), 0, null, null, List.of(), List.of(), true);
 
-    /** A longer value is shown in part, and cannot be changed on the page. */
+    /** A longer value is shown truncated, and cannot be edited on the page. */
     static final int VALUE_MAX = 2_000;
 
     private static final int ENTRIES_MAX = 50;
@@ -38,11 +38,11 @@ record State(
     private static final int ABOUT_MAX = 200;
 
     /**
-     * @param changed the transaction that did so last
-     * @param whole whether the value is all there is, as text
+     * @param changed the zxid of the last change
+     * @param whole whether {@code value} holds the znode's complete data as text
      */
     record Entry(String path, String value, int version, long changed, boolean whole) {
-        /** @param data null if there are none */
+        /** @param data null if the znode has no data */
         static Entry of(ZnodePath znode, Stat stat, byte @Nullable [] data) {
             String path = znode.value().substring(Settings.PATH.length() + 1);
             long changed = stat.mzxid().value();
@@ -62,8 +62,8 @@ record State(
     record Member(String name, String about) {}
 
     /**
-     * @param number 1 for the first
-     * @param ours whether it is in this process, and can be killed and started
+     * @param number the peer's number, starting at 1
+     * @param ours whether the peer is embedded in this process, and so can be killed and restarted
      */
     record Peer(int number, String address, boolean up, String role, boolean ours) {}
 
@@ -78,7 +78,7 @@ record State(
         return new State(shown, all - shown.size(), applied, failure, members, peers, connected);
     }
 
-    /** @param good null for the one before */
+    /** @param good the new valid configuration, or null to keep the previous one */
     State withApplied(@Nullable Settings good, @Nullable String why) {
         Settings used = good == null ? applied : good;
         return new State(entries, more, used, why == null ? null : cut(why, VALUE_MAX), members, peers, connected);
@@ -100,7 +100,7 @@ record State(
         return new State(entries, more, applied, failure, members, peers, now);
     }
 
-    /** A znode that only holds others has no value to show. */
+    /** A parent znode without data has no value to show. */
     private static boolean isEntry(Cached znode) {
         return !znode.path().value().equals(Settings.PATH)
                 && (znode.data() != null || znode.stat().numChildren() == 0);

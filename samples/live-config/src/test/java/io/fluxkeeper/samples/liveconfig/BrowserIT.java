@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The page in headless Chromium, used as a reader does. */
+/** Drives the page in headless Chromium, as a user would. */
 @Timeout(90)
 class BrowserIT {
     private static final String GREETING = "#entries li:nth-child(1) ";

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
 
-/** What a page is told, read over HTTP. */
+/** Tests the events that a page receives, by reading them over HTTP. */
 @Timeout(90)
 class LiveConfigIT {
     private static final int CHANGES = 40;
@@ -105,7 +105,7 @@ class LiveConfigIT {
             assertThat(failed.get("failure").asText()).contains("maintenance", "perhaps");
             assertThat(failed.at("/applied/maintenance").asBoolean()).isTrue();
 
-            sample.set("maintenance", "true"); // what it was before
+            sample.set("maintenance", "true"); // the last valid value
             page.next(state -> !state.hasNonNull("failure"));
         }
     }
@@ -124,7 +124,7 @@ class LiveConfigIT {
         }
     }
 
-    /** A few states fit the sockets' buffers. */
+    /** A few states fit in the socket buffers, so those are still delivered. */
     @Test
     void aPageThatDoesNotReadMissesAllButTheLatest() throws Exception {
         makeStatesLarge();
@@ -177,7 +177,7 @@ class LiveConfigIT {
         await().atMost(PATIENCE).until(() -> lines(browser()).readLine().contains("200"));
     }
 
-    /** One that has asked for the events, and reads as the test does. */
+    /** Opens a socket that requests the event stream and reads only when the test does. */
     private static Socket browser() throws IOException {
         Socket browser = new Socket();
         browser.setReceiveBufferSize(4_096);

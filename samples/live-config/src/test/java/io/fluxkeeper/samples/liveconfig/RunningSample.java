@@ -27,7 +27,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/** The packaged jar in a process of its own, as a reader of its page runs it. */
+/** Runs the packaged jar in a child process, as the sample's README describes. */
 final class RunningSample implements AutoCloseable {
     static final Duration PATIENCE = Duration.ofSeconds(40);
 
@@ -79,7 +79,7 @@ final class RunningSample implements AutoCloseable {
         return page;
     }
 
-    /** All states of one page, until it is closed. */
+    /** Opens the event stream that a page would receive. */
     States states() throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(page.resolve("/events"))
                 .timeout(PATIENCE)
@@ -98,7 +98,7 @@ final class RunningSample implements AutoCloseable {
         return ask("PUT", "/settings" + query, value);
     }
 
-    /** Whatever its version is. */
+    /** Sets the value regardless of its current version. */
     void set(String path, String value) throws IOException, InterruptedException {
         assertThat(set(path, -1, value).statusCode()).isEqualTo(200);
     }
@@ -112,7 +112,7 @@ final class RunningSample implements AutoCloseable {
         return http.send(request, BodyHandlers.ofString());
     }
 
-    /** Ends it as Ctrl+C does, and returns what it had said. */
+    /** Stops the process gracefully, as Ctrl+C does, and returns its output. */
     String end() throws IOException, InterruptedException {
         process.destroy();
         assertThat(process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS))
@@ -137,7 +137,7 @@ final class RunningSample implements AutoCloseable {
                 .orElseThrow();
     }
 
-    /** What one page is sent. */
+    /** The stream of states sent to one page. */
     static final class States implements AutoCloseable {
         private final HttpResponse<Stream<String>> answer;
         private final Iterator<String> lines;
@@ -148,7 +148,9 @@ final class RunningSample implements AutoCloseable {
             this.lines = answer.body().iterator();
         }
 
-        /** The last one or a later one that is so; a test that waits in vain ends by its timeout. */
+        /**
+         * Returns the last state if it matches, or else waits for one that does. Only the test's timeout ends the wait.
+         */
         JsonNode next(Predicate<JsonNode> wanted) throws IOException {
             if (last != null && wanted.test(last)) {
                 return last;

@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * A Java process. Its output is read all the time, since a full pipe would stop it; the last lines are kept for the
- * message when it fails. With {@code java -Dlogs=DIRECTORY} for the sample, all of it goes into a file there.
+ * A child JVM. Its output is read continuously, since a full pipe would block it, and the last lines are kept for error
+ * messages. If the sample runs with {@code java -Dlogs=DIRECTORY}, the full output goes to a file there.
  */
 public final class ChildProcess {
     private static final int LINES_KEPT_MAX = 20;
@@ -26,7 +26,7 @@ public final class ChildProcess {
     private final String name;
     private final Process process;
     private final CompletableFuture<String> ready = new CompletableFuture<>();
-    /** Guarded by itself: the reading thread adds, whoever waited in vain reads. */
+    /** Guarded by its own monitor. The reader thread appends, and other threads read the lines to report a failure. */
     private final Deque<String> lastLines = new ArrayDeque<>();
 
     private ChildProcess(String name, Process process) {
@@ -35,10 +35,10 @@ public final class ChildProcess {
     }
 
     /**
-     * Starts it.
+     * Starts the process.
      *
-     * @param name what it is called in messages
-     * @param readyMark what the line contains with which it says that it is ready
+     * @param name the process's name in messages
+     * @param readyMark the text in an output line that signals that the process is ready
      */
     public static ChildProcess start(String name, JavaProgram program, String readyMark) throws IOException {
         ChildProcess child = new ChildProcess(name, program.start());
@@ -48,7 +48,11 @@ public final class ChildProcess {
         return child;
     }
 
-    /** Waits until it has said that it is ready. @throws IOException that says in one line why it is not */
+    /**
+     * Waits until the process prints its ready line.
+     *
+     * @throws IOException with a one-line reason if the process does not become ready
+     */
     public void awaitReady(Duration timeout) throws IOException, InterruptedException {
         try {
             ready.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
@@ -71,7 +75,7 @@ public final class ChildProcess {
         return process.toHandle();
     }
 
-    /** Ends it as {@code kill -9} does, and waits until it is gone. */
+    /** Kills the process, as {@code kill -9} does, and waits for it to exit. */
     public void kill() throws InterruptedException {
         process.destroyForcibly();
         if (!process.waitFor(10, TimeUnit.SECONDS)) {
@@ -79,19 +83,23 @@ public final class ChildProcess {
         }
     }
 
-    /** Asks it to end. */
+    /** Asks the process to shut down gracefully. */
     public void terminate() {
         process.destroy();
     }
 
-    /** Waits for its end, and kills it when that does not come in time. */
+    /** Waits for the process to exit, and kills it after the timeout. */
     public void awaitEnd(Duration timeout) throws InterruptedException {
         if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
             kill();
         }
     }
 
-    /** Waits for its end. @throws IOException that says what it said last if it fails or does not end in time */
+    /**
+     * Waits for the process to exit.
+     *
+     * @throws IOException with the last output lines if the process fails or times out
+     */
     void awaitSuccess(Duration timeout) throws IOException, InterruptedException {
         if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
             kill();
@@ -132,7 +140,7 @@ public final class ChildProcess {
         return Files.newBufferedWriter(logs.resolve(name.replaceAll("[^\\w-]+", "-") + ".log"));
     }
 
-    /** What it said last, on one line. */
+    /** The last output lines, joined into one line. */
     public String lastWords() {
         synchronized (lastLines) {
             return lastLines.isEmpty() ? "it said nothing" : String.join(" | ", lastLines);

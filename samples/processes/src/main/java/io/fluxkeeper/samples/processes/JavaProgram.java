@@ -11,11 +11,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a child process runs.
+ * Describes the Java program that a child process runs.
  *
- * @param classPath as {@code java -cp} takes it
- * @param args of the main class
- * @param environment variables beside those of this process
+ * @param classPath the class path, in the format of {@code java -cp}
+ * @param args the arguments of the main class
+ * @param environment environment variables to add to those of this process
  */
 public record JavaProgram(
         String classPath,
@@ -33,7 +33,7 @@ public record JavaProgram(
         this(classPath, jvmOptions, mainClass, args, Map.of());
     }
 
-    /** One of this process's own class path. */
+    /** A program that uses this process's class path. */
     public static JavaProgram ofOwnClassPath(List<String> jvmOptions, String mainClass, List<String> args) {
         return new JavaProgram(System.getProperty("java.class.path"), jvmOptions, mainClass, args);
     }
@@ -49,9 +49,9 @@ public record JavaProgram(
     }
 
     /**
-     * The class path of a directory's jars, in the order of their names.
+     * Builds a class path from the jars in a directory, sorted by name.
      *
-     * @throws IOException that says so when there are none
+     * @throws IOException if there are no jars
      */
     public static String jarsOf(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
@@ -69,7 +69,7 @@ public record JavaProgram(
         }
     }
 
-    /** Starts it; what it says on either output comes by one stream, which somebody has to read. */
+    /** Starts the program with standard error merged into standard output. The caller must read that stream. */
     public Process start() throws IOException {
         ProcessBuilder builder = new ProcessBuilder(commandLine()).redirectErrorStream(true);
         builder.environment().putAll(environment);

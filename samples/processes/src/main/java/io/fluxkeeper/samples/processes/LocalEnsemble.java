@@ -8,16 +8,16 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * An ensemble on this machine: each peer a child process, with free ports of 127.0.0.1 and its data in a temporary
- * directory. Whatever way this process ends, save by SIGKILL, the peers end and the directory goes.
+ * A local ensemble. Each peer is a child process that listens on free ports of 127.0.0.1 and stores its data in a
+ * temporary directory. When this process exits, except by SIGKILL, the peers are stopped and the directory is deleted.
  */
 public final class LocalEnsemble implements AutoCloseable {
-    /** By name, since the server is on the class path of the sample and not of this class. */
+    /** A string, because the server is a dependency of the samples but not of this module. */
     private static final String SERVER = "io.fluxkeeper.server.Main";
 
     private static final String READY = ": clients at ";
     private static final Duration READY_TIME = Duration.ofSeconds(60);
-    /** Of each peer: for the other peers, for clients, and for clients of ZooKeeper. */
+    /** Each peer has three ports: for other peers, for native clients and for ZooKeeper clients. */
     private static final int PORTS = 3;
 
     private final ProcessGroup group;
@@ -31,12 +31,12 @@ public final class LocalEnsemble implements AutoCloseable {
     }
 
     /**
-     * Starts peers 1 to {@code count} and waits until each listens; soon afterwards they serve.
+     * Starts peers 1 to {@code count} and waits until each is listening. They begin serving shortly afterwards.
      *
-     * @param name what the temporary directory's name begins with
-     * @param jvmOptions of each peer
-     * @param flags of each peer, beside those that say who it is, where it listens and where its data lies
-     * @throws IOException when one does not start; nothing is left behind then
+     * @param name the prefix of the temporary directory's name
+     * @param jvmOptions the JVM options of each peer
+     * @param flags extra flags for each peer, in addition to its id, addresses and data directory
+     * @throws IOException if a peer does not start; all processes and files are cleaned up first
      */
     public static LocalEnsemble start(String name, int count, List<String> jvmOptions, List<String> flags)
             throws IOException, InterruptedException {
@@ -79,22 +79,22 @@ public final class LocalEnsemble implements AutoCloseable {
         }
     }
 
-    /** Where clients connect, in the order of the peers, also of those that were killed. */
+    /** The client addresses, ordered by peer id. Includes peers that were killed. */
     public List<String> addresses() {
         return Collections.unmodifiableList(addresses);
     }
 
-    /** Where clients of ZooKeeper connect, in the same order. */
+    /** The addresses for ZooKeeper clients, ordered by peer id. */
     public List<String> zooKeeperAddresses() {
         return Collections.unmodifiableList(zooKeeperAddresses);
     }
 
-    /** Where the data of all peers lies. */
+    /** The directory that holds the data of all peers. */
     public Path directory() {
         return group.directory();
     }
 
-    /** @param id 1 for the first */
+    /** @param id the peer's id, starting at 1 */
     public ChildProcess peer(int id) {
         if (id < 1 || id > peers.size()) {
             throw new IllegalArgumentException("there is no peer " + id);
@@ -102,18 +102,20 @@ public final class LocalEnsemble implements AutoCloseable {
         return peers.get(id - 1);
     }
 
-    /** Kills a peer as {@code kill -9} does, and starts it again with the data it had. Does not wait until it listens. */
+    /**
+     * Kills a peer, as {@code kill -9} does, and restarts it with its existing data. Does not wait for it to listen.
+     */
     public void killAndRestart(int id) throws IOException, InterruptedException {
         peer(id).kill();
         peers.set(id - 1, group.start("peer " + id, programs.get(id - 1), READY));
     }
 
-    /** In the order of their ids. */
+    /** The peer processes, ordered by id. */
     public List<ChildProcess> peers() {
         return Collections.unmodifiableList(peers);
     }
 
-    /** Stops the peers and removes their data; bounded, since one that does not stop is killed. */
+    /** Stops the peers and deletes their data. A peer that does not stop in time is killed. */
     @Override
     public void close() throws IOException, InterruptedException {
         group.close();

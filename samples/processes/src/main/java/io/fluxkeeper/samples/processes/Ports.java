@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Finds free ports of 127.0.0.1, below the range from which systems take ports for outgoing connections: a port from
- * that range could be gone again before the child process listens on it.
+ * Finds free ports on 127.0.0.1 below the ephemeral range. An ephemeral port could be taken by an outgoing connection
+ * before the child process binds it.
  */
 public final class Ports {
     private static final int LOWEST = 15_000;
@@ -19,7 +19,7 @@ public final class Ports {
 
     private Ports() {}
 
-    /** So many different ports that nobody listens on now. */
+    /** Returns {@code count} distinct ports that are currently free. */
     public static List<Integer> free(int count) throws IOException {
         List<Integer> ports = new ArrayList<>();
         for (int tries = 0; tries < TRIES && ports.size() < count; tries++) {

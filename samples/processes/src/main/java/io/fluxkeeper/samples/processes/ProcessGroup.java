@@ -8,25 +8,25 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Child processes and a temporary directory for their data. Whatever way this process ends, save by SIGKILL, they end and
- * the directory goes.
+ * Child processes and a temporary directory for their data. When this process exits, except by SIGKILL, the children
+ * are stopped and the directory is deleted.
  */
 public final class ProcessGroup implements AutoCloseable {
     private static final Duration STOP_TIME = Duration.ofSeconds(5);
 
-    /** No line has a line's end in it. */
+    /** A ready marker that never matches, since no output line contains a line break. */
     private static final String NEVER_READY = "\n";
 
     private final Path directory;
-    /** Of the processes: one that is killed removes none of its temporary files. */
+    /** The children's temporary directory. It is deleted with the group, because a killed process cannot clean up. */
     private final Path temporary;
 
     private final List<ChildProcess> processes = new CopyOnWriteArrayList<>();
     private final Thread onShutdown;
-    /** Guarded by this: a process that is started while the others are killed would stay. */
+    /** Guarded by this. Prevents starting a process during cleanup, which would leave it running. */
     private boolean isAbandoned;
 
-    /** @param name what the temporary directory's name begins with */
+    /** @param name the prefix of the temporary directory's name */
     public ProcessGroup(String name) throws IOException {
         directory = Files.createTempDirectory(name);
         temporary = Files.createDirectory(directory.resolve("tmp"));
@@ -34,16 +34,16 @@ public final class ProcessGroup implements AutoCloseable {
         Runtime.getRuntime().addShutdownHook(onShutdown);
     }
 
-    /** Where their data lies. */
+    /** The directory for the processes' data. */
     public Path directory() {
         return directory;
     }
 
     /**
-     * Starts one more.
+     * Starts a process in this group.
      *
-     * @param name what it is called in messages
-     * @param readyMark what the line contains with which it says that it is ready
+     * @param name the process's name in messages
+     * @param readyMark the text in an output line that signals that the process is ready
      */
     public synchronized ChildProcess start(String name, JavaProgram program, String readyMark) throws IOException {
         if (isAbandoned) {
@@ -55,15 +55,15 @@ public final class ProcessGroup implements AutoCloseable {
     }
 
     /**
-     * Runs a program that ends by itself.
+     * Runs a program to completion.
      *
-     * @throws IOException that says what it said last if it fails or is not done in time
+     * @throws IOException with the last output lines if the program fails or times out
      */
     public void run(String name, JavaProgram program, Duration atMost) throws IOException, InterruptedException {
         start(name, program, NEVER_READY).awaitSuccess(atMost);
     }
 
-    /** Stops all of them and removes their data; bounded, since one that does not stop is killed. */
+    /** Stops all processes and deletes their data. A process that does not stop in time is killed. */
     @Override
     public void close() throws IOException, InterruptedException {
         processes.forEach(ChildProcess::terminate);
@@ -74,11 +74,11 @@ public final class ProcessGroup implements AutoCloseable {
         try {
             Runtime.getRuntime().removeShutdownHook(onShutdown);
         } catch (IllegalStateException shuttingDown) {
-            // It runs already, and finds nothing left to do.
+            // The shutdown hook is already running, and will find nothing left to clean up.
         }
     }
 
-    /** Leaves nothing behind, without ceremony. */
+    /** Kills all processes immediately and deletes their data. */
     void abandon() {
         synchronized (this) {
             isAbandoned = true;

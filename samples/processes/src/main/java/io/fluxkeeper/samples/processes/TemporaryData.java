@@ -9,11 +9,11 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import org.jspecify.annotations.Nullable;
 
-/** Removes a directory of a sample and everything in it. */
+/** Recursively deletes a sample's data directory. */
 final class TemporaryData {
     private TemporaryData() {}
 
-    /** Again is the same as once. */
+    /** Does nothing if the directory does not exist. */
     static void delete(Path directory) throws IOException {
         if (!Files.exists(directory)) {
             return;
@@ -25,7 +25,7 @@ final class TemporaryData {
                 return FileVisitResult.CONTINUE;
             }
 
-            /** A journal segment may be renamed or removed while we look; what is gone needs no deleting. */
+            /** Ignores missing files, since a journal segment may be renamed or deleted during the walk. */
             @Override
             public FileVisitResult visitFileFailed(Path file, IOException failure) throws IOException {
                 if (failure instanceof NoSuchFileException) {

@@ -1,5 +1,5 @@
 /**
- * Peers and other servers as child processes of a sample. Imports the JDK alone. Begin with
+ * Runs peers and other servers as child processes of a sample. Depends only on the JDK. Start with
  * {@link io.fluxkeeper.samples.processes.LocalEnsemble}.
  */
 @NullMarked

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * Measures how far apart acknowledgements were. Updates are made one after the other, so the calls come one after the
- * other too, if on different threads; they are synchronized for the memory they share.
+ * Measures the gaps between acknowledgements. Updates are sequential, so calls never overlap. The methods are
+ * synchronized only for visibility, because the calls come from different threads.
  */
 final class Pauses {
     private final LongSupplier nanoTime;
@@ -13,7 +13,7 @@ final class Pauses {
     private int count;
     private boolean isKilled;
     private long longestBefore;
-    /** Nanoseconds between acknowledgements after the kill: the longest and the next to it. */
+    /** The longest and second-longest gap between acknowledgements after the kill, in nanoseconds. */
     private long longestAfter;
 
     private long nextToIt;
@@ -42,7 +42,7 @@ final class Pauses {
         }
     }
 
-    /** The leader dies now. */
+    /** Records that the leader is being killed now. */
     synchronized void killed() {
         isKilled = true;
         last = nanoTime.getAsLong();
@@ -52,12 +52,12 @@ final class Pauses {
         return count;
     }
 
-    /** The longest pause since the kill; the first one is counted from the kill. */
+    /** The longest gap since the kill. The first gap is measured from the kill itself. */
     synchronized Duration afterKill() {
         return Duration.ofNanos(longestAfter);
     }
 
-    /** The longest of all others. */
+    /** The longest gap apart from {@link #afterKill}. */
     synchronized Duration otherwise() {
         return Duration.ofNanos(Math.max(longestBefore, nextToIt));
     }

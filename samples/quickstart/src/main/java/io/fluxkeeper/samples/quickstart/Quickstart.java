@@ -21,8 +21,8 @@ import reactor.core.scheduler.Schedulers;
 import reactor.util.retry.Retry;
 
 /**
- * Starts three peers as processes, watches a configuration znode while it is updated, kills the leader in the middle,
- * and counts what the watcher saw. Ends by itself, with exit code 0 if all of it went as promised.
+ * Starts three peer processes, watches a configuration znode while updating it, kills the leader halfway through, and
+ * counts the events that the watcher received. Exits with code 0 if all checks pass.
  */
 public final class Quickstart {
     private static final String PATH = "/config";
@@ -31,7 +31,7 @@ public final class Quickstart {
     private static final int SHOWN = 3;
     private static final Duration PACE = Duration.ofMillis(10);
 
-    /** Nothing here is waited for longer: what hangs is a failure. */
+    /** The timeout for every wait in this sample. */
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private final PrintStream out;
@@ -88,7 +88,7 @@ public final class Quickstart {
                 "Created %s in transaction %s. Watching it, and updating it %d times:%n",
                 PATH, created.zxid(), UPDATES);
         List<TreeEvent.Changed> seen = Collections.synchronizedList(new ArrayList<>());
-        // From the transaction that created it: no update can slip in between.
+        // Watch from the zxid of the create, so that no update is missed.
         Mono<Void> allSeen = watcher.watch(
                         WatchSpec.znode(PATH).after(created.zxid()).includingData())
                 .ofType(TreeEvent.Changed.class)
@@ -98,7 +98,7 @@ public final class Quickstart {
                 .take(UPDATES)
                 .then()
                 .cache();
-        allSeen.subscribe(done -> {}, failed -> {}); // starts it; whether it failed is asked below
+        allSeen.subscribe(done -> {}, failed -> {}); // start the watch; failures are checked below
 
         Pauses pauses = new Pauses();
         update(writer, pauses, 1, KILL_AFTER);
@@ -115,7 +115,7 @@ public final class Quickstart {
         report(seen, pauses);
     }
 
-    /** One after the other; the client goes on at another peer by itself, and sends nothing twice. */
+    /** Writes the updates one at a time. The client fails over automatically, and each update is applied once. */
     private static void update(FluxkeeperClient writer, Pauses pauses, int first, int last) {
         Flux.range(first, last - first + 1)
                 .concatMap(i -> writer.set(PATH, bytes("rate=" + i))
@@ -151,7 +151,7 @@ public final class Quickstart {
         return event.stat() == null ? -1 : event.stat().version();
     }
 
-    /** The peer that leads; asks until one says that it does. */
+    /** Polls the peers until one reports that it is the leader, and returns its status. */
     private static ServerReply.Status leader(FluxkeeperClient client) {
         return value(client.statusOfAllPeers()
                 .mapNotNull(PeerStatus::status)

@@ -1,6 +1,6 @@
 /**
- * The quickstart: an ensemble, a watch, and a leader that dies. Imports the client and the helper for child processes.
- * Begin with {@link io.fluxkeeper.samples.quickstart.Quickstart}.
+ * The quickstart: an ensemble, a watch and a leader failure. Depends on the client and the child process helpers. Start
+ * with {@link io.fluxkeeper.samples.quickstart.Quickstart}.
  */
 @NullMarked
 package io.fluxkeeper.samples.quickstart;

@@ -20,9 +20,9 @@ class PausesTest {
         acknowledgedAfter(900); // connecting, before the first write
         acknowledgedAfter(12);
         acknowledgedAfter(14);
-        now += Duration.ofMillis(700).toNanos(); // somebody looked at the screen
+        now += Duration.ofMillis(700).toNanos(); // idle time before the kill
         pauses.killed();
-        acknowledgedAfter(2); // was on its way when the leader died
+        acknowledgedAfter(2); // in flight when the leader died
         acknowledgedAfter(210);
         acknowledgedAfter(13);
 

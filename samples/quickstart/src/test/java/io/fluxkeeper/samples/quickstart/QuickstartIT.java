@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the packaged jar as a reader of the README does. */
+/** Runs the packaged jar as the README describes. */
 class QuickstartIT {
     @TempDir
     private Path temporary;
@@ -60,7 +60,7 @@ class QuickstartIT {
         return matcher.find() ? matcher.group(1) : null;
     }
 
-    /** The peers are known by the data directory on their command line. */
+    /** Finds the peer processes by the data directory on their command line. */
     private static List<ProcessHandle> processesOf(Path directories) {
         return ProcessHandle.allProcesses()
                 .filter(process -> process.info().arguments().stream()

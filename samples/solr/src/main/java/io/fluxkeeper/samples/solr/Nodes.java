@@ -14,18 +14,18 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 
-/** Nodes of SolrCloud on this machine, each a process. */
+/** Local SolrCloud nodes, each in a separate process. */
 final class Nodes implements AutoCloseable {
     static final int COUNT = 2;
-    /** After which the others take over from a node that is gone. */
+    /** The remaining nodes take over from a dead node after this timeout. */
     static final Duration SESSION_TIMEOUT = Duration.ofSeconds(6);
 
     private static final Duration PATIENCE = Duration.ofSeconds(120);
-    /** What Solr's own start script runs, too. */
+    /** The main class that Solr's start script also runs. */
     private static final String JETTY = "org.eclipse.jetty.xml.XmlConfiguration";
 
     private static final String COMMAND_LINE = "org.apache.solr.cli.SolrCLI";
-    /** Of the configuration set, which is called as its collection. */
+    /** The files of the configset, which has the same name as its collection. */
     private static final List<String> CONFIGURATION = List.of("solrconfig.xml", "schema.xml");
 
     private final ProcessGroup group = new ProcessGroup("fluxkeeper-solr");
@@ -40,10 +40,10 @@ final class Nodes implements AutoCloseable {
     }
 
     /**
-     * Starts nodes 1 to {@link #COUNT} and waits until they serve.
+     * Starts nodes 1 to {@link #COUNT} and waits until they are ready.
      *
-     * @param jars where Solr's are
-     * @param zooKeeper the connect string, with the path below which they keep their metadata
+     * @param jars the directory with Solr's jars
+     * @param zooKeeper the connect string, including the chroot path for Solr's metadata
      */
     static Nodes start(Path jars, String zooKeeper) throws IOException, InterruptedException {
         Nodes nodes = new Nodes(jars, zooKeeper);
@@ -98,7 +98,7 @@ final class Nodes implements AutoCloseable {
         return file;
     }
 
-    /** Makes a collection with the configuration set of this sample, as {@code solr create} does. */
+    /** Creates a collection with this sample's configset, as {@code solr create} does. */
     void create(String collection, int shards, int replicas) throws IOException, InterruptedException {
         for (String file : CONFIGURATION) {
             copy(collection + "/" + file, group.directory());
@@ -120,17 +120,21 @@ final class Nodes implements AutoCloseable {
         group.run("solr create", create, PATIENCE);
     }
 
-    /** Where each node answers over HTTP, in the order of their numbers. */
+    /** The HTTP base URL of each node, ordered by id. */
     List<String> addresses() {
         return ports.stream().map(port -> "http://127.0.0.1:" + port + "/solr").toList();
     }
 
-    /** Whether a text of Solr's names this node. @param id 1 for the first */
+    /**
+     * Whether the text contains Solr's name for this node.
+     *
+     * @param id the node's number, starting at 1
+     */
     boolean isNamed(int id, String text) {
         return text.contains("127.0.0.1:" + ports.get(id - 1) + "_solr");
     }
 
-    /** Ends it as {@code kill -9} does. */
+    /** Kills a node, as {@code kill -9} does. */
     void kill(int id) throws InterruptedException {
         nodes.get(id - 1).kill();
     }

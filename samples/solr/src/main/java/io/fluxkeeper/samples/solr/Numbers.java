@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 
-/** A collection of numbers, each a document with its digits as words, through whichever node answers. */
+/** A Solr collection with one document per number, whose digits are indexed as words. Requests go to any live node. */
 final class Numbers {
     private static final String ALL = "*:*";
 
@@ -19,23 +19,23 @@ final class Numbers {
         this.collection = "/" + collection;
     }
 
-    /** Returns once each replica that lives has it in its log. */
+    /** Returns once every live replica has the document in its transaction log. */
     void index(int number) throws IOException, InterruptedException {
         String digits = String.join(" ", Integer.toString(number).split(""));
         solr.post(collection + "/update", List.of(Map.of("id", Integer.toString(number), "digits", digits)));
     }
 
-    /** How many are found by now: a document that was indexed is so soon afterwards. */
+    /** The number of searchable documents. A document becomes searchable shortly after it is indexed. */
     int found() throws IOException, InterruptedException {
         return search(ALL, 0).path("numFound").asInt();
     }
 
-    /** How many have that digit. */
+    /** The number of documents that contain the digit. */
     int foundWith(int digit) throws IOException, InterruptedException {
         return search("digits:" + digit, 0).path("numFound").asInt();
     }
 
-    /** Those that are there, once each; if one were there twice, there would be fewer of them than are {@link #found}. */
+    /** The distinct numbers in the collection. Duplicates would make this set smaller than {@link #found}. */
     TreeSet<Integer> all(int atMost) throws IOException, InterruptedException {
         TreeSet<Integer> ids = new TreeSet<>();
         for (JsonNode document : search(ALL, atMost).path("docs")) {
@@ -44,7 +44,7 @@ final class Numbers {
         return ids;
     }
 
-    /** Makes what was indexed so far found. */
+    /** Commits, which makes all indexed documents searchable. */
     void commit() throws IOException, InterruptedException {
         solr.get(collection + "/update?commit=true");
     }
@@ -54,7 +54,7 @@ final class Numbers {
                 .path("response");
     }
 
-    /** What Solr's page on ZooKeeper's status shows. */
+    /** The data behind Solr's ZooKeeper status page. */
     JsonNode zooKeeperStatus() throws IOException, InterruptedException {
         return solr.get("/admin/zookeeper/status").path("zkStatus");
     }

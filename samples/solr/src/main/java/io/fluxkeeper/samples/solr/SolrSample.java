@@ -17,14 +17,14 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Two nodes of SolrCloud keep their metadata in three peers of Fluxkeeper. While documents are indexed and searched, the
- * leader of Fluxkeeper is killed, then the node that is Solr's overseer. Ends by itself, with exit code 0 if every document
- * that was taken is found once.
+ * Two SolrCloud nodes keep their metadata in three Fluxkeeper peers. While documents are indexed and searched, the
+ * sample kills the Fluxkeeper leader and then Solr's overseer node. Exits with code 0 if every acknowledged document is
+ * found exactly once.
  */
 public final class SolrSample {
     private static final Duration AT_MOST = Duration.ofMinutes(8);
     private static final Duration PATIENCE = Duration.ofSeconds(90);
-    /** Below which Solr keeps everything. */
+    /** The parent of all of Solr's znodes. */
     private static final String ROOT = "/solr";
 
     private static final String OVERSEER = ROOT + "/overseer_elect/leader";
@@ -76,9 +76,9 @@ public final class SolrSample {
     }
 
     /**
-     * What Solr's page on ZooKeeper's status shows: it asks each server with four-letter words.
+     * Checks and prints Solr's ZooKeeper status page, which queries each server with four-letter words.
      *
-     * @param color green if all are well, yellow if one is down
+     * @param color the expected status: green if all servers are up, yellow if one is down
      */
     private void showEnsemble(String color) throws IOException, InterruptedException {
         JsonNode status = numbers.zooKeeperStatus();
@@ -96,7 +96,7 @@ public final class SolrSample {
         }
     }
 
-    /** So many more documents go in and are found. */
+    /** Waits until another {@code BETWEEN_DEATHS} documents are indexed and searchable. */
     private void awaitMore(NumberFeed feed) throws IOException, InterruptedException {
         int before = feed.taken();
         await("more documents are taken", PATIENCE, () -> feed.taken() >= before + BETWEEN_DEATHS);
@@ -104,7 +104,7 @@ public final class SolrSample {
         story.say("%d documents indexed, %d found.", feed.taken(), numbers.found());
     }
 
-    /** The sessions of the nodes outlive it, so that Solr has nothing to do. */
+    /** Kills the Fluxkeeper leader. The Solr nodes' sessions survive, so Solr does not fail over. */
     private void killLeader(NumberFeed feed) throws IOException, InterruptedException {
         int kept = peers.killLeader(ROOT, Nodes.SESSION_TIMEOUT).size();
         awaitMore(feed);
@@ -141,7 +141,7 @@ public final class SolrSample {
         return text == null ? "" : text;
     }
 
-    /** The last word: what is found at the node that is left. */
+    /** The final check: searches for all documents on the surviving node. */
     private void searchAll(int count) throws IOException, InterruptedException {
         numbers.commit();
         Set<Integer> expected = IntStream.range(0, count).boxed().collect(Collectors.toSet());

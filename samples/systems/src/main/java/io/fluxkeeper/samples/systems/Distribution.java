@@ -5,15 +5,15 @@ import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Finds what the build has made for a sample, from the place of the jar it runs from: {@code samples/NAME/target}. */
+/** Locates a sample's build artifacts relative to its jar, which is in {@code samples/NAME/target}. */
 public final class Distribution {
     private Distribution() {}
 
     /**
-     * The directory with the jars of a system, in {@code samples/distributions}.
+     * The directory with a system's jars, under {@code samples/distributions}.
      *
-     * @param sample a class of the sample, whose module is called as the system is
-     * @throws IOException that says how to get them when they are not there
+     * @param sample a class of the sample, whose module is named after the system
+     * @throws IOException with build instructions if the jars are missing
      */
     public static Path jarsOf(Class<?> sample) throws IOException {
         Path module = target(sample).resolve("..").normalize();
@@ -21,7 +21,11 @@ public final class Distribution {
                 .normalize());
     }
 
-    /** A file beside the sample's own jar. @throws IOException that says how to get it when it is not there */
+    /**
+     * A file next to the sample's jar.
+     *
+     * @throws IOException with build instructions if the file is missing
+     */
     public static Path besideJarOf(Class<?> sample, String name) throws IOException {
         return built(target(sample).resolve(name));
     }

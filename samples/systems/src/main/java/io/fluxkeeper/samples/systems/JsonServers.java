@@ -10,7 +10,7 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 
-/** Servers of a system that take and give JSON over HTTP. Each can answer; the first one that does is believed. */
+/** A JSON-over-HTTP client for a set of equivalent servers. It uses the response of the first server that answers. */
 public final class JsonServers {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
@@ -19,17 +19,17 @@ public final class JsonServers {
     private final HttpClient http =
             HttpClient.newBuilder().connectTimeout(PATIENCE).build();
 
-    /** @param addresses of all of them, each beginning with {@code http://} */
+    /** @param addresses the base URLs of all servers, each starting with {@code http://} */
     public JsonServers(List<String> addresses) {
         this.addresses = List.copyOf(addresses);
     }
 
-    /** @throws IOException if none can tell, as between the death of one and the rise of the next */
+    /** @throws IOException if no server can respond, for example during failover */
     public JsonNode get(String path) throws IOException, InterruptedException {
         return ask(path, HttpRequest.newBuilder());
     }
 
-    /** @throws IOException if none takes it */
+    /** @throws IOException if no server accepts the request */
     public JsonNode post(String path, Object body) throws IOException, InterruptedException {
         return ask(
                 path,

@@ -3,10 +3,10 @@ package io.fluxkeeper.samples.systems;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** Hands the numbers from 0 on to a system, one after the other, until it is told to stop. */
+/** Writes the numbers 0, 1, 2, … to a system, one at a time, until stopped. */
 public final class NumberFeed implements AutoCloseable {
     private static final Duration PACE = Duration.ofMillis(5);
-    /** How long a number that the system does not take is tried again. */
+    /** How long a failed write is retried. */
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     private static final Duration TRY_AGAIN = Duration.ofMillis(500);
@@ -21,14 +21,18 @@ public final class NumberFeed implements AutoCloseable {
         this.taker = taker;
     }
 
-    /** What the system does with a number. */
+    /** Writes one number to the system. */
     @FunctionalInterface
     public interface Taker {
-        /** Returns once it is written for good. Again is the same as once. @throws Exception if it may not be written */
+        /**
+         * Returns once the number is durable. Must be idempotent.
+         *
+         * @throws Exception if the number may not have been written
+         */
         void take(int number) throws Exception;
     }
 
-    /** Begins with it. */
+    /** Starts writing numbers on a background thread. */
     public static NumberFeed into(Taker taker) {
         NumberFeed feed = new NumberFeed(taker);
         feed.thread.setDaemon(true);
@@ -65,7 +69,11 @@ public final class NumberFeed implements AutoCloseable {
         }
     }
 
-    /** How many are written: 0 to the result less 1. @throws IllegalStateException if one was not taken in time */
+    /**
+     * The count n of numbers written so far, which are 0 to n - 1.
+     *
+     * @throws IllegalStateException if a write did not succeed in time
+     */
     public int taken() {
         Exception failed = failure.get();
         if (failed != null) {
@@ -74,7 +82,7 @@ public final class NumberFeed implements AutoCloseable {
         return taken;
     }
 
-    /** Hands over no more, and says how many are written. */
+    /** Stops writing, and returns the count of numbers written. */
     public int stop() throws InterruptedException {
         isStopping = true;
         thread.join(PATIENCE.toMillis());

@@ -15,7 +15,7 @@ import java.util.Set;
 import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
-/** Three peers of Fluxkeeper for a system that believes it talks to ZooKeeper, and a native client beside it. */
+/** Three Fluxkeeper peers that stand in for a system's ZooKeeper ensemble, plus a native client to inspect them. */
 public final class Peers implements AutoCloseable {
     public static final int COUNT = 3;
 
@@ -24,7 +24,7 @@ public final class Peers implements AutoCloseable {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration ASK_AGAIN = Duration.ofMillis(200);
-    /** More than the next leader needs; it gives each session its whole timeout again. */
+    /** An upper bound on the leader election. The new leader then restarts every session's timeout. */
     private static final Duration TAKE_OVER = Duration.ofSeconds(5);
 
     private final Story story;
@@ -37,7 +37,11 @@ public final class Peers implements AutoCloseable {
         this.client = client;
     }
 
-    /** Starts them. @param name what their temporary directory's name begins with */
+    /**
+     * Starts the peers.
+     *
+     * @param name the prefix of the temporary directory's name
+     */
     public static Peers start(Story story, String name) throws IOException, InterruptedException {
         story.say("Starting three peers of Fluxkeeper ...");
         LocalEnsemble ensemble = LocalEnsemble.start(name, COUNT, JVM_OPTIONS, List.of());
@@ -51,12 +55,12 @@ public final class Peers implements AutoCloseable {
         return peers;
     }
 
-    /** What the system is given as the address of its ZooKeeper. */
+    /** The ZooKeeper connect string to configure in the system. */
     public String connectString() {
         return String.join(",", ensemble.zooKeeperAddresses());
     }
 
-    /** What is below a path, through the native protocol. */
+    /** Reads a subtree through the native protocol. */
     public Subtree subtree(String path) {
         return Subtree.read(client, path);
     }
@@ -70,11 +74,11 @@ public final class Peers implements AutoCloseable {
     }
 
     /**
-     * Kills the leader and checks that the sessions of the system outlive it: when one that was lost would have ended, all
-     * their ephemeral znodes are as before.
+     * Kills the leader and checks that the system's sessions survive. Waits long enough for a lost session to expire,
+     * then verifies that all ephemeral znodes are unchanged.
      *
-     * @param path the znodes are those below it
-     * @return the paths of these znodes
+     * @param path the root of the subtree to check
+     * @return the paths of the ephemeral znodes
      */
     public Set<String> killLeader(String path, Duration sessionTimeout) throws InterruptedException {
         Map<String, Subtree.Kept> kept = subtree(path).ephemerals();
@@ -86,7 +90,7 @@ public final class Peers implements AutoCloseable {
         return kept.keySet();
     }
 
-    /** The peer that leads; asks until one says that it does. */
+    /** Polls the peers until one reports that it is the leader, and returns its status. */
     private ServerReply.Status leader() {
         return value(client.statusOfAllPeers()
                 .mapNotNull(PeerStatus::status)

@@ -6,11 +6,11 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** The files in which Hadoop and HBase take their settings. */
+/** Writes the XML configuration files of Hadoop and HBase. */
 public final class SiteFile {
     private SiteFile() {}
 
-    /** @param settings whose names and values need no escaping in XML */
+    /** @param settings the properties to write; names and values must not need XML escaping */
     public static void write(Path file, Map<String, Object> settings) throws IOException {
         Files.writeString(
                 file,

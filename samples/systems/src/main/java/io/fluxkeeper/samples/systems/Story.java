@@ -4,7 +4,7 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 
-/** Runs a sample: prints what happens with the seconds since the start, and ends the process with its result. */
+/** Runs a sample: prints its progress with the elapsed seconds, and exits the process with its result. */
 public final class Story {
     private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
 
@@ -15,17 +15,17 @@ public final class Story {
         this.out = out;
     }
 
-    /** What a sample does. */
+    /** The body of a sample. */
     @FunctionalInterface
     public interface Plot {
-        /** @throws Exception whose message says what was not as promised */
+        /** @throws Exception if a check fails; the message says which */
         void run(Story story) throws Exception;
     }
 
     /**
-     * Runs the sample and ends this process: with exit code 0 if all of it went as promised, else with 1.
+     * Runs the sample and exits this process, with code 0 if all checks pass and 1 otherwise.
      *
-     * @param atMost after which it has failed, whatever it waits for
+     * @param atMost the overall timeout, after which the sample fails
      */
     public static void tell(String name, Duration atMost, Plot plot) {
         Thread guard = new Thread(() -> endAfter(name, atMost), "guard");
@@ -51,22 +51,22 @@ public final class Story {
         System.exit(1);
     }
 
-    /** Prints a line with the time. */
+    /** Prints a line, prefixed with the elapsed time. */
     public void say(String format, Object... args) {
         long seconds = Duration.ofNanos(System.nanoTime() - startNanos).toSeconds();
         out.printf("%4d s  %s%n", seconds, String.format(format, args));
     }
 
-    /** Prints a line that belongs to the one before. */
+    /** Prints an indented continuation line. */
     public void detail(String format, Object... args) {
         out.printf("          %s%n", String.format(format, args));
     }
 
     /**
-     * Waits until it is so.
+     * Polls a condition until it holds.
      *
-     * @param what is waited for, for the message when it does not come
-     * @param isSo asked again and again; what it throws counts as no
+     * @param what describes the condition in the timeout message
+     * @param isSo the condition; an exception counts as false
      */
     public static void await(String what, Duration timeout, Callable<Boolean> isSo) throws InterruptedException {
         long end = System.nanoTime() + timeout.toNanos();
@@ -87,7 +87,7 @@ public final class Story {
         throw new IllegalStateException("after " + timeout.toSeconds() + " s still not: " + what + last);
     }
 
-    /** @throws IllegalStateException with the message if it is not so */
+    /** @throws IllegalStateException with the formatted message if the condition is false */
     public static void check(boolean isSo, String format, Object... args) {
         if (!isSo) {
             throw new IllegalStateException(String.format(format, args));

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** A znode and all below it at one moment, as a native client observes them. */
+/** A point-in-time copy of a znode and its descendants, read with the native client. */
 public final class Subtree {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -28,7 +28,9 @@ public final class Subtree {
 
     private record Znode(Stat stat, byte @Nullable [] data) {}
 
-    /** Who keeps an ephemeral znode, and since which transaction: both are others after the session was lost. */
+    /**
+     * The owner and creation zxid of an ephemeral znode. Both change if the znode is recreated after session expiry.
+     */
     public record Kept(SessionId session, Zxid since) {}
 
     static Subtree read(FluxkeeperClient client, String path) {
@@ -56,7 +58,7 @@ public final class Subtree {
         return znodes.size();
     }
 
-    /** The data as text; null if there is no such znode or it has none. */
+    /** The znode's data as text, or null if the znode does not exist or has no data. */
     public @Nullable String text(String path) {
         Znode znode = znodes.get(path);
         return znode == null || znode.data() == null ? null : new String(znode.data(), StandardCharsets.UTF_8);
@@ -75,7 +77,7 @@ public final class Subtree {
                         TreeMap::new));
     }
 
-    /** Prints each znode on a line, with the beginning of what a person can read in its data. */
+    /** Prints one line per znode, with the start of the printable text in its data. */
     public void print(Story story) {
         znodes.keySet().forEach(path -> story.detail("%s", (path + "  " + readable(text(path))).stripTrailing()));
     }

@@ -1,6 +1,6 @@
 /**
- * What the samples with real systems share: an ensemble for them, what they keep in it as native clients see it, and how
- * a sample tells its story. Begin with {@link io.fluxkeeper.samples.systems.Story}.
+ * Shared code for the samples that run real systems: a local ensemble, a native client's view of the system's znodes,
+ * and progress output. Start with {@link io.fluxkeeper.samples.systems.Story}.
  */
 @NullMarked
 package io.fluxkeeper.samples.systems;

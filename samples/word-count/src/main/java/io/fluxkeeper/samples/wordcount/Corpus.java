@@ -10,9 +10,9 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * Text files, and what is in them as their writer knows it.
+ * Generated text files and their expected word counts.
  *
- * @param files where they are
+ * @param files the paths of the files
  * @param counts how often each word was written
  */
 record Corpus(List<String> files, Map<String, Long> counts) {
@@ -23,7 +23,7 @@ record Corpus(List<String> files, Map<String, Long> counts) {
             "him", "so", "on", "be", "one", "you", "there", "now", "had", "have", "or", "were", "they", "night", "like",
             "me", "then", "water", "man");
 
-    /** Writes them; common words come first in the list. */
+    /** Generates the files. Words earlier in the word list occur more often. */
     static Corpus write(Path directory, int files, int wordsEach, Random random) throws IOException {
         Map<String, Long> counts = new TreeMap<>();
         List<String> paths = new ArrayList<>();

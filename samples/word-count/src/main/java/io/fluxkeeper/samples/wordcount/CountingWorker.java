@@ -16,24 +16,24 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
-/** One of the processes that count. It may be killed at any moment. */
+/** A worker process that counts words. It may be killed at any moment. */
 final class CountingWorker {
-    /** What it says once it is connected. */
+    /** The text that a worker prints once it is connected. */
     static final String READY = " counts";
 
-    /** The files are small. This makes them last long enough to watch. */
+    /** An artificial delay. The files are so small that counting would otherwise be too fast to watch. */
     private static final Duration PACE = Duration.ofMillis(150);
 
     private static final Duration SESSION = Duration.ofSeconds(2);
 
     private CountingWorker() {}
 
-    /** Files to count, and what is in them. Everybody who names the same path takes part. */
+    /** The tasks: each maps a file to its word counts. All processes that use the same path share them. */
     static Tasks<String, Map<String, Long>> tasks() {
         return Tasks.of("/word-count", new TypeReference<>() {}, new TypeReference<>() {});
     }
 
-    /** @param args its name, then the addresses of the peers */
+    /** @param args the worker's name, then the addresses of the peers */
     public static void main(String[] args) {
         Mono<FluxkeeperClient> connecting = FluxkeeperClient.builder()
                 .addresses(args[1])

@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Who works on what: a line for each worker, with a mark for each piece of the corpus that it has. Drawn in place on a terminal; to
- * a file or a pipe it goes line by line, and only when something has happened.
+ * Shows progress as one line per worker, with a mark for each piece of the corpus that the worker holds. On a terminal
+ * the display is redrawn in place. To a file or a pipe, lines are appended only when something happens.
  */
 final class Picture {
     private static final int COLUMNS = 50;
@@ -44,7 +44,7 @@ final class Picture {
         }
     }
 
-    /** Something that happened; it stays above the picture. */
+    /** Prints a message that stays above the progress display. */
     synchronized void say(String what) {
         erase();
         out.println(what);

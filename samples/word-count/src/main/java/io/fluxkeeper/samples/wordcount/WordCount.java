@@ -24,8 +24,8 @@ import reactor.core.Disposable;
 import reactor.core.Disposables;
 
 /**
- * Counts the words of 200 files with four worker processes, and kills workers and leaders meanwhile. Ends by itself, with exit
- * code 0 if every word was counted exactly once.
+ * Counts the words of 200 files with four worker processes, while killing workers and leaders. Exits with code 0 if
+ * every word was counted exactly once.
  */
 public final class WordCount {
     private static final int FILES = 200;
@@ -37,7 +37,7 @@ public final class WordCount {
     private static final int LOOK_MILLIS = 20;
     private static final int SHOWN = 3;
 
-    /** Nothing here is waited for longer: what hangs is a failure. */
+    /** The timeout for every wait in this sample. */
     private static final Duration PATIENCE = Duration.ofSeconds(90);
 
     /** Processes that live for seconds start faster without the optimising compiler. */
@@ -53,7 +53,7 @@ public final class WordCount {
         this.picture = new Picture(out, isTerminal(), WORKERS, FILES);
     }
 
-    /** @param args nothing, or a seed for what is written and who is killed */
+    /** @param args an optional random seed, which determines the generated files and the processes to kill */
     public static void main(String[] args) {
         try {
             long seed = args.length == 0 ? new Random().nextInt(1_000_000) : seed(args);
@@ -66,7 +66,7 @@ public final class WordCount {
         }
     }
 
-    /** Since Java 22 there is a console for files and pipes too, which says that it is no terminal. */
+    /** Since Java 22, a console may exist for files and pipes too, so ask it whether it is a terminal. */
     @SuppressWarnings("SystemConsoleNull")
     private static boolean isTerminal() {
         Console console = System.console();
@@ -84,7 +84,7 @@ public final class WordCount {
                 return Long.parseLong(args[0]);
             }
         } catch (NumberFormatException noNumber) {
-            // Said below.
+            // Reported below.
         }
         throw new IllegalArgumentException("takes one number, a seed, or nothing; not " + String.join(" ", args));
     }

@@ -1,6 +1,7 @@
 /**
- * Words of many files, counted by workers that are killed at random. Imports the client and the helpers for child processes. Begin
- * with {@link io.fluxkeeper.samples.wordcount.CountingWorker}, which is what an application would have.
+ * Counts the words of many files with workers that are killed at random. Depends on the client and the child process
+ * helpers. Start with {@link io.fluxkeeper.samples.wordcount.CountingWorker}, which is the code an application would
+ * write.
  */
 @NullMarked
 package io.fluxkeeper.samples.wordcount;

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the packaged jar as a reader of its page does; {@code -Dword-count.rounds=10} does so more often. */
+/** Runs the packaged jar as the sample's README describes. {@code -Dword-count.rounds=10} repeats the run. */
 class WordCountIT {
     private static final int ROUNDS = Integer.getInteger("word-count.rounds", 1);
 
