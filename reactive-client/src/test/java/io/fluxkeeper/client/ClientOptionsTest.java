@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Wrong options are refused by name before anything is sent. */
+/** Invalid options are rejected before any request is sent, and the error names the option. */
 class ClientOptionsTest {
     static Stream<Arguments> wrong() {
         return Stream.of(

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 import reactor.test.StepVerifier;
 
-/** Data that need not fit one reply. */
+/** Tests chunked reads of data that may be too large for one response. */
 class DataInPartsTest {
     private final Scene scene = new Scene(1);
     private final TestServer server = scene.server;

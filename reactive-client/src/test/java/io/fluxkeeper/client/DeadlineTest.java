@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A deadline is the caller's, for the whole call, however many addresses there are and however they behave. */
+/** The caller's deadline covers the whole call, regardless of how many peers there are and how they behave. */
 class DeadlineTest {
     private static final Duration HEAD_START = Duration.ofMillis(500);
 
@@ -78,7 +78,7 @@ class DeadlineTest {
         assertThat(answers.get(1).status().zxid()).isEqualTo(zxid(5));
     }
 
-    /** A loop that has no time for anything else stands for one that has ten thousand calls before it. */
+    /** Blocking the event loop simulates a backlog of ten thousand calls. */
     @Test
     void theStatusOfAllPeersDoesNotWaitBehindTheClientsOwnCalls() {
         FluxkeeperClient client = scene.connect();

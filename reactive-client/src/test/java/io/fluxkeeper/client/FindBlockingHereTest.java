@@ -2,5 +2,5 @@ package io.fluxkeeper.client;
 
 import io.fluxkeeper.core.blocking.FindBlockingTest;
 
-/** The same for this module's test JVMs. */
+/** Checks that BlockHound is active in this module's test JVMs. */
 class FindBlockingHereTest extends FindBlockingTest {}

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A client returns to the peer that it prefers. */
+/** Tests that a client moves back to its preferred peer. */
 class HomecomingTest {
     private static final Duration PAUSE = Duration.ofMinutes(1);
 
@@ -55,7 +55,7 @@ class HomecomingTest {
         answer(preferred, false);
         scene.timer.fire(PAUSE);
         answer(preferred, true);
-        answer(preferred, true); // the client itself, after it was said that the peer serves
+        answer(preferred, true); // the client reconnects once the probe has succeeded
         expectRead(client, preferred);
         assertThat(other.connectionCount()).isEqualTo(1);
     }

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import reactor.test.StepVerifier;
 
-/** A client that opens another session when the service has ended one: what goes on, what ends, and what is told. */
+/** Tests a client that opens a new session after expiry: what continues, what fails, and which events it emits. */
 class LastingClientTest {
     private static final SessionId FIRST = Scene.SESSION;
     private static final SessionId SECOND = new SessionId(zxid(20).value());
@@ -54,7 +54,7 @@ class LastingClientTest {
         return new ServerReply.SessionOpened(new Zxid(session.value()), session, new byte[16], 9000, 0, 10);
     }
 
-    /** The connection is lost, and the service has ended the session meanwhile. */
+    /** Drops the connection, and reports on reconnect that the session has expired. */
     private TestServer.Received<OpenSession> expire(SessionId session) {
         server.drop();
         scene.timer.fire(Scene.RETRY_MIN);
@@ -65,7 +65,7 @@ class LastingClientTest {
         return server.expect(OpenSession.class);
     }
 
-    /** An answer: the next wait is the shortest again. */
+    /** Completes a read, which resets the retry backoff. */
     private void read(FluxkeeperClient client) {
         CompletableFuture<?> read = call(client.get("/a"));
         server.expect(GetData.class).reply(Scene.data(30));
@@ -264,7 +264,7 @@ class LastingClientTest {
         assertThat(get(call(client.sessionEvents().collectList()))).isEmpty();
     }
 
-    /** Else every read would wait for a state that no peer will ever have again. */
+    /** Otherwise every read would wait for a zxid that no peer will reach again. */
     @Test
     void doesNotInsistOnWhatItSawOfAServiceThatHasLostItsData() {
         FluxkeeperClient client = connect();
@@ -281,7 +281,7 @@ class LastingClientTest {
         assertThat(client.lastSeen()).isEqualTo(zxid(21));
     }
 
-    /** Else a service that gives sessions and ends them at once would be asked as fast as it answers. */
+    /** Otherwise the client would retry in a tight loop against a service that expires new sessions at once. */
     @Test
     void waitsLongerEachTimeASessionEndsAtOnce() {
         FluxkeeperClient client = connect();

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import reactor.test.StepVerifier;
 
-/** Children as a stream: page after page, at the subscriber's demand, wherever the client is. */
+/** Tests streamed child listings: pages follow the subscriber's demand, also across reconnects. */
 class ListingTest {
     private final Scene scene = new Scene(2);
     private final TestServer server = scene.server;
@@ -106,7 +106,7 @@ class ListingTest {
                         ended -> assertThat(ended.after()).isEqualTo("b"));
     }
 
-    /** It says where to go on, so nothing that lies before may be missing. */
+    /** The error says where to resume, so all earlier names must be delivered before it. */
     @Test
     void theEndOfAPinnedListingComesBehindTheNamesBeforeIt() {
         FluxkeeperClient client = scene.connect();

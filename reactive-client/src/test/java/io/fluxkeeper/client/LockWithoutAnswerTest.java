@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
 import reactor.core.publisher.Sinks;
 
-/** The znode of a lock is made, and nobody hears of it. */
+/** Tests a lock whose znode is created but whose create response is lost. */
 class LockWithoutAnswerTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
@@ -48,9 +48,9 @@ class LockWithoutAnswerTest {
         return ((Operation.Create) taking.request.operations().get(0)).path() + "0000000000";
     }
 
-    /** The client gives up the answer, and looks for the znode behind one more write. */
+    /** Times out the create. The client then sends one more write and looks for the znode after it. */
     private void loseTheAnswer() {
-        scene.timer.advance(TIMEOUT.plusMillis(200)); // not so long that the next write is given up too
+        scene.timer.advance(TIMEOUT.plusMillis(200)); // short enough not to time out the next write
         TestServer.Received<Multi> next = scene.server.expect(Multi.class);
         assertThat(next.request.operations()).containsExactly(new Operation.Check(ZnodePath.ROOT, -1));
         next.reply(new ServerReply.MultiDone(zxid(3), List.of(new OperationResult.Checked())));

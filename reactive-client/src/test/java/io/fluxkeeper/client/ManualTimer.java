@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import reactor.core.Disposable;
 
-/** Time that stands still until a test moves it. */
+/** A timer that advances only when a test advances it. */
 final class ManualTimer implements Timer {
     private record Task(long dueNanos, Duration delay, Runnable action) {}
 
@@ -29,7 +29,7 @@ final class ManualTimer implements Timer {
         return () -> drop(task);
     }
 
-    /** Waits until something was scheduled with that delay, then moves to when the first such task is due. */
+    /** Waits until a task is scheduled with this delay, then advances to the due time of the first such task. */
     void fire(Duration delay) {
         await("a task in " + delay + ", among " + delays())
                 .until(() -> next(delay).isPresent());

@@ -19,17 +19,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 import reactor.netty.tcp.TcpResources;
 
 /**
- * An application whose class path lacks something, or mixes versions that were not made for each other. What breaks then
- * breaks on an event loop, in the midst of a library; whoever called must hear of it, at once and with the reason.
+ * Tests an application whose class path lacks a class or mixes incompatible versions. The failure occurs inside a
+ * library on an event loop, and must reach the caller immediately, with its cause.
  */
 class MisfitLibrariesTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     @ParameterizedTest
     @CsvSource({
-        "io.rsocket.frame.SetupFrameCodec, false", // RSocket needs it once there is a connection
-        "com.fasterxml.jackson.dataformat.cbor.CBORFactory, false", // the client, to write its first request
-        "com.fasterxml.jackson.dataformat.cbor.CBORParserBootstrapper, true" // the client, to read the first answer
+        "io.rsocket.frame.SetupFrameCodec, false", // RSocket needs it after connecting
+        "com.fasterxml.jackson.dataformat.cbor.CBORFactory, false", // needed to encode the first request
+        "com.fasterxml.jackson.dataformat.cbor.CBORParserBootstrapper, true" // needed to decode the first response
     })
     void aMissingClassEndsTheConnectingAtOnceAndIsNamed(String missing, boolean isAnswered) throws IOException {
         try (TestServer server = TestServer.start();
@@ -48,14 +48,14 @@ class MisfitLibrariesTest {
         }
     }
 
-    /** Connects, and says what came of it. Loaded by {@link ClassPath}. */
+    /** Connects and returns the outcome. Loaded by {@link ClassPath}. */
     public static final class Application implements Function<String, String> {
         @Override
         public String apply(String address) {
             try {
                 FluxkeeperClient client = FluxkeeperClient.builder()
                         .addresses(address)
-                        .connectTimeout(PATIENCE) // all classes are loaded anew meanwhile
+                        .connectTimeout(PATIENCE) // includes reloading all classes
                         .requestTimeout(PATIENCE.multipliedBy(2))
                         .connect()
                         .block(PATIENCE);
@@ -63,12 +63,12 @@ class MisfitLibrariesTest {
             } catch (RuntimeException failed) {
                 return failed.toString();
             } finally {
-                TcpResources.disposeLoopsAndConnectionsLater().block(PATIENCE); // they are of this class path alone
+                TcpResources.disposeLoopsAndConnectionsLater().block(PATIENCE); // private to this class loader
             }
         }
     }
 
-    /** That of this test without one class. */
+    /** This test's class path, minus one class. */
     private static final class ClassPath extends URLClassLoader {
         private final String missing;
 

@@ -25,8 +25,8 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * A peer's side of the compact pipeline for tests: each entry is a request of its own, each answer a payload of its own.
- * Its handlers see, and give, what would come by the route alone: CBOR.
+ * The server side of the compact pipeline, for tests. Each entry is handled as a separate request, and each response is
+ * sent in a separate payload. Handlers receive and return CBOR, as for a request outside the pipeline.
  */
 public final class PipelineScript {
     private static final ApiCodec CBOR = ApiCodec.of(ApiCodec.Format.CBOR);
@@ -34,12 +34,12 @@ public final class PipelineScript {
     private static final String UNKNOWN_ROUTE = ApiCodec.writeError(
             ServerReply.Refused.of(Zxid.ZERO, ErrorCode.UNKNOWN_ROUTE, "a peer of the first version says so"));
 
-    /** @param route null if peers of the first version know none of that name */
+    /** @param route null if peers of the first release do not know the route */
     private record Entry(int number, Routes.@Nullable Route<?, ?> route, byte[] data) {}
 
     private PipelineScript() {}
 
-    /** @param handler answers a route's request as a request-response */
+    /** @param handler handles one request of a route, as a request-response interaction */
     public static Flux<Payload> serve(
             Publisher<Payload> payloads, BiFunction<String, byte[], ? extends Mono<Payload>> handler) {
         return Flux.from(payloads)
@@ -89,7 +89,7 @@ public final class PipelineScript {
         }
     }
 
-    /** What is no reply stays as it is: some tests want just that. */
+    /** Passes bytes that are not a valid reply through unchanged, since some tests send them on purpose. */
     private static ByteBuf compact(Routes.Route<?, ?> route, ByteBuf cbor) {
         byte[] bytes = ByteBufUtil.getBytes(cbor);
         try {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The module's README tells the truth. */
+/** Checks that the module's README is accurate. */
 class ReadmeTest {
     private static final Path MODULE =
             Files.exists(Path.of("reactive-client")) ? Path.of("reactive-client") : Path.of("");
@@ -48,7 +48,7 @@ class ReadmeTest {
             observe.send(new WatchItem.Exact(zxid(4)));
             observe.send(new WatchItem.Changed(
                     zxid(5), 0, true, EventType.DATA_CHANGED, ZnodePath.of("/config"), stat(5), bytes("two")));
-            observe.refuse(Scene.refused(ErrorCode.NO_AUTH, 6)); // ends it
+            observe.refuse(Scene.refused(ErrorCode.NO_AUTH, 6)); // ends the stream
             server.expect(CloseSession.class).reply(new ServerReply.SessionClosed(zxid(7)));
             assertThat(sample).failsWithin(java.time.Duration.ofSeconds(10));
         }

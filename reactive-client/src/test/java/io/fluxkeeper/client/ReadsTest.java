@@ -40,7 +40,7 @@ import reactor.core.Disposable;
 import reactor.test.StepVerifier;
 import reactor.util.retry.Retry;
 
-/** How fresh reads are, where they are asked again, and every operation's way there and back. */
+/** Tests read freshness, read retries, and the round trip of every operation. */
 class ReadsTest {
     private final Scene scene = new Scene(2);
     private final TestServer server = scene.server;
@@ -63,7 +63,7 @@ class ReadsTest {
         send(client.get("/a"));
         TestServer.Received<GetData> second = server.expect(GetData.class);
         assertThat(second.request.stamp()).isEqualTo(new ReadStamp(Scene.SESSION, 1, zxid(5)));
-        second.reply(data(4)); // never goes back
+        second.reply(data(4)); // the zxid in the stamp never decreases
         send(client.get("/a"));
         assertThat(server.expect(GetData.class).request.stamp().atLeast()).isEqualTo(zxid(5));
     }
@@ -192,7 +192,7 @@ class ReadsTest {
         assertThatThrownBy(() -> get(read))
                 .isInstanceOf(NotReachableException.class)
                 .hasMessage("no peer answered znode.get in time");
-        sent.reply(data(2)); // nobody looks at it
+        sent.reply(data(2)); // a late response, which is ignored
         CompletableFuture<?> next = call(client.get("/b"));
         server.expect(GetData.class).reply(data(3));
         get(next);
@@ -212,7 +212,7 @@ class ReadsTest {
         get(next);
     }
 
-    /** The peer may hold a pin for it. */
+    /** The peer may hold a pinned state for the listing. */
     @Test
     void cancellingAListingEndsItAtThePeer() {
         FluxkeeperClient client = scene.connect();
@@ -228,7 +228,7 @@ class ReadsTest {
         StepVerifier.create(client.get("/a"), 0)
                 .then(() -> server.expect(GetData.class).reply(data(7)))
                 .then(() -> {
-                    send(client.get("/b")); // once its stamp shows 7, the first has been answered
+                    send(client.get("/b")); // a stamp with zxid 7 shows that the first response arrived
                     server.expect(GetData.class).reply(data(7));
                     StepVerifier.create(client.get("/c"))
                             .then(() -> server.expect(GetData.class).reply(data(7)))

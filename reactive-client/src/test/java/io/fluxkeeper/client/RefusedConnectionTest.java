@@ -15,7 +15,7 @@ import reactor.netty.DisposableChannel;
 import reactor.netty.DisposableServer;
 import reactor.netty.tcp.TcpServer;
 
-/** Who can never be connected hears so at once, and why, instead of waiting until its time is over. */
+/** A client that can never connect fails immediately with the reason, instead of waiting for its timeout. */
 class RefusedConnectionTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -60,7 +60,10 @@ class RefusedConnectionTest {
         web.disposeNow();
     }
 
-    /** As a port that is forwarded to nowhere: the next address is turned to at once, not after {@code connectTimeout}. */
+    /**
+     * Simulates a port forward with no backend. The client tries the next address immediately, without waiting for
+     * {@code connectTimeout}.
+     */
     @Test
     void aConnectionThatIsClosedWithoutAWordIsLeftAtOnce() {
         DisposableServer forwarder = TcpServer.create()

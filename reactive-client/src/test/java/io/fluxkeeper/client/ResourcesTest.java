@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import reactor.blockhound.BlockingOperationError;
 import reactor.core.Disposable;
 
-/** What the client takes from its process: buffers it gives back, threads it does not stop. */
+/** Tests that the client releases every buffer, and that blocking calls on its event loop are detected. */
 class ResourcesTest {
     private final Scene scene = new Scene(2);
     private final TestServer server = scene.server;
@@ -81,7 +81,7 @@ class ResourcesTest {
         assertThat(leaksAfterCollecting(leaks)).isEmpty();
     }
 
-    /** A leak shows when the next buffer is taken after the garbage collector has seen it. */
+    /** Netty reports a leak at the first allocation after the leaked buffer has been garbage-collected. */
     private static List<String> leaksAfterCollecting(List<String> leaks) {
         for (int i = 0; i < 3; i++) {
             System.gc();

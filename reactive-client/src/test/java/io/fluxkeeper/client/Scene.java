@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import reactor.core.publisher.Mono;
 
-/** A client, the peers it may ask, and a clock that stands still. */
+/** A test fixture with a client, its test servers and a manual clock. */
 final class Scene implements AutoCloseable {
     static final SessionId SESSION = new SessionId(Zxid.of(1, 1).value());
     static final byte[] PASSWORD = "sixteen bytes 16".getBytes(StandardCharsets.US_ASCII);
@@ -30,7 +30,7 @@ final class Scene implements AutoCloseable {
     final List<TestServer> servers = new ArrayList<>();
     final TestServer server;
 
-    /** One server after the other, in this order. */
+    /** The client tries the servers in the order of their creation. */
     Scene(int serverCount) {
         for (int i = 0; i < serverCount; i++) {
             servers.add(TestServer.start());
@@ -47,7 +47,7 @@ final class Scene implements AutoCloseable {
                 .random(noChance());
     }
 
-    /** For the addresses as they are given, and waits in full. */
+    /** A random source that keeps the addresses in order and removes the jitter from retry delays. */
     static Random noChance() {
         return new NoChance();
     }
@@ -97,12 +97,12 @@ final class Scene implements AutoCloseable {
                 Zxid.ZERO, ErrorCode.GAP, null, "a write is missing", null, expected, null, null);
     }
 
-    /** Subscribes at once. */
+    /** Subscribes immediately and returns the result as a future. */
     static <T> CompletableFuture<T> call(Mono<T> mono) {
         return mono.toFuture();
     }
 
-    /** Likewise, for the server to see; what it answers is not looked at. */
+    /** Subscribes so that the server receives the request, and ignores the result. */
     static void send(Mono<?> mono) {
         mono.subscribe(answer -> {}, failure -> {});
     }
@@ -125,7 +125,7 @@ final class Scene implements AutoCloseable {
         servers.forEach(TestServer::close);
     }
 
-    /** Shuffles nothing and shortens no wait. */
+    /** Disables shuffling and jitter. */
     static final class NoChance extends Random {
         private static final long serialVersionUID = 1L;
 

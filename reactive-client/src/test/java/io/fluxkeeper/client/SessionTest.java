@@ -28,7 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import reactor.test.StepVerifier;
 
-/** The session's life: opening, moving from peer to peer, lease, expiry, end. */
+/** Tests the session lifecycle: opening, failover between peers, lease, expiry and closing. */
 class SessionTest {
     private final Scene scene = new Scene(2);
     private final TestServer server = scene.server;
@@ -284,7 +284,7 @@ class SessionTest {
         throw new IllegalStateException("a subscriber's own mistake");
     }
 
-    /** The kernel takes connections for a process that is stopped. */
+    /** The kernel still accepts connections for a suspended process. */
     @Test
     void withoutASessionAPeerThatSaysNothingIsLeftForTheNext() {
         CompletableFuture<FluxkeeperClient> connecting = scene.builder()

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code java Hello.java} shows what a program has failed with, as any other way to start it does. */
+/** A single-file program ({@code java Hello.java}) must print its uncaught exception like any other program. */
 @Timeout(120)
 class SingleFileProgramTest {
     @Test

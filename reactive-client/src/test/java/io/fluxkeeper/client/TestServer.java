@@ -34,14 +34,14 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.MonoSink;
 
 /**
- * A peer that does what the test says: {@code server.expect(Create.class).reply(new Created(…))}. It speaks the real
- * API over TCP on 127.0.0.1; a request that nobody expects waits.
+ * A scripted peer: {@code server.expect(Create.class).reply(new Created(…))}. It speaks the real API over TCP on
+ * 127.0.0.1. A request stays pending until the test responds to it.
  */
 final class TestServer implements AutoCloseable {
     private static final ApiCodec CODEC = ApiCodec.of(ApiCodec.Format.CBOR);
     private static final long PATIENCE_SECONDS = 30;
 
-    /** Filled by an event loop, which must not wait for a lock. */
+    /** Filled by an event loop, which must not block on a lock. */
     private final BlockingQueue<Received<?>> received = new LinkedTransferQueue<>();
 
     private final List<RSocket> connections = new CopyOnWriteArrayList<>();
@@ -55,7 +55,7 @@ final class TestServer implements AutoCloseable {
         return server;
     }
 
-    /** Takes connections, on the port it had before. */
+    /** Starts accepting connections. After a restart it uses the same port as before. */
     void listen() {
         channel = RSocketServer.create((setup, sending) -> {
                     dataMimeType = setup.dataMimeType();
@@ -70,7 +70,7 @@ final class TestServer implements AutoCloseable {
         return "127.0.0.1:" + port;
     }
 
-    /** How many connections there have been. */
+    /** The number of connections accepted so far. */
     int connectionCount() {
         return connections.size();
     }
@@ -79,12 +79,12 @@ final class TestServer implements AutoCloseable {
         return dataMimeType;
     }
 
-    /** Cuts all connections; new ones are taken. */
+    /** Closes all connections, but keeps accepting new ones. */
     void drop() {
         connections.forEach(RSocket::dispose);
     }
 
-    /** Cuts all connections and takes no new ones. */
+    /** Closes all connections and stops listening. */
     void stop() {
         if (channel != null) {
             channel.dispose();
@@ -99,7 +99,7 @@ final class TestServer implements AutoCloseable {
         stop();
     }
 
-    /** The next request that came in, which must be of that type. */
+    /** Waits for the next request and asserts that it has the given type. */
     <Q extends ClientRequest> Received<Q> expect(Class<Q> type) {
         try {
             Received<?> next = received.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
@@ -114,15 +114,15 @@ final class TestServer implements AutoCloseable {
         }
     }
 
-    /** Nothing has come in that was not expected. */
+    /** Asserts that no unexpected request has arrived. */
     void expectNothing() {
         assertThat(received).extracting(each -> each.request).isEmpty();
     }
 
-    /** One request and the way to answer it. */
+    /** A received request, with methods to respond to it. */
     static final class Received<Q extends ClientRequest> {
         final Q request;
-        /** 1 for the first connection. */
+        /** The number of the connection that carried the request, starting at 1. */
         final int connection;
 
         private final AtomicLong demand = new AtomicLong();
@@ -148,7 +148,7 @@ final class TestServer implements AutoCloseable {
             }
         }
 
-        /** Sends what is no message of the API. */
+        /** Responds with raw bytes that need not be a valid API message. */
         void replyBytes(byte[] bytes) {
             one.success(DefaultPayload.create(bytes));
         }
@@ -157,7 +157,7 @@ final class TestServer implements AutoCloseable {
             many.next(DefaultPayload.create(CODEC.write(item)));
         }
 
-        /** All items asked for on the wire so far. */
+        /** The total number of items that the client has requested on the wire. */
         long demand() {
             return demand.get();
         }
@@ -184,7 +184,7 @@ final class TestServer implements AutoCloseable {
         }
 
         private Mono<Payload> one(Received<?> next) {
-            if (next.request instanceof ClientRequest.ListMembers) { // asked now and then, whatever a test is about
+            if (next.request instanceof ClientRequest.ListMembers) { // the client polls this in every test
                 return Mono.just(
                         DefaultPayload.create(CODEC.write(new ServerReply.Members(Zxid.ZERO, null, List.of()))));
             }

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What a web service sends that passes events on with an object mapper of its own. */
+/** Tests the JSON that results when an application serializes events with its own object mapper. */
 class TreeEventJsonTest {
     private static final ObjectMapper MAPPER = new ObjectMapper();
     private static final Zxid ZXID = new Zxid(7);

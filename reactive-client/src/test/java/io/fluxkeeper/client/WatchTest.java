@@ -33,7 +33,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import reactor.test.StepVerifier;
 
-/** Watches: by position across connections, at their subscriber's demand. */
+/** Tests watches: resuming from a position after a reconnect, and back-pressure from the subscriber. */
 class WatchTest {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
@@ -111,7 +111,7 @@ class WatchTest {
                     TestServer.Received<Watch> watch = other.expect(Watch.class);
                     assertThat(watch.request.from()).isEqualTo(new ChangePosition(zxid(2), 4));
                     watch.send(new WatchItem.Started(zxid(2)));
-                    watch.send(changed(2, 3, false)); // a peer that repeats itself
+                    watch.send(changed(2, 3, false)); // the peer sends a duplicate
                     watch.send(changed(2, 7, true));
                     watch.send(changed(3));
                 })
@@ -166,15 +166,15 @@ class WatchTest {
         StepVerifier.create(client.watch("/a").doOnNext(events::add), 0)
                 .then(() -> {
                     TestServer.Received<Watch> watch = server.expect(Watch.class);
-                    watch.awaitDemand(2); // for the first item and a bookmark, though nobody has asked
+                    watch.awaitDemand(2); // the first item and a bookmark, even without demand
                     watch.send(new WatchItem.Started(zxid(1)));
-                    watch.awaitDemand(3); // what is hidden is asked for again
+                    watch.awaitDemand(3); // the credit for a hidden item is renewed
                     for (int i = 2; i <= 9; i++) {
                         watch.send(new WatchItem.Bookmark(zxid(i)));
                     }
                     watch.awaitDemand(11);
                     watch.send(changed(10));
-                    watch.send(changed(11)); // these two are all that is kept without demand
+                    watch.send(changed(11)); // only these two are buffered without demand
                     seen(client, 11);
                     watch.awaitDemand(11);
                     assertThat(events).isEmpty();
@@ -213,7 +213,7 @@ class WatchTest {
                     server.drop();
                     other.expect(OpenSession.class).reply(opened(zxid(51), 0, 10));
                     TestServer.Received<Watch> second = other.expect(Watch.class);
-                    // nothing was told yet: where it was before is as good
+                    // Nothing has been delivered yet, so the watch resumes from its original position.
                     assertThat(second.request.from()).isEqualTo(ChangePosition.after(zxid(1)));
                     assertThat(second.request.shown()).isNull();
                     second.send(new WatchItem.Reset(zxid(51)));
@@ -223,7 +223,7 @@ class WatchTest {
                 })
                 .expectNext("Reset 51 null", "Present 51 null", "Changed 52 null", "Present 52 null")
                 .then(() -> {
-                    seenAt(other, client, 52); // it answers: there is no reason to wait before the next one is tried
+                    seenAt(other, client, 52); // a response resets the retry backoff
                     other.drop();
                     server.expect(OpenSession.class).reply(opened(zxid(60), 0, 10));
                     TestServer.Received<Watch> third = server.expect(Watch.class);
@@ -277,7 +277,7 @@ class WatchTest {
                     TestServer.Received<Watch> watch = server.expect(Watch.class);
                     watch.send(new WatchItem.Started(zxid(1)));
                     watch.send(changed(2));
-                    watch.send(changed(3)); // came and was not taken
+                    watch.send(changed(3)); // received but not consumed
                     seen(client, 3);
                     watch.refuse(new ServerReply.Refused(
                             zxid(90),
@@ -306,7 +306,7 @@ class WatchTest {
                     TestServer.Received<Watch> watch = server.expect(Watch.class);
                     watch.send(new WatchItem.Started(zxid(1)));
                     watch.send(new WatchItem.Bookmark(zxid(40)));
-                    watch.send(changed(41)); // came and was not taken
+                    watch.send(changed(41)); // received but not consumed
                     watch.send(new WatchItem.Bookmark(zxid(50)));
                     seen(client, 50);
                     watch.refuse(refused(ErrorCode.SUBSCRIBER_STALLED, 90));
@@ -322,7 +322,7 @@ class WatchTest {
         StepVerifier.create(client.watch(WatchSpec.subtree("/").conflate()).map(WatchTest::told), 0)
                 .then(() -> {
                     TestServer.Received<Watch> watch = server.expect(Watch.class);
-                    watch.awaitDemand(258); // whatever the subscriber asks for
+                    watch.awaitDemand(258); // independent of the subscriber's demand
                     watch.send(new WatchItem.Started(zxid(1)));
                     watch.send(changed(2));
                     watch.send(changedAt("/b", 3));
@@ -331,7 +331,7 @@ class WatchTest {
                     seen(client, 5);
                 })
                 .thenRequest(1)
-                .expectNext("Changed 5 2") // resuming there, /b is told
+                .expectNext("Changed 5 2") // resuming from position 2 still delivers /b
                 .thenRequest(10)
                 .expectNext("Changed 3 5")
                 .thenCancel()
@@ -349,11 +349,11 @@ class WatchTest {
                     watch.send(new WatchItem.Present(zxid(50), ZnodePath.of("/a"), Scene.stat(3), null));
                     watch.send(new WatchItem.Present(zxid(50), ZnodePath.of("/b"), Scene.stat(3), null));
                     watch.send(new WatchItem.Exact(zxid(50)));
-                    watch.send(changed(60)); // of /a: told in its place
+                    watch.send(changed(60)); // replaces the pending event for /a
                     seen(client, 60);
                 })
                 .thenRequest(2)
-                .expectNext("Reset 50 null", "Changed 60 null") // resuming behind it, /b would never be told
+                .expectNext("Reset 50 null", "Changed 60 null") // no position: resuming would skip /b
                 .thenRequest(10)
                 .expectNext("Present 50 null", "Exact 50 50")
                 .thenCancel()
@@ -389,7 +389,7 @@ class WatchTest {
                 .verify(PATIENCE);
     }
 
-    /** A peer may still count the watches of a connection that is gone. */
+    /** A peer may still count the watches of a closed connection against its limit. */
     @Test
     void oneThatHadItsRoomWaitsForItAgainButNotForEver() {
         CompletableFuture<FluxkeeperClient> connecting =
@@ -464,7 +464,7 @@ class WatchTest {
         set.cancel(true);
     }
 
-    /** Beyond the thousandth they share the pipeline, of which peers of an earlier version know nothing. */
+    /** Watches beyond the first 1,000 use the pipeline, where older peers do not support them. */
     @Test
     void morePeersOfAnEarlierVersionDoNotTakeAndSayNothingOfIt() {
         FluxkeeperClient client = scene.connect();
@@ -497,7 +497,7 @@ class WatchTest {
         server.drop();
         other.expect(OpenSession.class).reply(opened(zxid(9), 0, 10));
         CompletableFuture<?> read = call(client.get("/a"));
-        other.expect(GetData.class).reply(data(9)); // no watch came before it
+        other.expect(GetData.class).reply(data(9)); // no watch request precedes the read
         get(read);
     }
 

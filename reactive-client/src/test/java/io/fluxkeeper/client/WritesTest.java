@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 
-/** How writes are numbered, sent again, refused and given up: exactly once, seen from the client. */
+/** Tests exactly-once writes on the client side: numbering, resending, rejection and timeout. */
 class WritesTest {
     private final Scene scene = new Scene(1);
     private final TestServer server = scene.server;
@@ -65,7 +65,7 @@ class WritesTest {
         get(second);
     }
 
-    /** It would wait for the number for ever, and refuse every later write. */
+    /** Otherwise the peer would wait for the missing cxid forever, and reject every later write. */
     @Test
     void aNumberThatAnEarlierPeerDoesNotTakeIsTakenByAWriteOfNothing() {
         FluxkeeperClient client = scene.connect();
@@ -144,7 +144,7 @@ class WritesTest {
         assertThat(get(third).zxid()).isEqualTo(zxid(10));
     }
 
-    /** Its session does not know what was answered, though its zxids are higher by now. */
+    /** The restored session has lost acknowledged writes, although the ensemble's zxids are now higher. */
     @Test
     void afterARestoreTheNextWriteGoesOnFromWhatTheSessionKnowsThere() {
         FluxkeeperClient client = scene.connect();
@@ -237,7 +237,7 @@ class WritesTest {
         TestServer.Received<SetData> first = server.expect(SetData.class);
         server.expect(SetData.class);
         CompletableFuture<?> read = call(client.get("/a"));
-        server.expect(GetData.class).reply(Scene.data(5)); // behind whatever was sent
+        server.expect(GetData.class).reply(Scene.data(5)); // arrives after any write sent so far
         get(read);
         server.expectNothing();
         first.reply(dataSet(2));
@@ -273,7 +273,7 @@ class WritesTest {
         get(kept);
     }
 
-    /** The client's thread may come to the write before it comes to what {@code dispose} left for it to do. */
+    /** The client's thread may reach the write before it runs the cancellation task that {@code dispose} queued. */
     @Test
     void whatWasCancelledIsNotNumberedByWhoeverLooksBeforeTheCancellingIsWorkedOff() {
         FluxkeeperClient client = scene.connect();
@@ -345,7 +345,7 @@ class WritesTest {
                         unknown -> assertThat(unknown.cxid()).isEqualTo(1))
                 .hasMessage("write 1 may or may not have been applied: no response arrived in time");
         sent.reply(new ServerReply.Created(zxid(2), ZnodePath.of("/a"), stat(2)));
-        CompletableFuture<?> behindIt = call(client.get("/a")); // its reply comes behind the late one
+        CompletableFuture<?> behindIt = call(client.get("/a")); // its reply follows the late one
         server.expect(GetData.class).reply(new ServerReply.Data(zxid(2), null, stat(2)));
         get(behindIt);
         send(client.set("/a", null));
@@ -388,7 +388,7 @@ class WritesTest {
         assertThatThrownBy(() -> get(slow)).isInstanceOf(OutcomeUnknownException.class);
 
         sent.refuse(refused(ErrorCode.TOO_BUSY, 3));
-        CompletableFuture<?> behindIt = call(client.get("/a")); // its reply comes behind the refusal
+        CompletableFuture<?> behindIt = call(client.get("/a")); // its reply follows the rejection
         server.expect(GetData.class).reply(new ServerReply.Data(zxid(3), null, stat(3)));
         get(behindIt);
         scene.timer.fire(Scene.RETRY_MIN);

@@ -17,7 +17,7 @@ import org.reactivestreams.Subscription;
 import reactor.core.publisher.Sinks;
 import reactor.test.StepVerifier;
 
-/** The copy of a subtree: what it holds, and what it tells of its changes. */
+/** Tests the contents of a cached subtree and the change events that the cache emits. */
 class ZnodeCacheTest {
     private final Sinks.Many<TreeEvent> events = Sinks.many().unicast().onBackpressureBuffer();
     private final ZnodeCache cache = new ZnodeCache(events.asFlux());
@@ -74,7 +74,7 @@ class ZnodeCacheTest {
         reset(9);
         present(9, "/", "old");
         present(9, "/a/c", "new");
-        assertThat(contents()).containsOnlyKeys("/", "/a/c", "/b", "/c"); // not shown yet, and so not known to be gone
+        assertThat(contents()).containsOnlyKeys("/", "/a/c", "/b", "/c"); // resync incomplete: nothing is evicted yet
         present(9, "/b", "old");
         exact(9);
 
@@ -103,7 +103,7 @@ class ZnodeCacheTest {
                     changed(2, EventType.CREATED, "/b", "1");
                     changed(3, EventType.CREATED, "/c", "1");
                     changed(4, EventType.DATA_CHANGED, "/b", "2");
-                    changed(5, EventType.DELETED, "/c", null); // came and went
+                    changed(5, EventType.DELETED, "/c", null); // created and deleted again
                     changed(6, EventType.DATA_CHANGED, "/a", "2");
                     changed(7, EventType.DELETED, "/a", null);
                 })
@@ -138,7 +138,7 @@ class ZnodeCacheTest {
         assertThat(cache.zxid()).isEqualTo(zxid(7));
     }
 
-    /** As a subscriber that is not one of Reactor's, which catch what their consumers throw. */
+    /** A plain subscriber that throws. Reactor's own subscribers would catch exceptions from their consumers. */
     private static final class ThrowingSubscriber implements Subscriber<ZnodeCache.Change> {
         @Override
         public void onSubscribe(Subscription subscription) {

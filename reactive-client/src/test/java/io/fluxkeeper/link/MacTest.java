@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * On macOS Netty's own lookup of names complains as soon as its class is loaded, unless a native library for that machine
- * is there. So it must not be loaded: a process that takes this machine for a Mac lists its classes.
+ * On macOS, Netty's name resolver logs an error when its class is loaded, unless a native library is present. To check
+ * that the class is never loaded, a child process pretends to run on macOS and lists its loaded classes.
  */
 class MacTest {
     private static final String NETTYS_LOOKUP = "io.netty.resolver.dns.DnsServerAddressStreamProviders";
@@ -43,12 +43,12 @@ class MacTest {
         }
     }
 
-    /** A client of a port where nobody listens, by a name. */
+    /** Connects by host name to a port where nothing listens. */
     public static void main(String[] args) throws Exception {
         int port;
         try (ServerSocket socket = new ServerSocket(0);
                 SocketChannel channel = SocketChannel.open();
-                Selector selector = Selector.open()) { // the JDK is what it is: only Netty is to be deceived
+                Selector selector = Selector.open()) { // initialize the JDK first: only Netty must see the fake OS
             port = socket.getLocalPort();
         }
         System.setProperty("os.name", "Mac OS X");

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 import reactor.netty.resources.LoopResources;
 
-/** A host with several addresses, of which some lead nowhere. */
+/** Tests connecting to a host with several addresses, some of which are unreachable. */
 class LinkTransportTest {
     private static final Duration SOON = Duration.ofSeconds(10);
     private static final Duration LONG = Duration.ofMinutes(5);

@@ -26,7 +26,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
-/** What counts as a sign of life, by a clock that the test moves: an event loop's, which knows no date. */
+/** Tests liveness detection. The tests advance the event loop's monotonic clock manually. */
 class LiveConnectionTest {
     private static final KeepAlive TWO_AND_FOUR = new KeepAlive(Duration.ofSeconds(2), Duration.ofSeconds(4));
 
@@ -87,7 +87,7 @@ class LiveConnectionTest {
         assertThat(wire.questions()).as("the first word is asked for at once").isEqualTo(1);
     }
 
-    /** A large frame on a slow link: nothing is whole for a minute, and no KEEPALIVE gets past it. */
+    /** A large frame on a slow link takes a minute to arrive, and blocks every KEEPALIVE behind it. */
     @Test
     void everyByteIsASignOfLife() {
         dialled();
@@ -113,7 +113,7 @@ class LiveConnectionTest {
         assertThat(wire.disposed).isTrue();
     }
 
-    /** The other end may have said something meanwhile, which waits at the socket. */
+    /** Data that the remote end sent during the pause may still be unread in the socket buffer. */
     @Test
     void aPauseOfThisProcessProvesNothing() {
         dialled();
@@ -170,7 +170,7 @@ class LiveConnectionTest {
         assertThat(wire.disposed).isTrue();
     }
 
-    /** What lies below. */
+    /** A fake of the underlying connection. */
     private static final class Wire implements DuplexConnection {
         private final List<ByteBuf> sent = new ArrayList<>();
         private final Sinks.Many<ByteBuf> incoming = Sinks.many().unicast().onBackpressureBuffer();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.netty.resources.LoopResources;
 
-/** A name and what it stands for, by a hosts file of the test's own; DNS is not asked for anything. */
+/** Tests host name resolution with a temporary hosts file. No DNS server is queried. */
 class NamesTest {
     private static final Duration SOON = Duration.ofSeconds(10);
 

@@ -9,7 +9,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 
-/** In the place of DNS, so that no test asks a real one: it knows no name. */
+/** A resolver that fails every lookup, so that no test queries a real DNS server. */
 final class NoDns extends AddressResolverGroup<InetSocketAddress> {
     @Override
     protected AddressResolver<InetSocketAddress> newResolver(EventExecutor executor) {

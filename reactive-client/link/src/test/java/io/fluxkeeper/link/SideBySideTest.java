@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
 
-/** Which way is tried when, and what becomes of the others. */
+/** Tests when each connection attempt starts, and what happens to the attempts that lose. */
 class SideBySideTest {
     private static final Duration HEAD_START = Duration.ofMillis(250);
 
@@ -21,7 +21,7 @@ class SideBySideTest {
     private final List<String> told = new ArrayList<>();
     private @Nullable Runnable timer;
 
-    /** One that is being gone, for the test to say how it ends. */
+    /** A connection attempt in progress, whose outcome the test decides. */
     private static final class Way {
         private final Consumer<String> reached;
         private final Consumer<Throwable> failed;

@@ -23,7 +23,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** The client as a bean, and its properties. */
+/** Tests the client bean and its configuration properties. */
 @ExtendWith(OutputCaptureExtension.class)
 class ClientTest {
     @RegisterExtension

@@ -36,7 +36,7 @@ import org.springframework.context.annotation.Import;
 import org.springframework.context.event.EventListener;
 import org.springframework.util.Assert;
 
-/** Imported configuration, at the start and afterwards. */
+/** Tests imported configuration, at startup and after later changes. */
 class ConfigImportTest {
     @RegisterExtension
     static final Stage stage = new Stage();

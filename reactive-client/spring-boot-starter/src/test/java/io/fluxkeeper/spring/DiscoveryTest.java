@@ -21,7 +21,7 @@ import org.springframework.cloud.zookeeper.serviceregistry.ServiceInstanceRegist
 import org.springframework.cloud.zookeeper.serviceregistry.ZookeeperServiceRegistry;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** Registration and look-up, also next to Spring Cloud ZooKeeper's own classes. */
+/** Tests service registration and discovery, including interoperability with Spring Cloud ZooKeeper. */
 class DiscoveryTest {
     @RegisterExtension
     static final Stage stage = new Stage();

@@ -29,7 +29,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
-/** Which instance runs a method, and what ends it. */
+/** Tests which instance runs a leader-only method, and when the method is stopped. */
 class LeaderOnlyTest {
     @RegisterExtension
     static final Stage stage = new Stage();
@@ -102,7 +102,7 @@ class LeaderOnlyTest {
                 .toList();
     }
 
-    /** Returns once the work runs; the result says whether its thread was left interrupted. */
+    /** Returns once the work has started. The future reports whether its thread was left interrupted. */
     private static CompletableFuture<Boolean> workUntilInterrupted(Jobs jobs, Runnable afterwards) {
         CompletableFuture<Void> begun = new CompletableFuture<>();
         Runnable work = () -> {

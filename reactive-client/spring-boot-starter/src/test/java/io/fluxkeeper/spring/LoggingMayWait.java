@@ -3,7 +3,7 @@ package io.fluxkeeper.spring;
 import reactor.blockhound.BlockHound;
 import reactor.blockhound.integration.BlockHoundIntegration;
 
-/** Spring Boot's appenders take a lock, on whichever thread logs. */
+/** Tells BlockHound to allow blocking in Spring Boot's log appenders, which take a lock on the logging thread. */
 public final class LoggingMayWait implements BlockHoundIntegration {
     @Override
     public void applyTo(BlockHound.Builder builder) {

@@ -24,7 +24,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
-/** ShedLock's contract, also next to its own provider for ZooKeeper. Tests move ShedLock's clock. */
+/** Tests ShedLock's contract, and interoperability with its ZooKeeper provider. The tests advance ShedLock's clock. */
 class ShedLockTest {
     @RegisterExtension
     static final Stage stage = new Stage();
@@ -103,7 +103,7 @@ class ShedLockTest {
         assertThat(longer.extend(Duration.ofHours(1), Duration.ZERO)).isEmpty();
     }
 
-    /** Both with their default path. */
+    /** Both providers use their default path. */
     @Test
     void itAndShedLocksProviderForZooKeeperExcludeEachOther() {
         LockProvider ours = stage.start().getBean(LockProvider.class);

@@ -29,7 +29,10 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** One peer for a test class, and applications that each test starts against it. After a test they are closed, and the peer runs. */
+/**
+ * Runs one peer per test class, and starts applications against it. After each test, the applications are closed and
+ * the peer is left running.
+ */
 public final class Stage implements BeforeAllCallback, AfterEachCallback, AfterAllCallback {
     static final Duration PATIENCE = Duration.ofSeconds(40);
     private static final PeerId PEER = new PeerId(1);
@@ -56,7 +59,7 @@ public final class Stage implements BeforeAllCallback, AfterEachCallback, AfterA
                 .lasting()
                 .connect()
                 .block(PATIENCE);
-        // A new ensemble serves a moment before it can create parents.
+        // A new ensemble starts serving shortly before it supports creating parents.
         eventually(
                 () -> assertThat(client.createWithParents("/stage/ready", null).toFuture())
                         .succeedsWithin(PATIENCE));

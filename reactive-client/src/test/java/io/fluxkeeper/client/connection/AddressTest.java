@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Addresses, their order, and the waits between attempts. */
+/** Tests addresses, the order in which they are tried, and the backoff between attempts. */
 class AddressTest {
     @ParameterizedTest
     @CsvSource({"peer.example:7401,peer.example,7401", "127.0.0.1:1,127.0.0.1,1", "[::1]:65535,::1,65535"})

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The test decides when the loop runs its tasks, and when the probe looks. */
+/** The tests control when the event loop runs its tasks and when the probe samples it. */
 @Timeout(120)
 class LoopProbeTest {
     private static final Duration SOON = Duration.ofSeconds(60);
@@ -48,7 +48,7 @@ class LoopProbeTest {
         return new LoopProbe(tasks::add, thread);
     }
 
-    /** The first look only gives the loop its task. */
+    /** Takes one extra sample, because the first only submits the probe's task to the loop. */
     private static List<String> placesAfter(int looks, LoopProbe probe) {
         return Stream.generate(probe::look)
                 .limit(1L + looks)

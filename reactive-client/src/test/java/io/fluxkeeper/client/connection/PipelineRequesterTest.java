@@ -39,7 +39,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
-/** What a link makes of requests, and of whatever a peer says on the channel. */
+/** Tests how a link sends requests over the pipeline, and how it handles valid and invalid responses. */
 class PipelineRequesterTest {
     private static final MessageCodec CODEC = CompactCodec.INSTANCE;
     private static final byte[] SYNCED = CODEC.write(new ServerReply.Synced(Zxid.of(1, 5)));
@@ -54,7 +54,7 @@ class PipelineRequesterTest {
         onLoop(link::close);
     }
 
-    /** One turn of the loop; what it leaves behind has been done too when this returns. */
+    /** Runs a task on the event loop, and waits for it and for the tasks that it queued. */
     private void onLoop(Runnable turn) {
         CompletableFuture.runAsync(turn, loop).join();
         CompletableFuture.runAsync(() -> {}, loop).join();
@@ -84,7 +84,7 @@ class PipelineRequesterTest {
         assertThat(peer.routes).containsExactly("pipeline.compact");
     }
 
-    /** What waited for it would be overtaken by what goes alone. */
+    /** A request that waited for the pipeline could be overtaken by one sent on a separate stream. */
     @Test
     void untilThePeerTakesPayloadsRequestsGoAlone() {
         peer.demand = 1;
@@ -142,7 +142,10 @@ class PipelineRequesterTest {
                         List.of("znode.sync"));
     }
 
-    /** What works on znodes, but for the listing that may have to be given up; peers of earlier versions know no more. */
+    /**
+     * Only znode operations share the pipeline, because older peers support no others there. A listing that may need to
+     * be cancelled gets a separate stream.
+     */
     @Test
     void readsAndWritesOfZnodesShareItAndOthersGoAlone() {
         Set<String> alone = new TreeSet<>();
@@ -243,7 +246,7 @@ class PipelineRequesterTest {
         assertThat(link.violation()).isNull();
     }
 
-    /** As RSocket makes of an ERROR frame with a code that it does not know. */
+    /** RSocket raises this exception for an ERROR frame with an unknown code. */
     @Test
     void aPeerWhoseChannelBreaksInWhateverWayIsLeft() {
         onLoop(() -> sync("a"));
@@ -285,7 +288,7 @@ class PipelineRequesterTest {
         assertThat(heard).hasSize(2).contains("b: lost: null");
     }
 
-    /** What comes later goes alone: RSocket tells it when the connection is closed. */
+    /** Later requests use separate streams, which RSocket fails when the connection closes. */
     @Test
     void theEndOfTheConnectionIsHeardByAllThatWait() {
         onLoop(() -> {
@@ -319,7 +322,7 @@ class PipelineRequesterTest {
         assertThat(other.closed).isTrue();
     }
 
-    /** Only the first streams have one of RSocket's own; the subscriber of any other must notice no difference. */
+    /** Only the first streams get a dedicated RSocket stream. Subscribers of the others must see the same behaviour. */
     @Test
     void aStreamTellsItsSubscriberTheSameWhicheverWayItsItemsCome() {
         byte[] item = Link.CODEC.write(new WatchItem.Bookmark(Zxid.of(1, 5)));
@@ -374,7 +377,7 @@ class PipelineRequesterTest {
                 .writeBytes(data));
     }
 
-    /** Writes down what it hears. */
+    /** Records the callbacks that it receives. */
     private final class Ear implements ReplyHandler<Object> {
         private final String name;
 
@@ -429,7 +432,7 @@ class PipelineRequesterTest {
         }
     }
 
-    /** The other end, by hand; touched by the loop only. */
+    /** A fake peer driven by the test. Accessed only on the event loop. */
     private static final class Peer implements RSocket {
         final List<List<String>> sent = new ArrayList<>();
         final List<String> routes = new ArrayList<>();

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
 
-/** Which calls end when, by a clock that is moved by hand. */
+/** Tests when calls time out, using a manual clock. */
 class DeadlinesTest {
     private final Clock clock = new Clock();
     private final ClientLoop loop = ClientLoop.next(clock);
@@ -33,7 +33,7 @@ class DeadlinesTest {
         return call;
     }
 
-    /** Moves to the next sweep, and waits for it. */
+    /** Advances the clock to the next sweep, and waits for the sweep to finish. */
     private void sweep() {
         clock.fire();
         CompletableFuture.runAsync(() -> {}, loop).join();
@@ -79,9 +79,9 @@ class DeadlinesTest {
         assertThat(clock.next).isNull();
     }
 
-    /** Has one task at a time. */
+    /** A manual timer that holds one task at a time. */
     private static final class Clock implements Timer {
-        /** Begins where a deadline is a negative number. */
+        /** Starts just below {@code Long.MAX_VALUE}, so that deadlines overflow to negative values. */
         private final AtomicLong nanos = new AtomicLong(Long.MAX_VALUE - 1_000_000_000);
 
         private volatile Duration delay = Duration.ZERO;

@@ -10,7 +10,7 @@ import java.util.Queue;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** The way of calls to the client's loop, whose turns are taken by hand. */
+/** Tests how calls are queued for the client's event loop. The tests run the loop's tasks manually. */
 class InboxTest {
     private final Queue<Runnable> turns = new ArrayDeque<>();
     private final List<Operation<?>> received = new ArrayList<>();
@@ -59,7 +59,7 @@ class InboxTest {
         assertThat(tooMany.failure())
                 .isInstanceOf(TooBusyException.class)
                 .hasMessage("3 calls are pending, which is the limit; slow down and retry");
-        tooMany.freePlace(); // it never had one
+        tooMany.freePlace(); // no effect: the rejected call never held a slot
 
         first.freePlace();
         first.freePlace();

@@ -22,7 +22,10 @@ import io.fluxkeeper.core.protocol.ServerReply;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Each code becomes the exception that says what its caller may do next, with code and sentence of the peer. */
+/**
+ * Each error code maps to an exception type that tells the caller how to react. The exception keeps the peer's code and
+ * message.
+ */
 class RefusalsTest {
     @ParameterizedTest
     @EnumSource(ErrorCode.class)

@@ -5,7 +5,7 @@ import io.fluxkeeper.core.protocol.ServerReply;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.BaseSubscriber;
 
-/** A call that nobody sends, and that says what became of it. */
+/** A call that is never sent and records its outcome. */
 final class TestCall extends Operation<ServerReply.Synced> {
     private final Caller caller;
     boolean timedOut;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** How many items a watch asks for. */
+/** Tests how many items a watch requests from the peer. */
 class CreditTest {
     @Test
     void withoutDemandThereIsCreditForTheHiddenItemsOnly() {
@@ -24,7 +24,7 @@ class CreditTest {
         assertThat(credit.take(5, 0)).isEqualTo(5 + Credit.HIDDEN_ITEMS);
     }
 
-    /** Story: a peer sends hidden items and events at random, a subscriber asks now and then. */
+    /** A peer sends a random mix of hidden items and events, while the subscriber requests items at random times. */
     @Test
     void neitherStallsNorOverflowsWhateverArrives() {
         for (int seed = 0; seed < 200; seed++) {

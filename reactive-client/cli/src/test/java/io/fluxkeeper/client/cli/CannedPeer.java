@@ -32,8 +32,8 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * A peer with one answer for each kind of request, over the real API on 127.0.0.1. It takes every session; a request
- * without an answer waits for ever.
+ * A stub peer on 127.0.0.1 that speaks the real API, with one fixed response per request type. It accepts every
+ * session. A request with no configured response stays pending forever.
  */
 final class CannedPeer implements AutoCloseable {
     private static final ApiCodec CODEC = ApiCodec.of(ApiCodec.Format.CBOR);
@@ -87,19 +87,19 @@ final class CannedPeer implements AutoCloseable {
         return this;
     }
 
-    /** It answers no such request. */
+    /** Never responds to requests of this type. */
     CannedPeer silentTo(Class<? extends ClientRequest> type) {
         answers.remove(type);
         return this;
     }
 
-    /** It takes so long for each answer. */
+    /** Delays every response by the given time. */
     CannedPeer slowly(Duration each) {
         delay = each;
         return this;
     }
 
-    /** What each connection asked for. */
+    /** The keep-alive interval that each connection requested. */
     List<Integer> keepAlivesMillis() {
         return List.copyOf(keepAlivesMillis);
     }
@@ -109,7 +109,7 @@ final class CannedPeer implements AutoCloseable {
         return this;
     }
 
-    /** Behind the events, if there are any. */
+    /** Ends every watch with this error, after sending any configured events. */
     CannedPeer refuseWatches(ServerReply.Refused refusal) {
         watchRefusal = refusal;
         return this;

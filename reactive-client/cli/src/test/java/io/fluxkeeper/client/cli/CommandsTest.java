@@ -57,7 +57,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import reactor.core.publisher.Flux;
 
-/** What each command sends, prints and ends with, at a peer with canned answers. */
+/** Tests each command's requests, output and exit code against a stub peer. */
 class CommandsTest {
     private static final Zxid AT = Zxid.of(4, 17);
     private static final Stat STAT = new Stat(
@@ -737,7 +737,7 @@ class CommandsTest {
                 .isEqualTo("x y");
     }
 
-    /** As editors of Windows store it. */
+    /** Windows editors save scripts this way. */
     @Test
     void aScriptMayHaveAByteOrderMarkWindowsLineEndsAndComments() {
         createAnswers("/a");
@@ -796,7 +796,7 @@ class CommandsTest {
         assertThat(peer.received(ClientRequest.OpenSession.class)).hasSize(2);
     }
 
-    /** What stands behind a command that was ended is not meant any more. */
+    /** After a signal has ended a command, the rest of the script must not run. */
     @Test
     void aSignalEndsTheScriptAndNotItsCommandAlone() throws Exception {
         AtomicBoolean ending = new AtomicBoolean();
@@ -923,7 +923,7 @@ class CommandsTest {
         }
     }
 
-    /** Prints events that are all there before the first is printed. */
+    /** A command that prints events which are all available before printing starts. */
     @CommandLine.Command
     static final class Told extends StreamCommand {
         private final Flux<TreeEvent> events;

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The file of contexts, as people write it and as commands change it. */
+/** Tests the context file, both as users write it and as commands modify it. */
 class ContextFileTest {
     private static final String PLAIN = """
             # mine

@@ -19,11 +19,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Data are stored as they are typed; a file is asked for by an option, and {@code -} is standard input. */
+/** Tests data arguments: text is stored verbatim, a file needs an option, and {@code -} means standard input. */
 class DataChoiceTest {
     private static final Zxid AT = Zxid.of(4, 17);
 
-    /** Tests run where the module is. */
+    /** The working directory of the tests is the module directory. */
     private static final String FILE_THAT_EXISTS = "pom.xml";
 
     private CannedPeer peer;
@@ -113,7 +113,7 @@ class DataChoiceTest {
         assertThat(peer.received(ClientRequest.Create.class).get(0).data()).isEqualTo(new byte[] {'x'});
     }
 
-    /** A script that stores a dash has nothing on its standard input. */
+    /** A script that means to store a literal dash has empty standard input. */
     @Test
     void aDashWithoutInputIsStoredAsADash() {
         assertThat(run("", "set", "/a", "-").err())
@@ -130,7 +130,7 @@ class DataChoiceTest {
 
     @Test
     void aFileIsStoredByteForByte(@TempDir Path directory) throws Exception {
-        byte[] bytes = new byte[400_000]; // no argument is that long
+        byte[] bytes = new byte[400_000]; // too long for an argument
         new Random(1).nextBytes(bytes);
         Path file = Files.write(directory.resolve("two words"), bytes);
 

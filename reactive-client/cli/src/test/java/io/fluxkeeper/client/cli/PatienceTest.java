@@ -11,9 +11,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The timeout is the command's, for all of it; how the connection is kept alive does not follow from it. */
+/** The timeout covers the whole command, and does not affect the connection's keep-alive interval. */
 class PatienceTest {
-    /** As a peer has it: {@code keepAliveIntervalMin} and {@code keepAliveIntervalMax}. */
+    /** Mirrors the peer's {@code keepAliveIntervalMin} and {@code keepAliveIntervalMax}. */
     private static final int KEEP_ALIVE_MILLIS_MIN = 500;
 
     private static final int KEEP_ALIVE_MILLIS_MAX = 60_000;
@@ -25,7 +25,7 @@ class PatienceTest {
         peer.close();
     }
 
-    /** The peer, and others where nobody listens. */
+    /** The peer's address, plus the given number of addresses where nothing listens. */
     private String amongOthers(int others) {
         return IntStream.rangeClosed(1, others)
                         .mapToObj(port -> "127.0.0.1:" + port)

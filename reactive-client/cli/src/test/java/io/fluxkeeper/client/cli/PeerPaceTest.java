@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Who is slower than the others, and by what. */
+/** Tests which peer is reported as slower than the others, and for what reason. */
 class PeerPaceTest {
     private static PeerPace peer(long diskMicros, long lag) {
         return new PeerPace(new PeerStatus("h:1", null, null), Map.of(Measure.DISK, diskMicros, Measure.LAG, lag));

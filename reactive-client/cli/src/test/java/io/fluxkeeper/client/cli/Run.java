@@ -8,9 +8,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** What a command line printed and how it ended. */
+/** The exit code and output of one command-line invocation. */
 record Run(int code, String out, String err) {
-    /** A busy machine may take longer than people are patient. */
+    /** Generous, because a busy test machine can exceed a delay that suits interactive use. */
     private static final Duration LONG = Duration.ofMinutes(1);
 
     static Run of(String... args) {
@@ -21,7 +21,7 @@ record Run(int code, String out, String err) {
         return of(LONG, input, args);
     }
 
-    /** @param silence after which a command says what it waits for */
+    /** @param silence the delay after which a command reports what it is waiting for */
     static Run of(Duration silence, String input, String... args) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
@@ -35,7 +35,7 @@ record Run(int code, String out, String err) {
         return new Run(code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
     }
 
-    /** For what needs one and prints nothing. */
+    /** A console for code under test that requires one but prints nothing. */
     static Console console() {
         return new Console(System.in, System.out, System.err, new AtomicBoolean(), LONG);
     }

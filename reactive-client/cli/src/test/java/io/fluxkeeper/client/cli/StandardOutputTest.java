@@ -10,7 +10,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
-/** A print stream tells nobody why it could not print. */
+/** Tests the handling of write errors on standard output, whose cause a {@code PrintStream} hides. */
 class StandardOutputTest {
     @Test
     void writesWhatItIsGiven() {

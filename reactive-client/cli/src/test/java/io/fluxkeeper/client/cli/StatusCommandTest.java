@@ -8,7 +8,7 @@ import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ServerReply;
 import org.junit.jupiter.api.Test;
 
-/** As a health check asks: of one peer, by the exit code. */
+/** Tests {@code status} as a health check: it queries one peer and reports through the exit code. */
 class StatusCommandTest {
     @Test
     void aPeerThatDoesNotServeIsNoSuccess() {

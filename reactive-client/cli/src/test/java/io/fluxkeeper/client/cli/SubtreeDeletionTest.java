@@ -21,14 +21,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** {@code delete --recursive} at a peer with a small tree, which others may change between two of its requests. */
+/** Tests {@code delete --recursive} against a small tree that other clients may change between two requests. */
 class SubtreeDeletionTest {
     private static final Zxid AT = Zxid.of(4, 17);
     private static final Stat STAT = new Stat(AT, AT, 0, 0, 0, 0, 0, SessionId.NONE, 0, 0, AT);
 
     private final TreeSet<ZnodePath> tree = new TreeSet<>();
 
-    /** What others do before a transaction, one each; then they rest. */
+    /** Simulated changes by other clients. One runs before each transaction until the list is empty. */
     private final List<Runnable> meanwhile = Collections.synchronizedList(new ArrayList<>());
 
     private CannedPeer peer;
@@ -73,7 +73,7 @@ class SubtreeDeletionTest {
             }
         }
         tree.retainAll(left);
-        create(); // shows what is left
+        create(); // publish the remaining tree
         return new ServerReply.MultiDone(AT, List.of());
     }
 
@@ -91,7 +91,7 @@ class SubtreeDeletionTest {
                 new ServerReply.SubtreeDeleted(AT, 1, false)));
         peer.on(ClientRequest.DeleteSubtree.class, request -> answers.remove(0));
 
-        assertThat(delete("/a")).isEqualTo(new Run(0, "2000 znodes deleted\n", "")); // others deleted the rest
+        assertThat(delete("/a")).isEqualTo(new Run(0, "2000 znodes deleted\n", "")); // other clients deleted the rest
         assertThat(delete("--json", "/a").out()).isEqualTo("{\"path\":\"/a\",\"zxid\":\"4:17\",\"deleted\":1}\n");
         assertThat(peer.received(ClientRequest.Multi.class)).isEmpty();
     }

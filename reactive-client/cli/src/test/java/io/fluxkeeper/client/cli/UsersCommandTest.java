@@ -18,14 +18,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What the command {@code users} takes, sends and prints, at a peer that keeps one account. */
+/** Tests the arguments, requests and output of {@code users} against a peer that stores one account. */
 class UsersCommandTest {
     private static final Zxid AT = Zxid.of(4, 17);
     private static final Stat STAT = new Stat(AT, AT, 0, 0, 0, 0, 0, SessionId.NONE, 0, 0, AT);
 
     private CannedPeer peer;
 
-    /** Null for none. */
+    /** Null if there is no account. */
     private byte[] account;
 
     private boolean parentExists;

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class PemTest {
-    /** Of an RSA key of 2,048 bits: where PKCS#8 holds what PKCS#1 is. */
+    /** The offset of the PKCS#1 key inside the PKCS#8 encoding of a 2,048-bit RSA key. */
     private static final int PKCS_1_AT = 26;
 
     @TempDir
@@ -57,7 +57,7 @@ class PemTest {
         assertThat(Pem.privateKey(file)).isEqualTo(key);
     }
 
-    /** As openssl ecparam -genkey writes it, with the curve in a block of its own before. */
+    /** The format of {@code openssl ecparam -genkey}: a separate block with the curve precedes the key. */
     @Test
     void anEllipticKeyNamesItsCurve() throws Exception {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
@@ -66,7 +66,7 @@ class PemTest {
         byte[] curve = HexFormat.of().parseHex("06082a8648ce3d030107");
         ByteArrayOutputStream sec1 = new ByteArrayOutputStream();
         sec1.writeBytes(HexFormat.of().parseHex("30310201010420"));
-        byte[] number = key.getS().toByteArray(); // with a sign, and without zeros before
+        byte[] number = key.getS().toByteArray(); // signed, and not padded with leading zeros
         for (int i = number.length - 32; i < number.length; i++) {
             sec1.write(i < 0 ? 0 : number[i]);
         }

@@ -4,7 +4,7 @@ import io.fluxkeeper.spring.leader.LeaderOnly;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.boot.context.properties.ConfigurationPropertiesScan;
 
-/** An application as users have it, for the tests of this package. */
+/** A typical user application, used by the tests in this package. */
 @SpringBootApplication
 @ConfigurationPropertiesScan
 class Shop {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.context.ApplicationContext;
 import org.springframework.test.annotation.DirtiesContext;
 
-/** The properties are those of production, which the slice must not use: no client can be built of them. */
+/** The test slice must ignore the production properties. Using them here would fail to build a client. */
 @FluxkeeperTest(
         peers = 3,
         znodes = "/config/shop/greeting/text=1+1=2",

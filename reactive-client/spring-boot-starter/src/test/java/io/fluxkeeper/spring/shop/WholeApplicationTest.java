@@ -19,7 +19,7 @@ import org.springframework.cloud.client.loadbalancer.reactive.ReactiveLoadBalanc
 import org.springframework.test.annotation.DirtiesContext;
 import reactor.core.publisher.Mono;
 
-/** With a web server, the Actuator and Spring Cloud's load balancer. */
+/** Tests a full application with a web server, the Actuator and Spring Cloud's load balancer. */
 @SpringBootTest(
         webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT,
         properties = {
@@ -36,7 +36,7 @@ class WholeApplicationTest {
     @Autowired
     MeterRegistry meters;
 
-    /** From the instance that the load balancer finds. */
+    /** Sends a GET request to the instance that the load balancer chooses. */
     private String get(String path) throws IOException, InterruptedException {
         URI shop = Mono.from(balancers.getInstance("shop").choose())
                 .block()

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Workers that come, go, drain and take their time; a seed gives the same run each time. */
+/** Simulates workers that join, leave, drain and respond slowly. Each seed gives a reproducible run. */
 class BalanceTest {
     private static final int PARTITIONS = 1_000;
 
@@ -25,7 +25,7 @@ class BalanceTest {
         return new Entry("w", weight, new BitSet(), new BitSet());
     }
 
-    /** One decision of the leader, and what it gave. */
+    /** Runs one assignment round of the leader, and returns whether anything changed. */
     private boolean assign() {
         SortedMap<String, Entry> changes = Balance.changes(PARTITIONS, workers);
         changes.forEach((id, now) -> {
@@ -70,7 +70,10 @@ class BalanceTest {
         }
     }
 
-    /** The least that any assignment by weight has to move: counted from the parts, not from what was decided. */
+    /**
+     * The minimum number of partitions that any weighted assignment must move. Computed from the workers' shares,
+     * independently of the algorithm under test.
+     */
     private int mustMove() {
         long weights = workers.values().stream().mapToLong(Entry::weight).sum();
         int spare = PARTITIONS;
