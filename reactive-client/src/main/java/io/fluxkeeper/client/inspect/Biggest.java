@@ -6,13 +6,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 
-/** Keeps the biggest of any number of things. For one thread. */
+/** Keeps the N largest items of a stream of any length. Not thread-safe. */
 public final class Biggest<T> {
     private final int max;
     private final Comparator<T> order;
     private final PriorityQueue<T> kept;
 
-    /** @param order which tells any two of them apart, so that the result does not depend on when they came */
+    /** @param order must be a total order without ties, so that the result does not depend on arrival order */
     public Biggest(int max, Comparator<T> order) {
         this.max = max;
         this.order = order;
@@ -28,7 +28,7 @@ public final class Biggest<T> {
         }
     }
 
-    /** The biggest first. */
+    /** Returns the retained items, largest first. */
     public List<T> all() {
         List<T> sorted = new ArrayList<>(kept);
         sorted.sort(Collections.reverseOrder(order));

@@ -14,39 +14,45 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Those who hold a lock and those who wait, as their znodes say: ephemeral ones with a number, in the order of their creation. It
- * keeps the first ones, since nobody behind them changes what they are. Public for the server's console, not for applications.
+ * Reconstructs a lock's holders and waiters from its ephemeral sequential znodes, in creation order. Only the first
+ * entries are kept, because later ones cannot affect their state. Public for the server's console, not for
+ * applications.
  */
 public final class LockLine {
-    /** Where Curator's semaphore has a znode for each permit that is given out. */
+    /** The child under which Curator's semaphore keeps one znode per granted permit. */
     public static final String LEASES = "leases";
 
-    /** Where those stand who want one. */
+    /** The child under which Curator's semaphore queues its waiters. */
     public static final String LOCKS = "locks";
 
-    /** Behind 2^31 - 1 numbers go on below zero. */
+    /** Matches a name with a sequence number, which becomes negative after 2^31 - 1. */
     private static final Pattern NUMBERED = Pattern.compile("(.*?)(?:(?<=-)-)?[0-9]{10}");
 
-    /** How names of places that are shared end before their number: here, with Curator, and with Kazoo. */
+    /** The text before the sequence number that marks a shared lock in Fluxkeeper, Curator and Kazoo. */
     private static final List<String> SHARED = List.of("-shared-lock-", "__READ__", "__rlock__");
 
-    /** In the names of znodes that only repeat a place for Curator. */
+    /** Matches the duplicate lock znodes that exist only for compatibility with Curator. */
     private static final Pattern TWIN = Pattern.compile("^in[0-9a-f]+-twin-");
 
     private static final String PERMIT = "-permit-";
     private static final Comparator<Ticket> ORDER =
             Comparator.comparing((Ticket ticket) -> ticket.stat.czxid()).thenComparing(ticket -> ticket.name);
 
-    /** @param since when it was taken, in milliseconds since 1970 @param name who it is for; empty if nobody has said */
+    /**
+     * A holder or a waiter.
+     *
+     * @param since when its znode was created, in milliseconds since 1970
+     * @param name the name that the client gave; empty if it gave none
+     */
     public record Place(boolean holds, long since, String name, SessionId owner) {}
 
-    /** @param kind what its name has before the number */
+    /** @param kind the part of the znode's name before the sequence number */
     private record Ticket(String name, String kind, byte @Nullable [] data, Stat stat) {
         boolean isShared() {
             return SHARED.stream().anyMatch(kind::endsWith);
         }
 
-        /** Permits are taken together, and all have the same data. */
+        /** Permits of one acquisition are created in one transaction and have the same data. */
         boolean isTakenWith(Ticket other) {
             return stat.czxid().equals(other.stat.czxid()) && Arrays.equals(data, other.data);
         }
@@ -59,12 +65,12 @@ public final class LockLine {
     private final Biggest<Ticket> first;
     private long size;
 
-    /** @param max how many to keep */
+    /** @param max how many entries to keep */
     public LockLine(int max) {
         first = new Biggest<>(max, Collections.reverseOrder(ORDER));
     }
 
-    /** Takes a child, if it is a place. */
+    /** Adds a child if it is a lock znode, and ignores it otherwise. */
     public void add(ListedChild child) {
         Stat stat = child.stat();
         var named = NUMBERED.matcher(child.name());
@@ -77,12 +83,12 @@ public final class LockLine {
         }
     }
 
-    /** How many there are, kept or not. */
+    /** Returns the total number of lock znodes, including those not kept. */
     public long size() {
         return size;
     }
 
-    /** The first ones, in their order. */
+    /** Returns the first holders and waiters, in queue order. */
     public List<Place> places() {
         List<Ticket> tickets = first.all();
         List<Place> places = new ArrayList<>();
@@ -98,16 +104,16 @@ public final class LockLine {
         return places;
     }
 
-    /** Whoever got its permits changes the data of the last one, by which the next one learns of it. */
+    /** A client that acquires its permits updates the data of its last znode to notify the next waiter. */
     private static boolean isGranted(Ticket ticket, List<Ticket> all) {
         return all.stream().anyMatch(other -> other.isTakenWith(ticket) && other.stat.version() > 0);
     }
 
     /**
-     * As places of a semaphore of Curator. Whoever is first among those who want a permit makes a znode for it, and waits until
-     * there are few enough of them.
+     * Interprets these znodes as the leases of a Curator semaphore. The first waiter creates its lease znode early and
+     * then waits until few enough leases exist, so that lease is reported as waiting.
      *
-     * @param wanting those who stand in line for it
+     * @param wanting the semaphore's queue of waiters
      */
     public List<Place> leases(LockLine wanting) {
         List<Ticket> leases = first.all();
@@ -126,7 +132,7 @@ public final class LockLine {
         return places;
     }
 
-    /** On one line; empty for what is no text. */
+    /** Returns the holder's name on one line; empty if the data is not text. */
     public static String inWords(byte @Nullable [] data) {
         String text = data == null ? null : Text.of(data);
         return text == null

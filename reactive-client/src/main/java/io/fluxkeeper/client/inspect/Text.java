@@ -13,7 +13,7 @@ public final class Text {
 
     private Text() {}
 
-    /** The text; null if the bytes are not UTF-8 or would control a terminal. */
+    /** Decodes the data; null if it is not UTF-8 or contains terminal control characters. */
     public static @Nullable String of(byte[] data) {
         String text;
         try {
@@ -33,13 +33,13 @@ public final class Text {
         return Base64.getEncoder().encodeToString(data);
     }
 
-    /** The data as printed; empty for null. */
+    /** Formats the data for printing; empty for null. */
     public static String shown(byte @Nullable [] data) {
         if (data == null) {
             return "";
         }
         String text = of(data);
-        // A carriage return that ends no line would let the rest overwrite the line.
+        // A lone carriage return would let the following text overwrite the line.
         return text == null || text.replace("\r\n", "").indexOf('\r') >= 0 ? BASE64 + base64(data) : text;
     }
 }

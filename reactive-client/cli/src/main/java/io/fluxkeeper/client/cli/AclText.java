@@ -7,16 +7,16 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Access control lists as people write them, which is as ZooKeeper's command line has them. */
+/** An ACL in the text form of ZooKeeper's command line. */
 record AclText(List<Acl> acl) {
     static final String FORM = "SCHEME:ID:PERMISSIONS[,...]";
 
-    /** Null for open to all. */
+    /** Returns the ACL, or null if it is the open ACL. */
     @Nullable List<Acl> unlessOpen() {
         return acl.equals(List.of(Acl.OPEN)) ? null : acl;
     }
 
-    /** Null is open to all. */
+    /** Formats an ACL; null stands for the open ACL. */
     static String of(@Nullable List<Acl> acl) {
         return AclFormat.format(orOpen(acl));
     }
@@ -25,7 +25,7 @@ record AclText(List<Acl> acl) {
         return acl == null ? List.of(Acl.OPEN) : acl;
     }
 
-    /** Also reads the lines that {@code getacl} prints. */
+    /** Parses an ACL, including the multi-line form that {@code getacl} prints. */
     static final class Converter implements ITypeConverter<AclText> {
         @Override
         public AclText convert(String text) {

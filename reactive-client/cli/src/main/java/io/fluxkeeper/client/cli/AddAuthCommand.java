@@ -7,15 +7,15 @@ import picocli.CommandLine.Parameters;
         name = "addauth",
         sortOptions = false,
         description = {
-            "Proves who you are for the rest of the shell, in addition to earlier proofs.",
-            "The shell goes on in a new session, so its ephemeral znodes are deleted.",
+            "Adds a credential for the rest of the shell.",
+            "The shell switches to a new session, so its ephemeral znodes are deleted.",
             ""
         })
 final class AddAuthCommand extends ServiceCommand {
     @Parameters(index = "0", paramLabel = "SCHEME", description = "digest, user or super.")
     private String scheme = "";
 
-    @Parameters(index = "1", paramLabel = "PROOF", description = "NAME:PASSWORD; of super, the operator token.")
+    @Parameters(index = "1", paramLabel = "PROOF", description = "NAME:PASSWORD, or the operator token for super.")
     private String proof = "";
 
     @Override

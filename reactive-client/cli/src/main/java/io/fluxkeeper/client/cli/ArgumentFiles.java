@@ -12,7 +12,7 @@ final class ArgumentFiles {
 
     private ArgumentFiles() {}
 
-    /** Escapes the arguments that are data by doubling their {@code @}, which the parser undoes. */
+    /** Escapes data arguments by doubling their leading {@code @}; picocli removes the extra one. */
     static String[] withoutData(String... args) {
         String[] safe = args.clone();
         boolean afterPath = false;

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Converts and checks the words of a command line, before anything is sent. */
+/** Parses and validates command-line arguments before any request is sent. */
 final class Arguments {
     private static final Pattern TIME = Pattern.compile(
             "([0-9]{1,9}(?:\\.[0-9]{1,3})?) ?(ms|msecs?|millis|s|secs?|seconds?|m|mins?|minutes?|h|hours?|)",
@@ -27,7 +27,7 @@ final class Arguments {
 
     private Arguments() {}
 
-    /** {@code 500ms}, {@code 10s}, {@code 2m}, and other common ways to write a duration. */
+    /** Parses a duration: {@code 500ms}, {@code 10s}, {@code 2m}, and other common forms. */
     static final class TimeConverter implements ITypeConverter<Duration> {
         @Override
         public Duration convert(String text) {
@@ -36,7 +36,7 @@ final class Arguments {
                 throw new TypeConversionException("a time must be longer than zero");
             }
             if (time.compareTo(TIME_MAX) > 0) {
-                throw new TypeConversionException("a time is at most 24h, not '" + text + "'");
+                throw new TypeConversionException("a time must be at most 24h, not '" + text + "'");
             }
             return time;
         }
@@ -62,7 +62,7 @@ final class Arguments {
                     .longValue());
         }
 
-        /** ISO-8601, as in the configuration of a peer. */
+        /** Parses ISO-8601, which the server configuration also accepts. */
         private static Duration iso(String text) {
             try {
                 return Duration.parse(text);
@@ -75,7 +75,7 @@ final class Arguments {
             return new TypeConversionException("write a time as 500ms, 10s or 2m, not '" + text + "'");
         }
 
-        /** The form that {@link #convert} reads. */
+        /** Formats a duration so that {@link #convert} can parse it. */
         static String text(Duration time) {
             long millis = time.toMillis();
             if (millis % 60_000 == 0 && millis > 0) {
@@ -86,7 +86,8 @@ final class Arguments {
     }
 
     /**
-     * Data as text. Java replaces bytes that are not text in the current locale by U+FFFD, and the original is lost.
+     * Rejects arguments that contain U+FFFD. Java substitutes that character for bytes that are invalid in the current
+     * locale, so the original data is lost.
      */
     static final class DataConverter implements ITypeConverter<String> {
         @Override
@@ -96,14 +97,14 @@ final class Arguments {
 
         static String readable(String text) {
             if (text.indexOf(NO_CHARACTER) >= 0) {
-                throw new TypeConversionException("it has bytes that are not text in this locale ("
+                throw new TypeConversionException("the argument has bytes that are invalid in this locale ("
                         + System.getProperty("sun.jnu.encoding") + "); set LC_ALL=C.UTF-8");
             }
             return text;
         }
     }
 
-    /** {@code 4:17}, or the packed number that programs use. */
+    /** Parses a zxid: {@code 4:17}, or the packed 64-bit number. */
     static final class ZxidConverter implements ITypeConverter<Zxid> {
         @Override
         public Zxid convert(String text) {
@@ -116,7 +117,7 @@ final class Arguments {
                     return new Zxid(Long.parseLong(text));
                 }
             } catch (NumberFormatException tooLarge) {
-                throw new TypeConversionException("a zxid has 63 bits; '" + text + "' has more");
+                throw new TypeConversionException("a zxid must fit in 63 bits; '" + text + "' is too large");
             } catch (IllegalArgumentException outside) {
                 throw new TypeConversionException(outside.getMessage());
             }
@@ -154,7 +155,7 @@ final class Arguments {
             return HexFormat.fromHexDigits(digits);
         }
 
-        /** The form that {@link #convert} reads. */
+        /** Formats a position so that {@link #convert} can parse it. */
         static String text(ChangePosition position) {
             Integer history = position.history();
             return position.zxid()
@@ -174,7 +175,7 @@ final class Arguments {
             }
         }
 
-        /** Covers shells on Windows that turn {@code /a} into a file name, and slashes left by completion. */
+        /** Suggests a fix for a missing or trailing slash, or for a Windows shell that rewrote {@code /a}. */
         static String hint(String text) {
             if (WINDOWS_PATH.matcher(text).lookingAt()) {
                 return "; if this shell rewrites paths, set MSYS_NO_PATHCONV=1";
@@ -186,7 +187,7 @@ final class Arguments {
         }
     }
 
-    /** A version the znode must have. */
+    /** Parses the expected version of a znode. */
     static final class VersionConverter implements ITypeConverter<Integer> {
         @Override
         public Integer convert(String text) {
@@ -198,11 +199,11 @@ final class Arguments {
             } catch (NumberFormatException notANumber) {
                 // reported below
             }
-            throw new TypeConversionException("a version is 0 or more, or -1 for any, not '" + text + "'");
+            throw new TypeConversionException("a version must be 0 or more, or -1 for any, not '" + text + "'");
         }
     }
 
-    /** How far down to look. */
+    /** Parses a tree depth. */
     static final class LevelsConverter implements ITypeConverter<Integer> {
         @Override
         public Integer convert(String text) {
@@ -214,11 +215,11 @@ final class Arguments {
             } catch (NumberFormatException notANumber) {
                 // reported below
             }
-            throw new TypeConversionException("a depth is 0 or more, not '" + text + "'");
+            throw new TypeConversionException("a depth must be 0 or more, not '" + text + "'");
         }
     }
 
-    /** How much there may be; {@link #NONE} for any amount. */
+    /** Parses a quota limit; {@link #NONE} means unlimited. */
     static final class LimitConverter implements ITypeConverter<Long> {
         static final long NONE = -1;
 
@@ -232,11 +233,11 @@ final class Arguments {
             } catch (NumberFormatException notANumber) {
                 // reported below
             }
-            throw new TypeConversionException("a limit is 0 or more, or none, not '" + text + "'");
+            throw new TypeConversionException("a limit must be 0 or more, or none, not '" + text + "'");
         }
     }
 
-    /** How many events to wait for. */
+    /** Parses the number of events to wait for. */
     static final class CountConverter implements ITypeConverter<Long> {
         @Override
         public Long convert(String text) {
@@ -248,7 +249,7 @@ final class Arguments {
             } catch (NumberFormatException notANumber) {
                 // reported below
             }
-            throw new TypeConversionException("a count is 1 or more, not '" + text + "'");
+            throw new TypeConversionException("a count must be 1 or more, not '" + text + "'");
         }
     }
 }

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 final class BiggestCommand extends SurveyCommand {
     private static final List<String> HEADER = List.of("BYTES", "CHILDREN", "PATH");
 
-    @Option(names = "--children", order = 2, description = "Those with the most children.")
+    @Option(names = "--children", order = 2, description = "Sort by number of children.")
     private boolean byChildren;
 
     private @Nullable Biggest<Sized> biggest;

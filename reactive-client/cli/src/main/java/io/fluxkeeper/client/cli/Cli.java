@@ -10,11 +10,11 @@ import picocli.CommandLine;
 /** Runs a command line and returns its exit code. A failure is reported in one line, without a stack trace. */
 public final class Cli {
     static final int OK = 0;
-    /** The service refused. */
+    /** The service rejected the request. */
     static final int REFUSED = 1;
-    /** Wrong usage; nothing was sent. */
+    /** Usage error; no request was sent. */
     static final int USAGE = 2;
-    /** No peer, or no answer, within {@code --timeout}. */
+    /** No peer was reachable, or none responded, within {@code --timeout}. */
     static final int NOT_REACHABLE = 3;
     /** The output could not be written; EX_IOERR in sysexits.h. */
     static final int OUTPUT_LOST = 74;
@@ -44,7 +44,7 @@ public final class Cli {
         }
     }
 
-    /** For the process and for each line of the shell. */
+    /** Parses and runs one command: the process's arguments, or one line of the shell. */
     static int execute(Surroundings root, Console console, String... args) {
         return commandLine(root, console).execute(ArgumentFiles.withoutData(args));
     }

@@ -15,8 +15,8 @@ import picocli.CommandLine.Command;
         name = "clients",
         sortOptions = false,
         description = {
-            "Lists who is connected to the peers named by --connect, the oldest connection first.",
-            "For operators, once the ensemble has users.",
+            "Lists the clients of the peers named by --connect, oldest connection first.",
+            "Requires an operator if the ensemble has users.",
             ""
         })
 final class ClientsCommand extends ServiceCommand {
@@ -43,19 +43,19 @@ final class ClientsCommand extends ServiceCommand {
         return PeerFailures.tell(peers, surroundings().console());
     }
 
-    /** For JSON. */
+    /** Formats the client's identities for JSON output. */
     static List<String> identities(ConnectedClient client) {
         return withoutAddress(client).map(ClientsCommand::inWords).toList();
     }
 
-    /** For a table. */
+    /** Formats the client's identities for a table cell. */
     static String identitiesCell(ConnectedClient client) {
         return orNone(withoutAddress(client)
                 .map(who -> who.id().isEmpty() ? who.scheme() : IdentityFormat.format(who))
                 .toList());
     }
 
-    /** The address has its own column. */
+    /** Omits the {@code ip} identity, because the address has a separate column. */
     private static Stream<Identity> withoutAddress(ConnectedClient client) {
         return client.identities().stream().filter(who -> !who.scheme().equals("ip"));
     }

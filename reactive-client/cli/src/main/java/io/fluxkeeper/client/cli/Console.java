@@ -7,16 +7,18 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * The streams of a command.
+ * The standard streams of a command.
  *
  * @param ending set once no further command should start
- * @param silence how long a command waits before it says what for
+ * @param silence how long a command waits before it prints a "waiting for" notice
  */
 record Console(InputStream in, PrintStream stdout, PrintStream stderr, AtomicBoolean ending, Duration silence) {
-    /** People start to wonder after that. */
+    /** The default delay before a "waiting for" notice; users suspect a hang after about a second. */
     static final Duration SILENCE = Duration.ofSeconds(1);
 
-    /** Commands print through this and {@link #complain}, which keep other clients' text from controlling the terminal. */
+    /**
+     * Commands must print through this or {@link #complain}; both escape terminal control characters in untrusted text.
+     */
     TerminalOutput out() {
         return new TerminalOutput(stdout);
     }

@@ -12,9 +12,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How to reach an ensemble, and as whom, under a name. Its values are called as the options that they stand for.
+ * A named connection profile: addresses, TLS files and user. Keys are named after the options they stand for.
  *
- * @param values by key; none is a secret
+ * @param values the settings by key; they never contain a secret
  */
 record Context(String name, SortedMap<String, String> values) {
     static final String CONNECT = "connect";
@@ -23,14 +23,14 @@ record Context(String name, SortedMap<String, String> values) {
     static final String PASSWORD_FILE = "password-file";
     static final String PASSWORD_VARIABLE = "password-variable";
 
-    /** In the order in which people read them. */
+    /** All keys, in display order. */
     static final List<String> KEYS = List.of(
             CONNECT, "tls", "ca", "cert", "key", "server-name", AUTH, PASSWORD_FILE, PASSWORD_VARIABLE, TOKEN_FILE);
 
-    /** Those that name a file. */
+    /** The keys whose values are file names. */
     static final List<String> FILES = List.of("ca", "cert", "key", PASSWORD_FILE, TOKEN_FILE);
 
-    /** Begins what is one of the ensemble's users. */
+    /** The prefix that selects the {@code user} scheme instead of {@code digest}. */
     private static final String USER = "user:";
 
     Context {
@@ -41,7 +41,7 @@ record Context(String name, SortedMap<String, String> values) {
         return values.get(key);
     }
 
-    /** The file that the key names; null for none. {@code ~/} is the home directory. */
+    /** Returns the file that the key names, or null if it is not set. Expands a leading {@code ~/}. */
     @Nullable Path file(String key) {
         String text = values.get(key);
         if (text == null) {
@@ -50,7 +50,7 @@ record Context(String name, SortedMap<String, String> values) {
         return text.startsWith("~/") ? Path.of(System.getProperty("user.home"), text.substring(2)) : Path.of(text);
     }
 
-    /** What {@code --auth} would say, with the password; null if it says nothing of that. Reads it where it is kept. */
+    /** Builds the {@code --auth} value, reading the password from its file or variable. Null if auth is not set. */
     @Nullable String proof(Map<String, String> environment) {
         String auth = values.get(AUTH);
         if (auth == null) {
@@ -60,13 +60,13 @@ record Context(String name, SortedMap<String, String> values) {
         if (variable != null) {
             String secret = environment.get(variable);
             if (secret == null || secret.isEmpty()) {
-                throw wrong("the variable " + variable + ", which should have the password, is not set");
+                throw wrong("the password variable " + variable + " is not set");
             }
             return auth + ":" + secret;
         }
         Path file = file(PASSWORD_FILE);
         if (file == null) {
-            throw wrong("it has " + AUTH + " without " + PASSWORD_FILE + " or " + PASSWORD_VARIABLE);
+            throw wrong(AUTH + " requires " + PASSWORD_FILE + " or " + PASSWORD_VARIABLE);
         }
         try {
             String secret = TypedText.decode(Files.readAllBytes(file))
@@ -74,7 +74,7 @@ record Context(String name, SortedMap<String, String> values) {
                     .findFirst()
                     .orElse("");
             if (secret.isEmpty()) {
-                throw wrong("the first line of " + file + ", which should have the password, is empty");
+                throw wrong("the first line of the password file " + file + " is empty");
             }
             return auth + ":" + secret;
         } catch (IOException unreadable) {
@@ -82,17 +82,17 @@ record Context(String name, SortedMap<String, String> values) {
         }
     }
 
-    /** What is wrong with a value of that key; null for nothing. Never repeats what may be a password. */
+    /** Returns an error message, or null if the value is valid. The message never echoes a possible password. */
     static @Nullable String whatIsWrongWith(String key, String value) {
         if (key.equals(AUTH)) {
             String name = value.startsWith(USER) ? value.substring(USER.length()) : value;
             return name.isEmpty() || name.indexOf(':') >= 0
-                    ? AUTH + " is NAME or user:NAME; the password stays in the file that " + PASSWORD_FILE
+                    ? AUTH + " must be NAME or user:NAME; put the password in the file that " + PASSWORD_FILE
                             + " names, or the variable that " + PASSWORD_VARIABLE + " names"
                     : null;
         }
         return key.equals("tls") && !value.equalsIgnoreCase("true") && !value.equalsIgnoreCase("false")
-                ? "tls is true or false, not '" + value + "'"
+                ? "tls must be true or false, not '" + value + "'"
                 : null;
     }
 

@@ -15,11 +15,11 @@ import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
 /**
- * Which context to use, and what it decides. An option counts for more than the context named by {@code --context}, that for
- * more than a variable, and that for more than the context in use.
+ * Selects a context and applies its settings. Precedence, highest first: command-line options, the context named by
+ * {@code --context}, environment variables, the current context.
  */
 final class ContextChoice {
-    /** The variables of options that have one. */
+    /** The environment variable of each option that has one. */
     private static final Map<String, String> VARIABLES = Map.of(
             Context.CONNECT,
             "FLUXKEEPER_CONNECT",
@@ -37,20 +37,24 @@ final class ContextChoice {
             scope = ScopeType.INHERIT,
             order = 11,
             paramLabel = "NAME",
-            description = "Peers, certificates and user under a name; see the command context.")
+            description = "Use a saved connection profile; see the context command.")
     private @Nullable String name;
 
     @Spec(Spec.Target.MIXEE)
     private @Nullable CommandSpec command;
 
-    /** Completes the options with what the context says. @throws CommandLine.ParameterException that says what is wrong */
+    /**
+     * Fills in unset options from the selected context.
+     *
+     * @throws CommandLine.ParameterException if the context is missing or invalid
+     */
     void apply(Root options) {
         Map<String, String> environment = System.getenv();
         Map<String, String> given = given();
         try {
             ContextFile file = ContextFile.read(ContextFile.place(environment));
             String used = name == null ? file.used() : name;
-            // Whoever names other peers does not mean the passwords that are for these.
+            // If the user names other peers, ignore the current context: its credentials must not be sent to them.
             boolean elsewhere =
                     name == null && (given.containsKey(Context.CONNECT) || isSet(environment, Context.CONNECT));
             if (used == null || elsewhere) {
@@ -63,7 +67,7 @@ final class ContextChoice {
         }
     }
 
-    /** Takes everything that a context says. */
+    /** Applies every setting of the context, regardless of options and environment variables. */
     void takeAll(Context said, Root options) {
         take(said, options, key -> true);
     }
@@ -82,7 +86,7 @@ final class ContextChoice {
         return variable != null && !environment.getOrDefault(variable, "").isEmpty();
     }
 
-    /** What options on the command line say, as typed, by the keys of a context. */
+    /** Returns the connection options given on the command line, as typed, indexed by context key. */
     Map<String, String> given() {
         Map<String, String> given = new TreeMap<>();
         ParseResult parsed =

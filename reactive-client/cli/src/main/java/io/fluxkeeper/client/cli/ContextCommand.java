@@ -18,15 +18,15 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "context",
         sortOptions = false,
-        description = {"Keeps peers, certificates and users under names, for --context NAME.", ""},
+        description = {"Manages connection profiles (peers, certificates, user) for --context NAME.", ""},
         footer = {
             "",
             "context              list them",
             "context show [NAME]  show one, or the one in use",
-            "context set NAME     keep the options given here: -c, --tls, --ca, --cert,",
+            "context set NAME     save the options given here: -c, --tls, --ca, --cert,",
             "                     --key, --server-name, --token-file, --auth user:NAME;",
             "                     an empty value removes one",
-            "context use [NAME]   use it from now on, or none",
+            "context use [NAME]   make it the default; without NAME, unset the default",
             "context delete NAME  delete it"
         })
 final class ContextCommand implements Callable<Integer> {
@@ -36,16 +36,16 @@ final class ContextCommand implements Callable<Integer> {
             names = "--" + Context.PASSWORD_FILE,
             order = 1,
             paramLabel = "FILE",
-            description = "With set: where the password or token for --auth is, in the first line.")
-    @SuppressWarnings("UnusedVariable") // taken as typed
+            description = "With set: the file whose first line is the password or token for --auth.")
+    @SuppressWarnings("UnusedVariable") // read from the parse result
     private @Nullable Path passwordFile;
 
     @Option(
             names = "--" + Context.PASSWORD_VARIABLE,
             order = 2,
             paramLabel = "NAME",
-            description = "With set: the environment variable that has it.")
-    @SuppressWarnings("UnusedVariable") // taken as typed
+            description = "With set: the environment variable that holds the password or token.")
+    @SuppressWarnings("UnusedVariable") // read from the parse result
     private @Nullable String passwordVariable;
 
     @Parameters(
@@ -68,7 +68,7 @@ final class ContextCommand implements Callable<Integer> {
         Map<String, String> given = root().contextChoice().given();
         try {
             if (!given.isEmpty() && !action.equals("set")) {
-                throw new ContextException("options for connecting go with set");
+                throw new ContextException("connection options are only allowed with context set");
             }
             ContextFile file = ContextFile.read(ContextFile.place(System.getenv()));
             switch (action) {
@@ -77,7 +77,7 @@ final class ContextCommand implements Callable<Integer> {
                 case "set" -> set(file, needed(name, action), given);
                 case "use" -> file.use(name);
                 case "delete" -> file.delete(needed(name, action));
-                default -> throw new ContextException("there are show, set, use and delete, not '" + action + "'");
+                default -> throw new ContextException("the action must be show, set, use or delete, not '" + action + "'");
             }
             if (!List.of("list", "show").contains(action)) {
                 file.save();
@@ -91,7 +91,7 @@ final class ContextCommand implements Callable<Integer> {
 
     private static String needed(@Nullable String name, String action) {
         if (name == null) {
-            throw new ContextException("write context " + action + " NAME");
+            throw new ContextException("missing name; usage: context " + action + " NAME");
         }
         return name;
     }
@@ -142,10 +142,10 @@ final class ContextCommand implements Callable<Integer> {
         return line;
     }
 
-    /** Files are kept with their whole path, since the context is used from other directories too. */
+    /** Stores file names as absolute paths, because the context is also used from other directories. */
     private static void set(ContextFile file, String name, Map<String, String> given) {
         if (given.isEmpty()) {
-            throw new ContextException("give the options to keep, as in context set " + name + " -c HOST:PORT");
+            throw new ContextException("no options to save; give some, as in context set " + name + " -c HOST:PORT");
         }
         given.replaceAll((key, value) -> {
             String wrong = value.isEmpty() ? null : Context.whatIsWrongWith(key, value);

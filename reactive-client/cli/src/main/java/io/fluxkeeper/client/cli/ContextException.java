@@ -1,6 +1,6 @@
 package io.fluxkeeper.client.cli;
 
-/** What is wrong with a context or the file that has them, and where. */
+/** A context or the contexts file is invalid. The message gives the location and the problem. */
 final class ContextException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The contexts in a user's file, which people also write by hand. Changes leave comments and everything else as they are.
+ * The user's contexts file. It may be edited by hand, so updates preserve comments and unrelated lines.
  *
  * <pre>
  * use = production
@@ -31,10 +31,10 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class ContextFile {
-    /** Names the file, if it is not at its usual place. */
+    /** The environment variable that overrides the file's default location. */
     static final String VARIABLE = "FLUXKEEPER_CONTEXTS";
 
-    /** Larger ones are something else. */
+    /** A larger file is assumed not to be a contexts file. */
     private static final int BYTES_MAX = 1 << 20;
 
     private static final String USE = "use";
@@ -44,10 +44,13 @@ final class ContextFile {
     private static final Pattern COMMENT_BEHIND = Pattern.compile("\\s+[#;].*");
     private static final Pattern QUOTED = Pattern.compile("([\"'])(.*)\\1");
 
-    /** What word processors and web pages put in the place of blanks. */
+    /** Non-breaking and zero-width spaces, which appear in text pasted from word processors and web pages. */
     private static final Pattern BLANK = Pattern.compile("[\\u00A0\\u2007\\u202F\\uFEFF]");
 
-    /** @param section the context that it belongs to; null before the first @param key null for a comment or a header */
+    /**
+     * @param section the context that the line belongs to; null before the first header
+     * @param key null for a comment or a header
+     */
     private record Line(
             String text, @Nullable String section, @Nullable String key, String value) {}
 
@@ -58,7 +61,7 @@ final class ContextFile {
         this.file = file;
     }
 
-    /** Where the file is of whoever has that environment. */
+    /** Returns the location of the contexts file for the given environment. */
     static Path place(Map<String, String> environment) {
         String named = environment.getOrDefault(VARIABLE, "");
         if (!named.isEmpty()) {
@@ -70,18 +73,22 @@ final class ContextFile {
         return base.resolve("fluxkeeper").resolve("contexts");
     }
 
-    /** Without any contexts if there is no such file. @throws ContextException that says what is wrong, and in which line */
+    /**
+     * Parses the file. A missing file has no contexts.
+     *
+     * @throws ContextException with the problem and its line number
+     */
     static ContextFile read(Path file) {
         ContextFile contexts = new ContextFile(file);
         try {
             if (Files.size(file) > BYTES_MAX) {
-                throw new ContextException(file + " is too long for a file of contexts");
+                throw new ContextException(file + " is too large for a contexts file");
             }
             contexts.take(TypedText.decode(Files.readAllBytes(file)));
         } catch (NoSuchFileException none) {
             return contexts;
         } catch (CharacterCodingException binary) {
-            throw new ContextException(file + " is not UTF-8; save it as that");
+            throw new ContextException(file + " is not UTF-8; save it as UTF-8");
         } catch (IOException unreadable) {
             throw new ContextException(file + " cannot be read: " + unreadable.getMessage());
         }
@@ -98,10 +105,10 @@ final class ContextFile {
             } else if (header.matches()) {
                 section = unquoted(header.group(1));
                 if (!NAME.matcher(section).matches()) {
-                    throw wrong("a name has up to 64 letters, digits, '.', '_' and '-', not '" + section + "'");
+                    throw wrong("a name must have at most 64 letters, digits, '.', '_' and '-', not '" + section + "'");
                 }
                 if (names().contains(section)) {
-                    throw wrong("there is a context " + section + " already");
+                    throw wrong("context " + section + " is defined twice");
                 }
                 lines.add(new Line(line, section, null, section));
             } else {
@@ -113,7 +120,7 @@ final class ContextFile {
     private Line setting(String line, String words, @Nullable String section) {
         Matcher setting = SETTING.matcher(words);
         if (!setting.matches()) {
-            throw wrong("write KEY = VALUE, or [NAME] to begin a context");
+            throw wrong("expected KEY = VALUE, or [NAME] to begin a context");
         }
         String key = unquoted(setting.group(1)).toLowerCase(Locale.ROOT).replace('_', '-');
         String value = setting.group(2);
@@ -123,8 +130,8 @@ final class ContextFile {
                 : unquoted(COMMENT_BEHIND.matcher(value).replaceFirst(""));
         List<String> known = section == null ? List.of(USE) : Context.KEYS;
         if (!known.contains(key)) {
-            throw wrong("there is no key '" + key + "' "
-                    + (section == null ? "before the first [NAME]" : "in a context") + "; there are "
+            throw wrong("unknown key '" + key + "' "
+                    + (section == null ? "before the first [NAME]" : "in a context") + "; valid keys: "
                     + String.join(", ", known));
         }
         if (find(section, key) != null) {
@@ -153,7 +160,7 @@ final class ContextFile {
                 .orElse(null);
     }
 
-    /** In the order of the file. */
+    /** Returns the context names in file order. */
     List<String> names() {
         return lines.stream()
                 .filter(line -> line.key == null && !line.value.isEmpty())
@@ -161,13 +168,13 @@ final class ContextFile {
                 .toList();
     }
 
-    /** The one in use; null for none. */
+    /** Returns the name of the current context, or null if there is none. */
     @Nullable String used() {
         Line use = find(null, USE);
         return use == null || use.value.isEmpty() ? null : use.value;
     }
 
-    /** @throws ContextException if there is none of that name */
+    /** @throws ContextException if no context has that name */
     Context get(String name) {
         if (!names().contains(name)) {
             throw new ContextException("there is no context '" + name + "' in " + file
@@ -184,10 +191,14 @@ final class ContextFile {
         return new Context(name, values);
     }
 
-    /** Adds or changes one. @param changes by key; an empty value removes one */
+    /**
+     * Adds or updates a context.
+     *
+     * @param changes the new values by key; an empty value removes the key
+     */
     void set(String name, Map<String, String> changes) {
         if (!NAME.matcher(name).matches()) {
-            throw new ContextException("a name has up to 64 letters, digits, '.', '_' and '-', not '" + name + "'");
+            throw new ContextException("a name must have at most 64 letters, digits, '.', '_' and '-', not '" + name + "'");
         }
         if (!names().contains(name)) {
             if (!lines.isEmpty()) {
@@ -198,7 +209,11 @@ final class ContextFile {
         changes.forEach((key, value) -> put(name, key, value));
     }
 
-    /** Uses that one from now on. @param name null for none */
+    /**
+     * Sets the current context.
+     *
+     * @param name null to use no context
+     */
     void use(@Nullable String name) {
         put(null, USE, name == null ? "" : get(name).name());
     }
@@ -213,7 +228,7 @@ final class ContextFile {
             boolean says = lines.get(i).key != null || !lines.get(i).value.isEmpty();
             end = name.equals(lines.get(i).section) && says ? i + 1 : end;
         }
-        // Comments behind the last setting may belong to the next context.
+        // Keep the comments after the last setting: they may belong to the next context.
         lines.subList(0, end).removeIf(line -> name.equals(line.section));
     }
 
@@ -229,7 +244,7 @@ final class ContextFile {
         }
     }
 
-    /** Behind its last setting, before the blank lines that follow. */
+    /** Returns the index just after the section's last non-blank line. */
     private int endOf(@Nullable String section) {
         int end = 0;
         for (int i = 0; i < lines.size(); i++) {
@@ -241,12 +256,12 @@ final class ContextFile {
         return end;
     }
 
-    /** Replaces the file as a whole, readable by its owner alone. */
+    /** Replaces the file atomically. Only its owner can read the new file. */
     void save() {
         try {
             boolean posix =
                     FileSystems.getDefault().supportedFileAttributeViews().contains("posix");
-            Path target = Files.exists(file) ? file.toRealPath() : file.toAbsolutePath(); // it may be a link
+            Path target = Files.exists(file) ? file.toRealPath() : file.toAbsolutePath(); // follow symlinks
             Path directory = Objects.requireNonNull(target.getParent());
             Files.createDirectories(directory, posix ? only("rwx------") : new FileAttribute<?>[0]);
             Path whole = Files.createTempFile(

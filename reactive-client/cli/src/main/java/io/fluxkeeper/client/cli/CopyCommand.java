@@ -18,12 +18,12 @@ import picocli.CommandLine.Spec;
         name = "cp",
         sortOptions = false,
         description = {
-            "Copies a znode as it is at one moment, also to another ensemble.",
-            "Ephemeral znodes are left out.",
+            "Copies a consistent snapshot of a znode, optionally to another ensemble.",
+            "Ephemeral znodes are skipped.",
             ""
         })
 final class CopyCommand extends ServiceCommand {
-    /** Where the copy goes, if not to the same ensemble. */
+    /** Options that select another ensemble as the destination. */
     private static final class Elsewhere {
         @Option(
                 names = "--to",
@@ -61,14 +61,14 @@ final class CopyCommand extends ServiceCommand {
             index = "0",
             paramLabel = "FROM",
             converter = Arguments.PathConverter.class,
-            description = "What to copy.")
+            description = "The source path.")
     private ZnodePath from = ZnodePath.ROOT;
 
     @Parameters(
             index = "1",
             paramLabel = "TO",
             converter = Arguments.PathConverter.class,
-            description = "What the copy is called; its parent must exist.")
+            description = "The destination path; its parent must exist.")
     private ZnodePath to = ZnodePath.ROOT;
 
     @Spec
@@ -86,10 +86,10 @@ final class CopyCommand extends ServiceCommand {
 
     private void requireOrdinary(Service service, Service other) {
         if (ServiceZnodes.contain(service.root(), from)) {
-            throw wrong(ServiceZnodes.TOP + " belongs to the service and cannot be copied");
+            throw wrong(ServiceZnodes.TOP + " is reserved and cannot be copied");
         }
         if (ServiceZnodes.contain(other.root(), to) || to.isRoot() && replace) {
-            throw wrong((to.isRoot() ? to : ServiceZnodes.TOP) + " belongs to the service and cannot be replaced");
+            throw wrong((to.isRoot() ? to : ServiceZnodes.TOP) + " is reserved and cannot be replaced");
         }
     }
 
@@ -105,14 +105,14 @@ final class CopyCommand extends ServiceCommand {
         }
     }
 
-    /** How both ends would overlap in one ensemble; null if they would not. */
+    /** Describes how source and destination would overlap in one ensemble; null if they would not. */
     private @Nullable String overlap(Service service, Service other) {
         ZnodePath source = service.root().resolve(from);
         ZnodePath target = other.root().resolve(to);
         if (source.contains(target)) {
-            return to + " is in what is copied";
+            return to + " is inside the source";
         }
-        return target.contains(source) ? to + " has what is copied in it" : null;
+        return target.contains(source) ? to + " contains the source" : null;
     }
 
     private int copy(Service service, Service other) throws InterruptedException {
@@ -131,7 +131,7 @@ final class CopyCommand extends ServiceCommand {
         SubtreeCopy.Plan plan = new SubtreeCopy.Plan(from, to, recursive ? null : 0, replace, acls);
         SubtreeCopy copy = new SubtreeCopy(plan, source, service, target, other);
         if (overlap != null && copy.isSameEnsemble()) {
-            throw wrong("both ensembles are the same, and " + overlap);
+            throw wrong("source and destination are in the same ensemble, and " + overlap);
         }
         Zxid moment;
         try {
@@ -140,14 +140,14 @@ final class CopyCommand extends ServiceCommand {
             if (copy.isIncomplete()) {
                 surroundings()
                         .console()
-                        .complain(to + " is incomplete, as " + plan.marker() + " says there; --replace makes it anew");
+                        .complain(to + " is incomplete (marked by " + plan.marker() + "); retry with --replace");
             }
         }
         print(copy, moment);
         return Cli.OK;
     }
 
-    /** The root is always there; what counts is whether it has been used. */
+    /** Whether the destination exists. The root always does, so it counts only if it has user znodes. */
     private boolean isThere(FluxkeeperClient target, Service other) throws InterruptedException {
         if (to.isRoot()) {
             return other.await(target.children("/", null, 2)).names().stream()
@@ -156,7 +156,7 @@ final class CopyCommand extends ServiceCommand {
         return other.awaitPossibly(target.exists(to.value())) != null;
     }
 
-    /** What this client may not read would be missing in the copy, and nobody would know. */
+    /** Fails if any source znode is unreadable, because the copy would silently omit it. */
     private void requireAllReadable(FluxkeeperClient source) throws InterruptedException {
         if (recursive) {
             new SubtreeSurvey(source, new SubtreeSurvey.Visitor() {

@@ -14,8 +14,8 @@ import picocli.CommandLine.Command;
         sortOptions = false,
         description = {
             "Counts the znodes at and below a path, and the bytes of their data.",
-            "The first line is the whole. A line for each child follows, with all below it,",
-            "those with the most znodes first.",
+            "The first line is the total. One line follows for each child's subtree,",
+            "sorted by number of znodes.",
             ""
         })
 final class CountCommand extends SurveyCommand {

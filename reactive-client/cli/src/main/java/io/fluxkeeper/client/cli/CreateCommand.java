@@ -36,7 +36,7 @@ final class CreateCommand extends ServiceCommand {
     @Option(
             names = {"-s", "--sequential"},
             order = 2,
-            description = "Append a ten-digit number to its name, higher than all before.")
+            description = "Append an increasing ten-digit sequence number to its name.")
     private boolean sequential;
 
     @Option(
@@ -48,19 +48,19 @@ final class CreateCommand extends ServiceCommand {
     @Option(
             names = "--container",
             order = 4,
-            description = "Let the ensemble delete it, some time after it has had children and has none any more.")
+            description = "Create a container, which is deleted some time after its last child is.")
     private boolean container;
 
     @Option(
             names = "--or-get",
             order = 7,
-            description = "If it exists already, leave it as it is and print its path all the same.")
+            description = "If it already exists, leave it unchanged and print its path.")
     private boolean orGet;
 
     @Option(
             names = "--long",
             order = 8,
-            description = "With --sequential: append 23 digits, which no other znode gets, even if its parent is new.")
+            description = "With --sequential: append a 23-digit number that is unique even if the parent is recreated.")
     private boolean longNumber;
 
     @Option(
@@ -69,7 +69,7 @@ final class CreateCommand extends ServiceCommand {
             paramLabel = "TIME",
             converter = Arguments.TimeConverter.class,
             description =
-                    "Let the ensemble delete it when nobody has set it for so long and it has no children: 30s, 10m.")
+                    "Delete it once it has no children and has not been modified for this long: 30s, 10m.")
     private @Nullable Duration timeToLive;
 
     @Option(
@@ -78,7 +78,7 @@ final class CreateCommand extends ServiceCommand {
             paramLabel = AclText.FORM,
             hideParamSyntax = true,
             converter = AclText.Converter.class,
-            description = "Who may do what with it, as for setacl. Default: everybody everything.")
+            description = "Its ACL, in the syntax of setacl. Default: open to all.")
     private @Nullable AclText acl;
 
     @Mixin
@@ -128,7 +128,7 @@ final class CreateCommand extends ServiceCommand {
         try {
             return service.awaitWrite(client.create(wanted.withParents()));
         } catch (BadRequestException tooOld) {
-            // an earlier version, or too many for one transaction: go on without the option
+            // The server is too old, or the parents do not fit in one transaction: create them one by one.
         }
         try {
             return service.awaitWrite(client.create(wanted));
@@ -138,7 +138,7 @@ final class CreateCommand extends ServiceCommand {
         }
     }
 
-    /** With the same list: whoever may write into an open parent can delete what is in it. */
+    /** Parents get the same ACL, because anyone could delete the znode from a parent with an open ACL. */
     private void createParents(FluxkeeperClient client, Service service) throws InterruptedException {
         for (int end = path.indexOf('/', 1); end > 0; end = path.indexOf('/', end + 1)) {
             try {
@@ -158,14 +158,14 @@ final class CreateCommand extends ServiceCommand {
                         .putStat(created.stat()));
     }
 
-    /** Keeps the session, and with it the znode, until interrupted. */
+    /** Keeps the session, and thus the ephemeral znode, alive until interrupted. */
     private int hold(FluxkeeperClient client, Service service) throws InterruptedException {
         surroundings().console().out().flush();
         SessionState last = service.awaitEnd(client.sessionStates().last());
         String how = last instanceof SessionState.Expired ? "EXPIRED" : "CLOSED";
         surroundings()
                 .console()
-                .complain("SESSION_EXPIRED: the session has ended (" + how + "), and the znode with it");
+                .complain("SESSION_EXPIRED: the session has ended (" + how + "), so the znode is deleted");
         return Cli.REFUSED;
     }
 
@@ -174,7 +174,7 @@ final class CreateCommand extends ServiceCommand {
         if (container && (ephemeral || sequential)) {
             String other = ephemeral ? "--ephemeral" : "--sequential";
             throw new ParameterException(
-                    Objects.requireNonNull(spec).commandLine(), "--container does not go with " + other);
+                    Objects.requireNonNull(spec).commandLine(), "--container cannot be combined with " + other);
         }
         try {
             Long ttl = timeToLive == null ? null : timeToLive.toMillis();

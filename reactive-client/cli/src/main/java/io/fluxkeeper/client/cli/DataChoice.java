@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec.Target;
 final class DataChoice {
     static final String STANDARD_INPUT = "-";
 
-    /** No request can be longer. */
+    /** The maximum size of a request. */
     private static final int BYTES_MAX = ApiCodec.MESSAGE_BYTES_MAX;
 
     private static final String AT = "@";
@@ -34,13 +34,13 @@ final class DataChoice {
             names = {"-f", "--file"},
             order = 5,
             paramLabel = "FILE",
-            description = "Take this file, byte for byte; - reads standard input.")
+            description = "Read the data from this file, byte for byte; - reads standard input.")
     private @Nullable String file;
 
     @Spec(Target.MIXEE)
     private @Nullable CommandSpec command;
 
-    /** Whether there is any source. */
+    /** Whether the user gave either DATA or {@code --file}. */
     boolean isGiven(@Nullable String typed) {
         return file != null || typed != null;
     }
@@ -72,7 +72,9 @@ final class DataChoice {
         return typed.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Other tools read a file for {@code @NAME}, and {@link ArgumentFiles} does before the path. */
+    /**
+     * Warns that {@code @NAME} is stored literally, because other tools and {@link ArgumentFiles} read it as a file.
+     */
     private static void warnOfFile(String typed, Console console) {
         if (typed.startsWith(AT + AT)) {
             console.complain("'" + shortened(typed) + "' is stored as typed, including both @");
@@ -128,7 +130,7 @@ final class DataChoice {
 
     private byte[] bounded(byte[] data, String from) {
         if (data.length > BYTES_MAX) {
-            throw wrong(from + " is longer than " + (BYTES_MAX >> 20) + " MiB, which no znode can hold");
+            throw wrong(from + " is longer than " + (BYTES_MAX >> 20) + " MiB, too large for a znode");
         }
         return data;
     }

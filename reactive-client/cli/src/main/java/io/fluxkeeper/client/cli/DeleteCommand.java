@@ -20,8 +20,7 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         description = {"Deletes a znode.", ""})
 final class DeleteCommand extends ServiceCommand {
-    /** These znodes are permanent. */
-    /** A version applies to a single znode. */
+    /** Mutually exclusive options: an expected version applies to a single znode only. */
     private static final class Extent {
         @Option(
                 names = {"-v", "--version"},
@@ -34,14 +33,14 @@ final class DeleteCommand extends ServiceCommand {
         @Option(
                 names = {"-r", "-R", "--recursive"},
                 order = 2,
-                description = "Delete everything below it too, and print how many znodes that was.")
+                description = "Delete everything below it too, and print the number of deleted znodes.")
         private boolean recursive;
     }
 
     @ArgGroup
     private Extent extent = new Extent();
 
-    @Option(names = "--previous", order = 3, description = "Print the data that it had, up to 511 bytes.")
+    @Option(names = "--previous", order = 3, description = "Print its previous data, up to 511 bytes.")
     private boolean previous;
 
     @Parameters(paramLabel = "PATH", converter = Arguments.PathConverter.class, description = "The znode.")
@@ -75,7 +74,7 @@ final class DeleteCommand extends ServiceCommand {
     private int deleteAll(Service service) throws InterruptedException {
         if (previous) {
             throw new ParameterException(
-                    Objects.requireNonNull(spec).commandLine(), "--previous does not go with --recursive");
+                    Objects.requireNonNull(spec).commandLine(), "--previous cannot be combined with --recursive");
         }
         if (path.isRoot() && !service.root().isRoot()) {
             throw new ParameterException(

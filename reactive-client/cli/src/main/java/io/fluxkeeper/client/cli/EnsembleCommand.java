@@ -19,14 +19,14 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Who belongs to the ensemble, and who should. */
+/** Shows or changes the membership of the ensemble. */
 @Command(
         name = "ensemble",
         sortOptions = false,
         description = {
-            "Prints who belongs to the ensemble, or changes it while it runs.",
-            "A new peer is started with all others in its --ensemble, before or after this command.",
-            "Shows the progress of a change until the ensemble is as wanted; Ctrl-C ends only the display.",
+            "Prints the members of the ensemble, or changes them while it runs.",
+            "Start a new peer with all members in its --ensemble, before or after this command.",
+            "Shows the progress of a change until it is complete; Ctrl-C does not cancel the change.",
             ""
         })
 final class EnsembleCommand extends ServiceCommand {
@@ -39,14 +39,14 @@ final class EnsembleCommand extends ServiceCommand {
             paramLabel = "ID=MEMBER",
             hideParamSyntax = true,
             description =
-                    "HOST:PEERPORT:CLIENTPORT, where others reach that peer; or none, and it goes. A member keeps its"
+                    "The peer's address, HOST:PEERPORT:CLIENTPORT, or none to remove it. A member keeps its"
                             + " role, and a new one votes, unless you append :observer or :voter.")
     private List<String> wanted = new ArrayList<>();
 
-    @Option(names = "--all", description = "Whoever is not named goes.")
+    @Option(names = "--all", description = "Remove all members that are not listed.")
     private boolean all;
 
-    @Option(names = "--no-wait", description = "Ends once the change is written down.")
+    @Option(names = "--no-wait", description = "Exit as soon as the change is recorded.")
     private boolean noWait;
 
     @Spec
@@ -94,14 +94,14 @@ final class EnsembleCommand extends ServiceCommand {
             try {
                 int id = Integer.parseInt(change, 0, Math.max(0, equals), 10);
                 if (changes.put(id, change.substring(equals + 1)) != null) {
-                    throw mistake("peer " + id + " is there twice");
+                    throw mistake("peer " + id + " is listed twice");
                 }
             } catch (NumberFormatException noId) {
-                throw mistake("a member is written ID=HOST:PEERPORT:CLIENTPORT or ID=none, not '" + change + "'");
+                throw mistake("a member must be ID=HOST:PEERPORT:CLIENTPORT or ID=none, not '" + change + "'");
             }
         }
         if (all && changes.isEmpty()) {
-            throw mistake("--all needs the members that are to be there");
+            throw mistake("--all requires the complete list of members");
         }
         return changes;
     }
@@ -134,7 +134,7 @@ final class EnsembleCommand extends ServiceCommand {
         }
     }
 
-    /** What each is doing, by the place where clients reach it; nothing for one that does not answer. */
+    /** Returns the current role of each member, indexed by client address. */
     private static Map<String, String> roles(Service service, ServerReply.Members present) throws InterruptedException {
         List<String> places = new ArrayList<>();
         present.members().forEach(member -> {

@@ -50,7 +50,7 @@ final class EventLines {
         return position == null ? line : line.put("position", position);
     }
 
-    /** What {@code --from} takes to continue after the event; null while the current state is being shown. */
+    /** Returns the {@code --from} value that resumes after the event; null while the initial state is streamed. */
     static @Nullable String position(TreeEvent event) {
         ChangePosition position = event.position();
         return position == null ? null : Arguments.PositionConverter.text(position);
@@ -63,7 +63,7 @@ final class EventLines {
         return event instanceof TreeEvent.Present ? "PRESENT" : event instanceof TreeEvent.Reset ? "RESET" : "EXACT";
     }
 
-    /** Keeps any data on one line. */
+    /** Quotes or base64-encodes the data so that it fits on one line. */
     private static String quoted(byte[] data) {
         String text = Text.of(data);
         return text == null ? Text.BASE64 + Text.base64(data) : JsonLine.quote(text);

@@ -10,14 +10,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A program that runs once for each event, one at a time. The event is in its environment, and the data, if wanted, on its
- * standard input. Its output goes where that of this process goes.
+ * Runs a program once per event, sequentially. The event is passed in environment variables and the data, if requested,
+ * on standard input. The program inherits this process's output streams.
  */
 final class EventProgram {
-    /** Events that are fetched while it runs; the service keeps the later ones. */
+    /** How many events to prefetch while the program runs; later ones stay on the server. */
     static final int AHEAD = 4;
 
-    /** From SIGTERM to SIGKILL, if this process is to end. */
+    /** The delay between SIGTERM and SIGKILL when this process shuts down. */
     private static final Duration GRACE = Duration.ofSeconds(2);
 
     private final List<String> command;
@@ -30,7 +30,11 @@ final class EventProgram {
         this.console = console;
     }
 
-    /** Waits for its end. @return whether it succeeded; if not, the user was told */
+    /**
+     * Runs the program and waits for it to exit.
+     *
+     * @return whether it succeeded; a failure has already been reported to the user
+     */
     boolean run(TreeEvent event) throws InterruptedException {
         ProcessBuilder program = new ProcessBuilder(command).inheritIO().redirectInput(ProcessBuilder.Redirect.PIPE);
         describe(event, program.environment());
@@ -45,7 +49,7 @@ final class EventProgram {
             feed(process, withData && event instanceof TreeEvent.OfZnode told ? told.data() : null);
             int code = process.waitFor();
             if (code != 0) {
-                console.complain(command.get(0) + " ended with " + code + " for " + new EventLines(false).text(event));
+                console.complain(command.get(0) + " exited with code " + code + " for " + new EventLines(false).text(event));
             }
             return code == 0;
         } finally {
@@ -58,7 +62,7 @@ final class EventProgram {
     private static void describe(TreeEvent event, Map<String, String> environment) {
         environment.put("FLUXKEEPER_ZXID", event.zxid().toString());
         environment.put("FLUXKEEPER_TYPE", EventLines.type(event));
-        environment.remove("FLUXKEEPER_PATH"); // of a watch that has started this one
+        environment.remove("FLUXKEEPER_PATH"); // may be inherited from a parent watch command
         environment.remove("FLUXKEEPER_VERSION");
         environment.remove("FLUXKEEPER_POSITION");
         String position = EventLines.position(event);
@@ -74,7 +78,7 @@ final class EventProgram {
         }
     }
 
-    /** On a thread of its own, since a program that does not read would keep this one from being interrupted. */
+    /** Writes on a separate thread, because a write blocks uninterruptibly if the program does not read. */
     private static void feed(Process process, byte @Nullable [] data) {
         OutputStream input = process.getOutputStream();
         Thread writer = new Thread(
@@ -84,7 +88,7 @@ final class EventProgram {
                             input.write(data);
                         }
                     } catch (IOException notRead) {
-                        // It may do without.
+                        // The program is not required to read its input.
                     }
                 },
                 "fluxkeeper-event-data");

@@ -23,28 +23,28 @@ import reactor.core.scheduler.Schedulers;
         name = "export",
         sortOptions = false,
         description = {
-            "Prints a znode and everything below it, as of one moment: a JSON object per line, which `import` reads again.",
-            "Ephemeral znodes are left out.",
+            "Prints a consistent snapshot of a subtree, one JSON object per line, for `import`.",
+            "Ephemeral znodes are skipped.",
             ""
         })
 final class ExportCommand extends ServiceCommand {
-    /** Lists asked for at once. */
+    /** The maximum number of ACL reads in flight. */
     private static final int LISTS_MAX = 32;
 
-    @Option(names = "--acl", description = "Print access control lists too, where there are any.")
+    @Option(names = "--acl", description = "Include the ACLs of znodes that have one.")
     private boolean withAcl;
 
     @Parameters(
             index = "0",
             paramLabel = "PATH",
             converter = Arguments.PathConverter.class,
-            description = "What to begin with; / for everything but what the service keeps for itself.")
+            description = "The root of the subtree; / exports everything except /zookeeper.")
     private ZnodePath path = ZnodePath.ROOT;
 
-    /** The paths whose data no peer has intact. */
+    /** The paths whose data is damaged on every reachable peer. */
     private final SortedSet<String> lost = new TreeSet<>();
 
-    /** @param acl of the event's znode; null for open to all, or not asked for */
+    /** @param acl the ACL of the event's znode; null if it is open or was not requested */
     private record Seen(TreeEvent event, @Nullable List<Acl> acl) {}
 
     @Override
@@ -54,7 +54,7 @@ final class ExportCommand extends ServiceCommand {
             surroundings().console().complain("NO_NODE: " + path + " does not exist");
             return Cli.REFUSED;
         }
-        // Znodes change while they are read: the lines are those of one moment only when the last has come.
+        // Znodes can change during the read, so the lines are consistent only after the final event. Spool them.
         try (SpooledLines lines = new SpooledLines()) {
             Optional<IOException> failure = service.awaitEnd(client.observe(
                             ObserveSpec.subtree(path.value()).includingData())
@@ -82,7 +82,7 @@ final class ExportCommand extends ServiceCommand {
                             + " is exported without its data, which is damaged at all reachable peers"));
             return lost.isEmpty() ? Cli.OK : Cli.REFUSED;
         } catch (IOException cannot) {
-            surroundings().console().complain("the export needs a temporary file of its size: " + cannot.getMessage());
+            surroundings().console().complain("cannot write the export to a temporary file: " + cannot.getMessage());
             return Cli.REFUSED;
         }
     }

@@ -25,7 +25,7 @@ final class Failures {
         return exitCode(failure);
     }
 
-    /** Whether the peer is too old for the request, or its ensemble has not been told to use what is new. */
+    /** Whether the request is unsupported: the peer is too old, or the semantics version has not been raised. */
     static boolean isUnknownThere(BadRequestException refused) {
         return refused.code() == ErrorCode.UNIMPLEMENTED || refused.code() == ErrorCode.UNKNOWN_ROUTE;
     }
@@ -34,7 +34,7 @@ final class Failures {
         if (failure instanceof NotReachableException || failure instanceof OutcomeUnknownException) {
             return Cli.NOT_REACHABLE;
         }
-        // No code means that no peer refused it: the request never got that far.
+        // Without an error code, the request never reached a peer.
         if (failure instanceof RetryableException busy && busy.code() == null) {
             return Cli.NOT_REACHABLE;
         }
@@ -51,7 +51,7 @@ final class Failures {
             return message.contains(path) ? message : message + " (" + path + ")";
         }
         if (failure instanceof SubscriberStalledException stalled && stalled.position() != null) {
-            return "SUBSCRIBER_STALLED: " + message + "; go on with --from "
+            return "SUBSCRIBER_STALLED: " + message + "; resume with --from "
                     + Arguments.PositionConverter.text(stalled.position());
         }
         return failure instanceof FluxkeeperException ? message : "unexpected: " + message;

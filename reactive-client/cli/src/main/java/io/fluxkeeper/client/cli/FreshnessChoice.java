@@ -5,12 +5,12 @@ import io.fluxkeeper.core.Zxid;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** How fresh a read must be. */
+/** Options that select the consistency level of a read. */
 final class FreshnessChoice {
     @Option(
             names = "--linearizable",
             order = 50,
-            description = "See every write acknowledged so far, to anyone. Asks a quorum first.")
+            description = "See every write acknowledged to any client so far. Contacts a quorum first.")
     private boolean linearizable;
 
     @Option(
@@ -21,7 +21,7 @@ final class FreshnessChoice {
             description = "See at least this transaction: 4:17, or a number.")
     private @Nullable Zxid atLeast;
 
-    /** @param choice null for neither */
+    /** @param choice null if neither option was given */
     static Freshness of(@Nullable FreshnessChoice choice) {
         if (choice != null && choice.atLeast != null) {
             return Freshness.atLeast(choice.atLeast);

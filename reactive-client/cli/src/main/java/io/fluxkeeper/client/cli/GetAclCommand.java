@@ -9,7 +9,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "getacl",
         sortOptions = false,
-        description = {"Prints who may do what with a znode, as setacl takes it.", ""})
+        description = {"Prints the ACL of a znode, in the syntax of setacl.", ""})
 final class GetAclCommand extends ServiceCommand {
     @Parameters(paramLabel = "PATH", converter = Arguments.PathConverter.class, description = "The znode.")
     private ZnodePath path = ZnodePath.ROOT;

@@ -23,7 +23,7 @@ final class GetCommand extends ServiceCommand {
             description = "Print its stat below the data.")
     private boolean withStat;
 
-    @Option(names = "--raw", order = 2, description = "Print the bare bytes, without a line end.")
+    @Option(names = "--raw", order = 2, description = "Print the raw bytes, without a newline.")
     private boolean raw;
 
     @ArgGroup

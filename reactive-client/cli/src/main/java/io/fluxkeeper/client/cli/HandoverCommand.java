@@ -22,12 +22,12 @@ import reactor.core.Exceptions;
         name = "handover",
         sortOptions = false,
         description = {
-            "Lets another peer lead, as the leader does when it stops. Writes wait for that moment.",
-            "Name the leader with --connect. For operators, once the ensemble has users.",
+            "Transfers leadership to another peer. Writes pause briefly during the transfer.",
+            "Name the leader with --connect. Requires an operator if the ensemble has users.",
             ""
         })
 final class HandoverCommand extends ServiceCommand {
-    /** Between two looks for the new leader. */
+    /** The interval at which to poll for the new leader. */
     private static final Duration LOOK = Duration.ofMillis(20);
 
     @Option(
@@ -35,7 +35,7 @@ final class HandoverCommand extends ServiceCommand {
             order = 1,
             paramLabel = "ID",
             converter = PeerConverter.class,
-            description = "The peer that should lead. Default: any that has everything.")
+            description = "The peer that should lead. Default: any that is up to date.")
     private @Nullable PeerId to;
 
     @Override
@@ -65,7 +65,7 @@ final class HandoverCommand extends ServiceCommand {
                         .put("to", leader.value())
                         .put("millis", millis));
         if (to != null && !to.equals(leader)) {
-            surroundings().console().complain("peer " + to + " was not ready in time, so another one leads");
+            surroundings().console().complain("peer " + to + " was not ready in time, so another peer became leader");
             return Cli.REFUSED;
         }
         return Cli.OK;
@@ -80,11 +80,11 @@ final class HandoverCommand extends ServiceCommand {
     private static String whoLeads(List<PeerStatus> peers) {
         return find(peers, status -> status.serving() && status.leader() != null)
                 .map(peer ->
-                        "peer " + Objects.requireNonNull(peer.status()).leader() + " leads; name it with --connect too")
-                .orElse("no peer named by --connect knows who leads");
+                        "peer " + Objects.requireNonNull(peer.status()).leader() + " is the leader; add it to --connect")
+                .orElse("no peer named by --connect knows the leader");
     }
 
-    /** @param epoch of the old one: each leader has a higher one */
+    /** @param epoch the old leader's epoch; the new leader has a higher one */
     private PeerId awaitLeader(Service service, long epoch) throws InterruptedException {
         long begun = System.nanoTime();
         while (System.nanoTime() - begun < service.timeout().toNanos()) {
@@ -97,17 +97,17 @@ final class HandoverCommand extends ServiceCommand {
             }
             Thread.sleep(LOOK.toMillis());
         }
-        throw new NotReachableException("leadership was handed over, but no peer serves yet", null);
+        throw new NotReachableException("leadership was transferred, but no peer is serving yet", null);
     }
 
-    /** A peer's id, as in the configuration. */
+    /** Parses a peer id. */
     static final class PeerConverter implements ITypeConverter<PeerId> {
         @Override
         public PeerId convert(String text) {
             try {
                 return new PeerId(Integer.parseInt(text));
             } catch (IllegalArgumentException wrong) {
-                throw new TypeConversionException("a peer's id is 1 to " + PeerId.MAX + ", not '" + text + "'");
+                throw new TypeConversionException("a peer id must be 1 to " + PeerId.MAX + ", not '" + text + "'");
             }
         }
     }

@@ -9,14 +9,14 @@ import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A program that runs as long as a lock is held, with the streams of this process. It is asked to stop with SIGTERM, and
- * killed with all that it has started if it takes too long.
+ * A child process that runs while a lock is held and inherits this process's streams. It is stopped with SIGTERM; after
+ * a grace period, it and its descendants are killed.
  */
 final class HeldProgram implements AutoCloseable {
-    /** As in shells, for a program that cannot be run. */
+    /** The exit code for a program that cannot be started, as in shells. */
     static final int NOT_STARTED = 127;
 
-    /** The number that grows with each holder, for systems that refuse a lower one. */
+    /** The environment variable with the fencing token, which increases with each lock holder. */
     private static final String FENCE = "FLUXKEEPER_FENCE";
 
     private final Process process;
@@ -30,10 +30,10 @@ final class HeldProgram implements AutoCloseable {
     }
 
     /**
-     * Starts it.
+     * Starts the program.
      *
-     * @param grace from SIGTERM to SIGKILL
-     * @throws IOException that says why it cannot be run
+     * @param grace the delay between SIGTERM and SIGKILL
+     * @throws IOException if the program cannot be started
      */
     static HeldProgram start(List<String> command, Lease lease, Duration grace) throws IOException {
         ProcessBuilder program = new ProcessBuilder(command).inheritIO();
@@ -41,7 +41,11 @@ final class HeldProgram implements AutoCloseable {
         return new HeldProgram(program.start(), lease, grace);
     }
 
-    /** Waits for its end. @return null if it was stopped because the lock was about to be lost */
+    /**
+     * Waits for the program to exit.
+     *
+     * @return its exit code, or null if it was stopped because the lock was about to be lost
+     */
     @Nullable Integer exitCode() throws InterruptedException {
         CompletableFuture<?> lost = lease.over().toFuture();
         try {
@@ -57,7 +61,7 @@ final class HeldProgram implements AutoCloseable {
         return process.exitValue();
     }
 
-    /** Stops it if it still runs, as when this command is interrupted. */
+    /** Stops the program if it is still running, for example when this command is interrupted. */
     @Override
     public void close() {
         if (process.isAlive()) {

@@ -30,9 +30,9 @@ import reactor.core.publisher.Mono;
         name = "holders",
         sortOptions = false,
         description = {
-            "Shows who holds the lock at a path, or leads there, who waits, and where they are.",
-            "Knows the locks, elections and semaphores of Fluxkeeper and of Curator.",
-            "For operators, once the ensemble has users.",
+            "Lists the holders and waiters of a lock or election, with their connections.",
+            "Supports the locks, elections and semaphores of Fluxkeeper and of Curator.",
+            "Requires an operator if the ensemble has users.",
             ""
         })
 final class HoldersCommand extends ServiceCommand {
@@ -45,19 +45,19 @@ final class HoldersCommand extends ServiceCommand {
             paramLabel = "N",
             defaultValue = "20",
             converter = SurveyCommand.TopConverter.class,
-            description = "How many to show, the first ones. Default: ${DEFAULT-VALUE}")
+            description = "Show only the first N. Default: ${DEFAULT-VALUE}")
     private int top = 20;
 
     @Parameters(
             paramLabel = "PATH",
             converter = Arguments.PathConverter.class,
-            description = "What is locked, or the office.")
+            description = "The path of the lock or election.")
     private ZnodePath path = ZnodePath.ROOT;
 
-    /** How many there are in all. */
+    /** The total number of holders and waiters, including those not shown. */
     private long size;
 
-    /** Where a session is. */
+    /** The peer and the connection that a session is using. */
     private record Found(String peer, ConnectedClient client) {}
 
     @Override
@@ -90,7 +90,7 @@ final class HoldersCommand extends ServiceCommand {
             throw new NoNodeException(
                     ServerReply.Refused.at(found.zxid(), ErrorCode.NO_NODE, path.value(), path + " does not exist"));
         }
-        if (!stat.ephemeralOwner().equals(SessionId.NONE)) { // whoever could create it leads
+        if (!stat.ephemeralOwner().equals(SessionId.NONE)) { // an election on a single ephemeral znode: its owner leads
             byte[] data = service.await(client.get(path.value())).data();
             return List.of(new Place(true, stat.ctime(), LockLine.inWords(data), stat.ephemeralOwner()));
         }

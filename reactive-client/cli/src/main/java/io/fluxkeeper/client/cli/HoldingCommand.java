@@ -21,14 +21,15 @@ import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 
 /**
- * A command that runs a program as long as it holds a lock. So long before somebody else could have the lock that there is
- * time for SIGTERM and then SIGKILL, the program is stopped. The lock is given back with the session.
+ * Base class of the commands that run a program while holding a lock. If the lock is at risk, the program is stopped
+ * early enough for SIGTERM and SIGKILL to finish before another client can acquire it. Closing the session releases the
+ * lock.
  */
 abstract class HoldingCommand extends ServiceCommand {
-    /** Of the session's timeout: how long before the lock may be lost the program is asked to stop. */
+    /** The program gets SIGTERM when 1/N of the session timeout remains before the lock may be lost. */
     private static final int NOTICE_SHARE = 3;
 
-    /** Of that time: how much the program has to stop by itself. */
+    /** The program has 1/N of that remaining time to exit before it gets SIGKILL. */
     private static final int GRACE_SHARE = 2;
 
     @Option(
@@ -36,14 +37,14 @@ abstract class HoldingCommand extends ServiceCommand {
             order = 1,
             paramLabel = "NAME",
             converter = Arguments.DataConverter.class,
-            description = "Who this is, for others to see in the znode's data.")
+            description = "A name for this holder, stored in the znode's data.")
     private @Nullable String name;
 
     @Parameters(
             index = "0",
             paramLabel = "PATH",
             converter = Arguments.PathConverter.class,
-            description = "Created if it does not exist.")
+            description = "The path of the lock; created if it does not exist.")
     ZnodePath path = ZnodePath.ROOT;
 
     @Parameters(
@@ -53,10 +54,10 @@ abstract class HoldingCommand extends ServiceCommand {
             description = "What to run, with its arguments; put -- before it.")
     private List<String> command = new ArrayList<>();
 
-    /** What to hold; who holds it is added to that. */
+    /** Returns the lock to acquire; the caller adds the holder's name. */
     abstract LockSpec lock();
 
-    /** Whether the program is started again with the next turn after the lock was lost. */
+    /** Whether to reacquire the lock and restart the program after the lock is lost. */
     abstract boolean isForGood();
 
     @Override
@@ -73,7 +74,7 @@ abstract class HoldingCommand extends ServiceCommand {
             if (code != null) {
                 return code;
             }
-            surroundings().console().complain(path.value() + " is lost: " + command.get(0) + " was stopped");
+            surroundings().console().complain("lost the lock " + path.value() + ": " + command.get(0) + " was stopped");
             lease.release().subscribe();
             if (!isForGood()) {
                 return Cli.REFUSED;
@@ -81,7 +82,7 @@ abstract class HoldingCommand extends ServiceCommand {
         }
     }
 
-    /** @return null if it was not free in time, which the user was told */
+    /** @return null if the lock was not acquired in time; this has already been reported to the user */
     private @Nullable Lease acquire(Service service, FluxkeeperClient client, LockSpec spec)
             throws InterruptedException {
         Console console = surroundings().console();
@@ -104,7 +105,10 @@ abstract class HoldingCommand extends ServiceCommand {
         }
     }
 
-    /** A lock waits silently until its znode can be created, which looks as if somebody held it. Empty if that is not the cause. */
+    /**
+     * Returns the error message if a full tree or a quota prevents creating the lock's znode, otherwise empty. The lock
+     * retries silently in that case, which looks like contention.
+     */
     private Mono<String> whyNoRoom(FluxkeeperClient client) {
         return client.exists(path.value())
                 .hasElement()

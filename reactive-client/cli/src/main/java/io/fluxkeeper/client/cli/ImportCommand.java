@@ -41,11 +41,14 @@ import reactor.core.scheduler.Schedulers;
         sortOptions = false,
         description = {
             "Creates the znodes that `export` printed, in their order, with missing parents.",
-            "Stops at the first that is there already, or that cannot be written; run it again with --overwrite to go on.",
+            "Stops at the first znode that exists or cannot be written; rerun with --overwrite to continue.",
             ""
         })
 final class ImportCommand extends ServiceCommand {
-    /** Of one transaction. The next one is sent when it is done, so that nothing is written behind a line that is refused. */
+    /**
+     * The maximum lines per transaction. Transactions are sent one at a time, so nothing is written after a rejected
+     * line.
+     */
     private static final int BATCH_LINES_MAX = 200;
 
     private static final int BATCH_BYTES_MAX = 128 << 10;
@@ -55,29 +58,34 @@ final class ImportCommand extends ServiceCommand {
 
     @Option(
             names = "--overwrite",
-            description = "Give znodes that are there already the data of the file, and its ACL if a line has one.")
+            description = "Overwrite the data of existing znodes, and their ACL if the file has one.")
     private boolean overwrite;
 
     @Option(
             names = "--into",
             paramLabel = "PATH",
             converter = Arguments.PathConverter.class,
-            description = "Put the first znode of the file there, and the others below it.")
+            description = "Put the first znode of the file at this path, and the others below it.")
     private @Nullable ZnodePath into;
 
-    @Parameters(index = "0", paramLabel = "FILE", description = "What to read; - for standard input.")
+    @Parameters(index = "0", paramLabel = "FILE", description = "The file to read; - for standard input.")
     private String file = DataChoice.STANDARD_INPUT;
 
     @Spec
     private @Nullable CommandSpec spec;
 
-    /** The line that ended it; null for none. Written by the thread that reads. */
+    /** The parse error that ended the import, or null. Written by the reader thread. */
     private volatile @Nullable String unreadable;
 
-    /** The path of the first line, which {@link #into} takes the place of. */
+    /** The path in the first line, which {@link #into} replaces. */
     private @Nullable String first;
 
-    /** One line. @param acl null for open to all @param namesAcl if not, a znode that is there keeps its own */
+    /**
+     * One parsed line of the file.
+     *
+     * @param acl null for the open ACL
+     * @param namesAcl whether the line has an ACL; if not, an existing znode keeps its ACL
+     */
     private record Wanted(
             String path, byte @Nullable [] data, @Nullable List<Acl> acl, boolean namesAcl) {
         boolean isRoot() {
@@ -89,7 +97,7 @@ final class ImportCommand extends ServiceCommand {
         }
     }
 
-    /** Says of each line whether it begins a new transaction. */
+    /** Decides for each line whether it starts a new transaction. */
     private static final class Batching implements Predicate<Wanted> {
         private int lines;
         private long bytes;
@@ -119,7 +127,7 @@ final class ImportCommand extends ServiceCommand {
                     .concatMap(batch -> write(client, batch).doOnNext(written::addAndGet))
                     .then(Mono.just(true)));
             if (unreadable != null) {
-                surroundings().console().complain(unreadable + "; " + written + " were written before");
+                surroundings().console().complain(unreadable + "; " + written + " znodes were imported");
                 return Cli.REFUSED;
             }
             print(() -> written + " znodes", () -> new JsonLine().put("znodes", written.get()));
@@ -132,7 +140,7 @@ final class ImportCommand extends ServiceCommand {
                     .complain(there.getMessage() + "; " + written + " were written before, and --overwrite goes on");
             return Cli.REFUSED;
         } catch (RefusedException refused) {
-            surroundings().console().complain(written + " were written before the import was stopped");
+            surroundings().console().complain(written + " znodes were imported before the failure");
             throw refused;
         }
     }
@@ -147,7 +155,7 @@ final class ImportCommand extends ServiceCommand {
         return surroundings().console().in();
     }
 
-    /** What cannot be read ends the file, so that the writes under way are finished and counted. */
+    /** Treats a parse error as end of file, so that in-flight writes complete and are counted. */
     private void next(JsonParser lines, SynchronousSink<Wanted> sink) {
         try {
             if (lines.nextToken() != null) {
@@ -155,7 +163,7 @@ final class ImportCommand extends ServiceCommand {
                 return;
             }
         } catch (JsonProcessingException noJson) {
-            unreadable = place(lines) + "this is no JSON object: " + noJson.getOriginalMessage();
+            unreadable = place(lines) + "invalid JSON: " + noJson.getOriginalMessage();
         } catch (IOException | IllegalArgumentException wrong) {
             unreadable = place(lines) + wrong.getMessage();
         }
@@ -166,26 +174,26 @@ final class ImportCommand extends ServiceCommand {
         return "line " + lines.currentLocation().getLineNr() + " of " + file + ": ";
     }
 
-    /** Passing over any of this would create a znode without its data, or open to all. */
+    /** Rejects unknown or mistyped fields: ignoring one could create a znode without its data or its ACL. */
     private static void requireUnderstood(JsonNode json) {
         json.fieldNames().forEachRemaining(name -> {
             if (!FIELDS.contains(name)) {
                 throw new IllegalArgumentException(
-                        "there is no field " + JsonLine.quote(name) + "; there are " + String.join(", ", FIELDS));
+                        "unknown field " + JsonLine.quote(name) + "; valid fields: " + String.join(", ", FIELDS));
             }
             if (json.hasNonNull(name) && !json.get(name).isTextual()) {
                 throw new IllegalArgumentException(name + " must be a string in quotes, or null");
             }
         });
         if (json.hasNonNull("data") && json.hasNonNull("dataBase64")) {
-            throw new IllegalArgumentException("a line has data or dataBase64, not both");
+            throw new IllegalArgumentException("a line must have data or dataBase64, not both");
         }
     }
 
     private Wanted parse(JsonNode json) {
         JsonNode path = json.path("path");
         if (!path.isTextual()) {
-            throw new IllegalArgumentException("a line is like {\"path\":\"/a\",\"data\":\"text\"}, or has dataBase64");
+            throw new IllegalArgumentException("a line must look like {\"path\":\"/a\",\"data\":\"text\"}, or use dataBase64");
         }
         requireUnderstood(json);
         JsonNode text = json.path("data");
@@ -213,7 +221,10 @@ final class ImportCommand extends ServiceCommand {
         return moved.isEmpty() ? "/" : moved;
     }
 
-    /** Tells how many lines are written, as they are. If all together are refused, one after the other finds the line to blame. */
+    /**
+     * Writes a batch and emits the number of lines written. If the batch is rejected, retries line by line to find the
+     * offending one.
+     */
     private Flux<Integer> write(FluxkeeperClient client, List<Wanted> batch) {
         Flux<Integer> oneByOne =
                 Flux.fromIterable(batch).concatMap(znode -> write(client, znode).thenReturn(1));
@@ -238,7 +249,7 @@ final class ImportCommand extends ServiceCommand {
     }
 
     private Mono<Void> write(FluxkeeperClient client, Wanted znode) {
-        if (znode.isRoot()) { // it is always there
+        if (znode.isRoot()) { // the root always exists
             return overwrite ? replace(client, znode) : Mono.empty();
         }
         Mono<Void> created = client.create(znode.spec()).then();

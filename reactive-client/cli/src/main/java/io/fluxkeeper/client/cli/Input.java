@@ -7,14 +7,15 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Reads a stream on a thread of its own, because a blocking read cannot be interrupted. */
+/** Reads a stream on a separate thread, because a blocking read cannot be interrupted. */
 final class Input {
     private Input() {}
 
     /**
-     * Returns the whole stream, or the first {@code bytesMax + 1} bytes if it is longer. Says so if it has to wait.
+     * Returns the whole stream, or the first {@code bytesMax + 1} bytes if it is longer. Prints a notice if the input
+     * is slow to arrive.
      *
-     * @throws IOException that says why it cannot be read
+     * @throws IOException if the stream cannot be read
      */
     static byte[] bytes(InputStream in, int bytesMax, Console console) throws IOException, InterruptedException {
         CompletableFuture<byte[]> all = new CompletableFuture<>();

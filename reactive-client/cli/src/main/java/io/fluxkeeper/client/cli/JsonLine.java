@@ -7,7 +7,7 @@ import io.fluxkeeper.core.znode.Stat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Builds a JSON object on one line. For one thread. */
+/** Builds a JSON object on one line. Not thread-safe. */
 final class JsonLine {
     private final StringBuilder text = new StringBuilder("{");
 
@@ -38,13 +38,13 @@ final class JsonLine {
         return this;
     }
 
-    /** Text as {@code data}, other bytes as {@code dataBase64}. */
+    /** Writes text as {@code data}, and binary data as {@code dataBase64}. */
     JsonLine putData(byte @Nullable [] data) {
         String asText = data == null ? null : Text.of(data);
         return data != null && asText == null ? put("dataBase64", Text.base64(data)) : put("data", asText);
     }
 
-    /** Zxids as strings, times in milliseconds since 1970. */
+    /** Writes zxids as strings, and times as milliseconds since 1970. */
     JsonLine putStat(@Nullable Stat stat) {
         name("stat");
         if (stat == null) {
@@ -55,7 +55,7 @@ final class JsonLine {
         return this;
     }
 
-    /** The data and stat that a write has replaced; nothing where it was not asked for. */
+    /** Writes the data and stat that a write replaced, if they were requested. */
     JsonLine putPrevious(@Nullable Previous previous) {
         if (previous != null) {
             name("previous").append(new JsonLine().putData(previous.data()).putStat(previous.stat()));

@@ -7,9 +7,9 @@ import picocli.CommandLine.Command;
         name = "lead",
         sortOptions = false,
         description = {
-            "Runs a command while this process leads, and exits with its exit code.",
-            "The command is stopped before anybody else can lead, and started again",
-            "when it is this one's turn.",
+            "Runs a command while this process is the elected leader, and exits with its exit code.",
+            "The command is stopped before another process can lead, and restarted",
+            "when this process is elected again.",
             ""
         })
 final class LeadCommand extends HoldingCommand {

@@ -9,14 +9,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Output shared by several commands. */
+/** Output formatting shared by several commands. */
 final class Lines {
     private static final int NAME_WIDTH = 16;
     private static final String BETWEEN_COLUMNS = "  ";
 
     private Lines() {}
 
-    /** All eleven fields, one per line. */
+    /** Formats all eleven fields of a stat, one per line. */
     static List<String> of(Stat stat) {
         String owner = owner(stat);
         return List.of(
@@ -33,7 +33,7 @@ final class Lines {
                 field("pzxid", stat.pzxid()));
     }
 
-    /** The session it belongs to; null for a persistent znode. */
+    /** Returns the session that owns an ephemeral znode; null for a persistent znode. */
     static @Nullable String owner(Stat stat) {
         return stat.ephemeralOwner().equals(SessionId.NONE)
                 ? null

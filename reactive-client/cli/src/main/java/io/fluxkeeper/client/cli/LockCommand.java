@@ -11,15 +11,15 @@ import picocli.CommandLine.Option;
         name = "lock",
         sortOptions = false,
         description = {
-            "Runs a command while it holds a lock, and exits with its exit code.",
-            "The command is stopped before anybody else can have the lock.",
+            "Runs a command while holding a lock, and exits with its exit code.",
+            "The command is stopped before another client can acquire the lock.",
             ""
         })
 final class LockCommand extends HoldingCommand {
     @Option(
             names = {"-s", "--shared"},
             order = 2,
-            description = "Let others share it; only those without -s wait.")
+            description = "Acquire a shared lock instead of an exclusive one.")
     private boolean shared;
 
     @ArgGroup
@@ -29,8 +29,8 @@ final class LockCommand extends HoldingCommand {
         @Option(
                 names = {"-n", "--try"},
                 order = 3,
-                description = "Give up if it is taken.")
-        @SuppressWarnings("UnusedVariable") // without a time it is the one that was given
+                description = "Fail immediately if the lock is held.")
+        @SuppressWarnings("UnusedVariable") // implied when --wait is absent from this group
         private boolean tries;
 
         @Option(
@@ -38,7 +38,7 @@ final class LockCommand extends HoldingCommand {
                 order = 4,
                 paramLabel = "TIME",
                 converter = Arguments.TimeConverter.class,
-                description = "Give up after that time: 500ms, 10s, 2m.")
+                description = "Fail after waiting this long: 500ms, 10s, 2m.")
         private @Nullable Duration longest;
 
         Duration time() {

@@ -96,7 +96,11 @@ final class LsCommand extends ServiceCommand {
                         child.name());
     }
 
-    /** Prints parents before children. Keeps some names for each level. @return whether it was all of them */
+    /**
+     * Lists the subtree, parents before children. Buffers a bounded number of names per level.
+     *
+     * @return false if access to part of the subtree was denied
+     */
     private boolean listBelow(FluxkeeperClient client, ChildrenSpec top) {
         Deque<Iterator<Found>> open = new ArrayDeque<>();
         Iterator<Found> first = children(client, top);
@@ -124,7 +128,7 @@ final class LsCommand extends ServiceCommand {
         return whole;
     }
 
-    /** Null at the end. */
+    /** Returns the next child of this level, or null at the end. */
     private static @Nullable Found next(Iterator<Found> level) {
         try {
             return level.hasNext() ? level.next() : null;
@@ -133,7 +137,10 @@ final class LsCommand extends ServiceCommand {
         }
     }
 
-    /** Many are asked at once whether they have children, as most have none. What was deleted in the meantime is left out. */
+    /**
+     * Lists the children, and checks concurrently which of them have children, since most have none. Skips znodes
+     * deleted in the meantime.
+     */
     private static Iterator<Found> children(FluxkeeperClient client, ChildrenSpec spec) {
         return new Pulled<>(
                 client.childNames(spec)
@@ -160,12 +167,12 @@ final class LsCommand extends ServiceCommand {
         return new Pulled<>(client.childNames(spec), AHEAD);
     }
 
-    /** A pin covers the names of the children of a single znode, so these exclude each other. */
+    /** Mutually exclusive options: a pinned listing covers only the child names of a single znode. */
     private static final class Manner {
         @Option(
                 names = "-l",
                 order = 1,
-                description = "Print when each child was last set, its version, bytes and children, and its name.")
+                description = "Print each child's mtime, version, data size, child count and name.")
         private boolean detailed;
 
         @Option(
@@ -174,11 +181,11 @@ final class LsCommand extends ServiceCommand {
                 description = "List the znode and everything below it, as paths.")
         private boolean recursive;
 
-        @Option(names = "--pinned", order = 3, description = "List the children as of a single moment; 60 s at most.")
+        @Option(names = "--pinned", order = 3, description = "List a consistent snapshot of the children; must finish within 60 s.")
         private boolean pinned;
     }
 
-    /** @param denied why what is below it is not shown; null where it is */
+    /** @param denied the error if listing its children was denied; otherwise null */
     private record Found(
             ZnodePath path, boolean hasChildren, @Nullable String denied) {}
 }

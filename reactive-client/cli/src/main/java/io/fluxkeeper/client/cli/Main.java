@@ -9,9 +9,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** The process around {@link Cli}: its streams, its exit code, and a clean exit on a signal. */
+/** The process entry point for {@link Cli}: sets up the streams, and exits cleanly on a signal. */
 public final class Main {
-    /** Time to close the session after a signal; after that it expires. */
+    /** How long to wait for the session to close after a signal; otherwise it is left to expire. */
     private static final int CLOSING_SECONDS = 3;
 
     private Main() {}

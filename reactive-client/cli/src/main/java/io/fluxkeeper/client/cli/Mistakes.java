@@ -12,18 +12,18 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** Explains a wrong command line in one line, with what to type instead. */
+/** Turns a usage error into a one-line message that suggests a fix. */
 final class Mistakes {
     private static final String SERVICE = "use -c HOST:PORT";
 
-    /** What the parser puts before a message; the name of the argument is enough. */
+    /** Matches picocli's verbose message prefix, which is shortened to the argument's name. */
     private static final Pattern LENGTHY = Pattern.compile("^(?:Error: |"
             + "Invalid value for positional parameter at index [0-9]+ \\(([A-Z]+)\\)(?=: )|"
             + "Invalid value for option '([^']+)'(?=: ))");
 
     private static final Pattern ADDRESS = Pattern.compile(".+:[0-9]+,?");
 
-    /** Commands of other tools. */
+    /** Maps the commands of other tools to their equivalents here. */
     private static final Map<String, String> COMMANDS = Map.ofEntries(
             Map.entry("deleteall", "delete --recursive"),
             Map.entry("rmr", "delete --recursive"),
@@ -48,7 +48,7 @@ final class Mistakes {
             Map.entry("mntr", "status"),
             Map.entry("cli", "shell"));
 
-    /** Options of other tools, with the way to do the same here. */
+    /** Maps the options of other tools to a hint on the equivalent here. */
     private static final Map<String, String> OPTIONS = Map.of(
             "-server", SERVICE,
             "--server", SERVICE,
@@ -130,9 +130,9 @@ final class Mistakes {
     }
 
     /**
-     * Other tools take a host after {@code -h}, which asks for help here.
+     * Detects {@code -h HOST}: other tools take a host there, but here {@code -h} means help.
      *
-     * @return the explanation; null if the user did ask for help
+     * @return the error message, or null if the user did ask for help
      */
     static @Nullable String hostBehindHelp(ParseResult parsed) {
         ParseResult asked = parsed;

@@ -24,12 +24,12 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "multi",
         sortOptions = false,
-        description = {"Does several things in one transaction, all or none, and prints a line for each.", ""},
+        description = {"Runs several operations in one atomic transaction, and prints a line for each.", ""},
         footer = {
             "",
-            "JSON is what the API's route znode.multi takes, with data in base64:",
+            "JSON is the request of the API route znode.multi, with data in base64:",
             "  {\"operations\": [{\"op\": \"create\", \"path\": \"/a\", \"data\": \"aGk=\"}, ...]}",
-            "or znode.when, to do one thing or another:",
+            "or of znode.when, for a conditional transaction:",
             "  {\"when\": [{\"is\": \"absent\", \"path\": \"/a\"}], \"then\": [...], \"otherwise\": [...]}"
         })
 final class MultiCommand extends ServiceCommand {
@@ -41,7 +41,7 @@ final class MultiCommand extends ServiceCommand {
             arity = "0..1",
             paramLabel = "JSON",
             converter = Arguments.DataConverter.class,
-            description = "What to do; - reads standard input.")
+            description = "The operations; - reads standard input.")
     private @Nullable String json;
 
     @Spec
@@ -101,7 +101,7 @@ final class MultiCommand extends ServiceCommand {
                 .anyMatch(operation -> operation instanceof Operation.Create create
                         && create.mode().isEphemeral());
         if (ephemeral && !surroundings().outlivesCommand()) {
-            throw wrong("JSON: an ephemeral znode would be gone when this command ends; use the shell");
+            throw wrong("JSON: an ephemeral znode would be deleted when this command exits; use the shell");
         }
         return instructions;
     }

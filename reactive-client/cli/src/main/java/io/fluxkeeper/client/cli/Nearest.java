@@ -19,7 +19,7 @@ final class Nearest {
                         .thenComparing(word -> word));
     }
 
-    /** Counts letters that are missing, extra, wrong, or swapped with their neighbour. */
+    /** Returns the edit distance: insertions, deletions, substitutions and adjacent transpositions. */
     static int slips(String typed, String meant) {
         int[][] slips = new int[typed.length() + 1][meant.length() + 1];
         for (int i = 0; i <= typed.length(); i++) {

@@ -5,17 +5,17 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Asks for a password: never an argument, which everybody on the machine can see. */
+/** Prompts for a password. It is never passed as an argument, which other users of the machine could see. */
 final class PasswordPrompt {
-    /** Longer than any proof can be. */
+    /** Longer than any valid credential. */
     private static final int BYTES_MAX = 1_000;
 
     private PasswordPrompt() {}
 
     /**
-     * From the terminal, without showing it, or the first line of standard input.
+     * Reads the password from the terminal without echo, or from the first line of standard input.
      *
-     * @throws IllegalArgumentException with what is wrong with it
+     * @throws IllegalArgumentException if the password is invalid or cannot be read
      */
     static String read(String user, Surroundings surroundings) throws InterruptedException {
         Console console = surroundings.console();
@@ -53,7 +53,7 @@ final class PasswordPrompt {
             throw new IllegalArgumentException("standard input cannot be read: " + cannot.getMessage(), cannot);
         }
         if (bytes.length > BYTES_MAX) {
-            throw new IllegalArgumentException("a password has up to " + BYTES_MAX + " bytes");
+            throw new IllegalArgumentException("a password must have at most " + BYTES_MAX + " bytes");
         }
         return new String(bytes, StandardCharsets.UTF_8).lines().findFirst().orElse("");
     }

@@ -6,11 +6,11 @@ import io.fluxkeeper.client.cli.Service.Answer;
 import java.util.List;
 import java.util.Objects;
 
-/** Tells which peers did not answer a question that was for each of them. */
+/** Reports the peers that failed to answer a request sent to each of them. */
 final class PeerFailures {
     private PeerFailures() {}
 
-    /** @return the exit code: 3 if none has answered */
+    /** @return the exit code: 0 if all peers answered, 3 if none was reachable, otherwise 1 */
     static <T> int tell(List<Answer<T>> answers, Console console) {
         int failed = 0;
         boolean refused = false;
@@ -26,7 +26,7 @@ final class PeerFailures {
 
     static String inWords(Throwable failure) {
         if (failure instanceof BadRequestException refused && Failures.isUnknownThere(refused)) {
-            return "this peer is too old to tell";
+            return "this peer's version does not support the request";
         }
         return failure.getMessage() == null ? failure.toString() : failure.getMessage();
     }

@@ -7,21 +7,25 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 
-/** What was measured of a peer, and whether it is slower than the others. @param times what it has told */
+/**
+ * A peer's measured latencies, and whether it is slower than the other peers.
+ *
+ * @param times the measurements that succeeded
+ */
 record PeerPace(PeerStatus status, Map<Measure, Long> times) {
-    /** A peer that takes so many times as long as the others is slow. */
+    /** A peer is slow if its value exceeds the median of the other peers by this factor. */
     private static final int SLOW_TIMES = 3;
 
-    /** What is measured; times in microseconds. */
+    /** The kinds of measurement. Times are in microseconds. */
     enum Measure {
-        REPLY("replyMicros", 5_000, "it answers after"),
-        QUORUM("quorumMicros", 10_000, "a quorum answers it after"),
-        DISK("diskMicros", 10_000, "its disk takes"),
-        LAG("lag", 1_000, "it is behind by");
+        REPLY("replyMicros", 5_000, "round trip"),
+        QUORUM("quorumMicros", 10_000, "quorum round trip"),
+        DISK("diskMicros", 10_000, "disk write"),
+        LAG("lag", 1_000, "behind by");
 
         final String field;
 
-        /** What is never slow, however fast the others are. */
+        /** Values up to this threshold never count as slow, however fast the other peers are. */
         private final long unsuspicious;
 
         private final String what;
@@ -42,7 +46,7 @@ record PeerPace(PeerStatus status, Map<Measure, Long> times) {
         return value == null ? "-" : measure.text(value);
     }
 
-    /** In words, of each measure; empty for one that keeps up. */
+    /** Returns a description of each measurement in which this peer is slow; empty if there is none. */
     List<String> whySlow(List<PeerPace> all) {
         List<String> why = new ArrayList<>();
         for (Measure measure : Measure.values()) {

@@ -22,7 +22,7 @@ import reactor.core.publisher.Mono;
         description = {
             "Measures the peers named by --connect, and marks those that are slower than the others.",
             "REPLY is a round trip to the peer, QUORUM one that also asks the leader and a",
-            "quorum. DISK is what a write to the journal takes there, LAG how many transactions",
+            "quorum. DISK is the latency of a journal write, LAG how many transactions",
             "the peer is behind.",
             ""
         })
@@ -31,10 +31,10 @@ final class PeersCommand extends ServiceCommand {
             List.of("ADDRESS", "PEER", "ROLE", "REPLY", "QUORUM", "DISK", "LAG", "NOTE");
     private static final String NONE = "-";
 
-    /** Round trips of each kind; the shortest counts, since others may have waited for this machine. */
+    /** Round trips per measurement. The fastest one counts, since the others may include local delays. */
     private static final int ROUND_TRIPS = 5;
 
-    /** For all round trips of a kind; a peer that does not answer in that time tells nothing. */
+    /** The timeout for all round trips of one measurement; without a response by then, the value is omitted. */
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
     @Override
@@ -63,7 +63,7 @@ final class PeersCommand extends ServiceCommand {
         return peers.stream().anyMatch(peer -> peer.status().status() != null) ? Cli.OK : Cli.NOT_REACHABLE;
     }
 
-    /** What a peer does not tell is missing. */
+    /** Measures one peer. Measurements that fail are omitted from the map. */
     private static Mono<Map<Measure, Long>> measure(FluxkeeperClient client) {
         Mono<Long> reply = shortest(client.status());
         Mono<Long> quorum = shortest(client.sync());
@@ -80,7 +80,7 @@ final class PeersCommand extends ServiceCommand {
         return value.map(known -> Map.entry(measure, known)).onErrorComplete();
     }
 
-    /** In microseconds. */
+    /** Returns the fastest round trip, in microseconds. */
     private static Mono<Long> shortest(Mono<?> question) {
         return Mono.defer(() -> {
                     long asked = System.nanoTime();

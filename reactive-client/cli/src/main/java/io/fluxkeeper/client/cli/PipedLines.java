@@ -11,21 +11,19 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads lines on a thread of its own, because a blocking read cannot be interrupted. At most one line is read ahead.
- */
+/** Reads lines on a separate thread, because a blocking read cannot be interrupted. At most one line is read ahead. */
 final class PipedLines {
-    /** Some editors on Windows start a file with it. */
+    /** Some Windows editors write this at the start of a file. */
     private static final String BYTE_ORDER_MARK = "\uFEFF";
 
     private final BufferedReader input;
 
-    /** A line, or nothing at the end; fails if the stream cannot be read. */
+    /** Passes on each line, an empty value at end of input, or the read error. */
     private final SynchronousQueue<CompletableFuture<Optional<String>>> handOver = new SynchronousQueue<>();
 
     private boolean ended;
 
-    /** For the reading thread only. */
+    /** Confined to the reader thread. */
     private boolean first = true;
 
     PipedLines(InputStream in) {
@@ -35,7 +33,7 @@ final class PipedLines {
         reader.start();
     }
 
-    /** @return null at the end */
+    /** @return the next line, or null at end of input */
     @Nullable String next() throws IOException, InterruptedException {
         if (ended) {
             return null;

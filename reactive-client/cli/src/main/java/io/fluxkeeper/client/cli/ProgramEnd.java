@@ -8,14 +8,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
-/** Ends a program with all that it has started. */
+/** Terminates a process and its descendants. */
 final class ProgramEnd {
     private ProgramEnd() {}
 
     /**
-     * Asks it with SIGTERM, and kills it if that takes too long. Returns when it has ended, even if this thread is interrupted.
+     * Sends SIGTERM, then SIGKILL after the grace period. Waits for the process to exit, even if this thread is
+     * interrupted.
      *
-     * @param grace from SIGTERM to SIGKILL
+     * @param grace the delay between SIGTERM and SIGKILL
      */
     static void stop(Process process, Duration grace) {
         List<ProcessHandle> all = Stream.concat(Stream.of(process.toHandle()), process.descendants())

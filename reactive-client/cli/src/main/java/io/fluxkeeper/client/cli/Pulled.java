@@ -10,9 +10,9 @@ import reactor.core.publisher.Signal;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * Iterates over a stream on the thread that prints it, which may block. The items are handed over on another thread,
- * since that takes a lock, and the client's event loop must not wait for one. A failure comes after the items before
- * it, because it may say where to continue.
+ * A blocking iterator over a {@code Flux}, for the thread that prints. Items are handed over through a worker thread,
+ * because the handover takes a lock and the client's event loop must not block. An error is delivered after all earlier
+ * items, because it may tell the user where to resume.
  */
 final class Pulled<T> implements Iterator<T>, AutoCloseable {
     private final Stream<Signal<T>> stream;

@@ -16,26 +16,26 @@ import picocli.CommandLine.Parameters;
         name = "quota",
         sortOptions = false,
         description = {
-            "Prints how many znodes and bytes there are at and below a path that has limits, or changes these limits.",
+            "Prints the quota of a subtree and its usage, or changes the quota.",
             ""
         },
         footer = {
             "",
-            "The service refuses writes beyond --znodes and --bytes.",
-            "Limits that are not named stay as they are; none removes one."
+            "The service rejects writes that exceed --znodes and --bytes.",
+            "Limits that are not given stay unchanged; the value none removes a limit."
         })
 final class QuotaCommand extends ServiceCommand {
     private static final List<String> HEADER = List.of("", "THERE ARE", "SOFT LIMIT", "LIMIT");
     private static final String NONE = "-";
 
-    /** What is to be changed; null for what is not. */
+    /** The limits to change; a null field leaves that limit unchanged. */
     private static final class Limits {
         @Option(
                 names = "--znodes",
                 order = 1,
                 paramLabel = "N",
                 converter = Arguments.LimitConverter.class,
-                description = "Most znodes, including the one at the path.")
+                description = "The maximum number of znodes, including the one at the path.")
         private @Nullable Long znodes;
 
         @Option(
@@ -43,7 +43,7 @@ final class QuotaCommand extends ServiceCommand {
                 order = 2,
                 paramLabel = "N",
                 converter = Arguments.LimitConverter.class,
-                description = "Most bytes of data.")
+                description = "The maximum bytes of data.")
         private @Nullable Long bytes;
 
         @Option(
@@ -51,7 +51,7 @@ final class QuotaCommand extends ServiceCommand {
                 order = 3,
                 paramLabel = "N",
                 converter = Arguments.LimitConverter.class,
-                description = "Znodes beyond which the service logs a warning.")
+                description = "Log a warning above this many znodes.")
         private @Nullable Long softZnodes;
 
         @Option(
@@ -59,7 +59,7 @@ final class QuotaCommand extends ServiceCommand {
                 order = 4,
                 paramLabel = "N",
                 converter = Arguments.LimitConverter.class,
-                description = "Bytes of data beyond which it does.")
+                description = "Log a warning above this many bytes of data.")
         private @Nullable Long softBytes;
 
         QuotaLimits in(QuotaLimits before) {
@@ -75,7 +75,7 @@ final class QuotaCommand extends ServiceCommand {
         }
     }
 
-    /** Limits are changed, or removed. */
+    /** Mutually exclusive options: either change limits or remove them all. */
     private static final class Change {
         @ArgGroup(exclusive = false)
         private @Nullable Limits limits;
@@ -87,7 +87,7 @@ final class QuotaCommand extends ServiceCommand {
     @ArgGroup
     private Change change = new Change();
 
-    @Parameters(paramLabel = "PATH", converter = Arguments.PathConverter.class, description = "What is limited.")
+    @Parameters(paramLabel = "PATH", converter = Arguments.PathConverter.class, description = "The root of the subtree.")
     private ZnodePath path = ZnodePath.ROOT;
 
     @Override

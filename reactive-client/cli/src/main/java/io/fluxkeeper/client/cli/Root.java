@@ -18,7 +18,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
-/** The options and commands of the process. */
+/** The top-level command: global options and the list of subcommands. */
 @Command(
         name = "fluxkeeper",
         sortOptions = false,
@@ -71,10 +71,10 @@ final class Root extends Surroundings implements AutoCloseable {
     /** The address of a peer started without options. */
     static final String ADDRESS_DEFAULT = "127.0.0.1:7400";
 
-    /** Begins what proves to be one of the ensemble's users. */
+    /** The {@code --auth} prefix that selects the {@code user} scheme instead of {@code digest}. */
     private static final String USER = "user:";
 
-    /** Long enough for an election. */
+    /** Long enough to outlast a leader election. */
     static final String TIMEOUT_DEFAULT = "10s";
 
     @Option(
@@ -85,7 +85,7 @@ final class Root extends Surroundings implements AutoCloseable {
             paramLabel = "HOST:PORT[,...]",
             hideParamSyntax = true,
             defaultValue = "${env:FLUXKEEPER_CONNECT:-" + ADDRESS_DEFAULT + "}",
-            description = "Peers; one is enough. With /PATH at the end, all paths are below that root."
+            description = "Peer addresses; one is enough. A trailing /PATH sets a chroot for all paths."
                     + " Default: the variable FLUXKEEPER_CONNECT, or " + ADDRESS_DEFAULT)
     private String[] addresses = {ADDRESS_DEFAULT};
 
@@ -96,9 +96,8 @@ final class Root extends Surroundings implements AutoCloseable {
             paramLabel = "[user:]NAME:PASSWORD",
             defaultValue = "${env:FLUXKEEPER_AUTH}",
             description =
-                    "Who you are, for access control lists; with user:, one of the ensemble's users, who may give a"
-                            + " token for the password. Others on this machine can see an option; they cannot see the variable"
-                            + " FLUXKEEPER_AUTH.")
+                    "Digest credentials for ACLs. With user:, authenticate as one of the ensemble's users, by"
+                    + " password or token. Prefer the variable FLUXKEEPER_AUTH: other local users can see options.")
     private @Nullable String auth;
 
     @Option(
@@ -107,7 +106,7 @@ final class Root extends Surroundings implements AutoCloseable {
             order = 14,
             paramLabel = "FILE",
             description =
-                    "Act as an operator, whom no access control list holds back: operator.token in the peer's data"
+                    "Authenticate as an operator, who bypasses all ACLs. Use operator.token in the peer's data"
                             + " directory.")
     private @Nullable Path tokenFile;
 
@@ -177,18 +176,22 @@ final class Root extends Surroundings implements AutoCloseable {
                 throw wrong;
             }
             boolean isUrl = Stream.of(addresses).anyMatch(address -> address.contains("://"));
-            String message = isUrl ? "an address is HOST:PORT, without a protocol" : wrong.getMessage();
+            String message = isUrl ? "an address must be HOST:PORT, without a protocol" : wrong.getMessage();
             throw new ParameterException(spec.commandLine(), "--connect: " + message, wrong);
         }
     }
 
-    /** For another ensemble, with the user and certificates of this command line. @param to its peers */
+    /**
+     * Creates a client for another ensemble, with this command line's credentials and certificates.
+     *
+     * @param to the addresses of that ensemble's peers
+     */
     Service serviceAt(String... to) {
-        service(); // completes the options
+        service(); // applies the context to the options
         return new Service(to, timeout, proofs(), tls, console());
     }
 
-    /** For the ensemble of a context, as that says. */
+    /** Creates a client for another context, using only that context's connection settings. */
     Service serviceOf(Context other) {
         Root options = new Root(console());
         options.spec = spec;
@@ -201,7 +204,7 @@ final class Root extends Surroundings implements AutoCloseable {
         return context;
     }
 
-    /** Takes what a context says for an option that nobody has given. */
+    /** Sets an option that the user did not give to the context's value. */
     void take(String key, Context said) {
         switch (key) {
             case Context.CONNECT ->
@@ -214,10 +217,10 @@ final class Root extends Surroundings implements AutoCloseable {
 
     private Map<String, String> proofs() {
         Map<String, String> proofs = new LinkedHashMap<>();
-        if (auth != null && !auth.isEmpty()) { // as of a variable without a value
+        if (auth != null && !auth.isEmpty()) { // an empty environment variable counts as unset
             if (auth.indexOf(':') < 1) {
                 throw new ParameterException(
-                        Objects.requireNonNull(spec).commandLine(), "--auth (or FLUXKEEPER_AUTH) is NAME:PASSWORD");
+                        Objects.requireNonNull(spec).commandLine(), "--auth (or FLUXKEEPER_AUTH) must be NAME:PASSWORD");
             }
             boolean user = auth.startsWith(USER) && auth.indexOf(':', USER.length()) > 0;
             proofs.put(user ? "user" : "digest", user ? auth.substring(USER.length()) : auth);

@@ -22,11 +22,9 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * The client of a command, connected on first use. Its methods block, since a command line has nothing else to do. For
- * one thread.
+ * A blocking wrapper around the client, which connects on first use. Not thread-safe.
  *
- * <p>The timeout covers a command from its first request to the answer. The settings of the connection do not depend on
- * it.
+ * <p>The timeout covers a command from its first request to the response. It does not affect the connection's settings.
  */
 final class Service implements AutoCloseable {
     /** A shorter timeout may run out while this process is still loading the classes it needs to connect. */
@@ -35,22 +33,22 @@ final class Service implements AutoCloseable {
     /** How long loading those classes may take on a slow machine. */
     private static final Duration STARTUP_MAX = Duration.ofSeconds(10);
 
-    /** How many addresses a message names. */
+    /** The maximum number of addresses listed in a message. */
     private static final int NAMED_MAX = 5;
 
-    /** Classes that another attempt to connect may still load. */
+    /** How many classes a connection retry may load without the JVM counting as still starting. */
     private static final int STRAGGLERS = 20;
 
-    /** If connecting takes more than this fraction of the timeout, the answer has only the rest. */
+    /** If connecting takes more than 1/N of the timeout, that time is deducted from the wait for the response. */
     private static final int FREE_PART = 5;
 
-    /** A peer reached at the last moment still has this long to answer. */
+    /** The minimum wait for a response, even if connecting used up the timeout. */
     private static final Duration ANSWER_MIN = Duration.ofSeconds(1);
 
-    /** Time to close a session; after that it expires. */
+    /** How long to wait for the session to close; otherwise it is left to expire. */
     private static final Duration CLOSING_MAX = Duration.ofSeconds(3);
 
-    /** The same if the service has just let the timeout pass. */
+    /** The shorter wait for the session to close when the last request timed out. */
     private static final Duration CLOSING_AFTER_SILENCE = Duration.ofMillis(200);
 
     private static final long NEVER = Long.MAX_VALUE;
@@ -67,7 +65,7 @@ final class Service implements AutoCloseable {
     private final Console console;
     private final Startup whileConnecting = new Startup(STRAGGLERS);
     private final Startup whileSilent = new Startup(0);
-    /** Gives a builder all that the user has proved. */
+    /** Adds all of the user's credentials to a builder. */
     private Consumer<FluxkeeperClientBuilder> proved;
 
     private Mono<FluxkeeperClient> withSession;
@@ -76,7 +74,7 @@ final class Service implements AutoCloseable {
     private boolean unanswered;
     private boolean told;
 
-    /** When to stop waiting for the answer, in {@link #sinceStart}; {@link #NEVER} to leave that to the client. */
+    /** The response deadline, on the {@link #sinceStart} clock; {@link #NEVER} to rely on the client's timeout. */
     private long deadlineNanos = NEVER;
 
     private final long startNanos = System.nanoTime();
@@ -85,9 +83,9 @@ final class Service implements AutoCloseable {
     /**
      * Does not connect yet.
      *
-     * @param proofs who the user is, by scheme
-     * @param tls switches it on where it is wanted
-     * @throws IllegalArgumentException that says what is wrong with the addresses
+     * @param proofs the user's credentials, by scheme
+     * @param tls enables TLS on a builder, if requested
+     * @throws IllegalArgumentException if an address is invalid
      */
     Service(
             String[] addresses,
@@ -142,7 +140,7 @@ final class Service implements AutoCloseable {
         return more > 0 ? first + " and " + more + " more" : first;
     }
 
-    /** What the paths of commands are relative to. */
+    /** Returns the chroot that the paths of commands are relative to. */
     ZnodePath root() {
         return root;
     }
@@ -151,27 +149,27 @@ final class Service implements AutoCloseable {
         return timeout;
     }
 
-    /** Starts the clock for a command. */
+    /** Resets the timeout for a new command. */
     void begin() {
         deadlineNanos = NEVER;
         told = false;
         unanswered = false;
     }
 
-    /** A client for reads. It opens no session, which would take two writes, but uses one that is open. */
+    /** Returns a client for reads. Reuses an open session, but opens none, since that would cost two writes. */
     FluxkeeperClient forReads() throws InterruptedException {
         FluxkeeperClient known = client;
         return known == null ? connect(inSession ? withSession : withoutSession) : known;
     }
 
-    /** A client with a session, which applies its writes exactly once as long as it lives. */
+    /** Returns a client with a session, within which writes are applied exactly once. */
     FluxkeeperClient forWrites() throws InterruptedException {
         inSession = true;
         FluxkeeperClient known = client;
         return known == null ? connect(withSession) : known;
     }
 
-    /** A client that outlives its sessions, for a command that takes any time. */
+    /** Returns a client that opens a new session after expiry, for long-running commands. */
     FluxkeeperClient forHolding() throws InterruptedException {
         return connect(lasting);
     }
@@ -185,23 +183,27 @@ final class Service implements AutoCloseable {
         return all;
     }
 
-    /** Likewise, of other places; a peer that says nothing for a while is not waited for. */
+    /** Returns the status of the given addresses, with a short timeout for unresponsive peers. */
     List<PeerStatus> statusOf(List<String> places) throws InterruptedException {
         return await(statusesAt.apply(places));
     }
 
-    /** What a peer has answered. @param value null if it did not, and then there is a failure */
+    /**
+     * One peer's response.
+     *
+     * @param value null if the request failed, in which case {@code failure} is set
+     */
     record Answer<T>(
             String address, @Nullable T value, @Nullable Throwable failure) {}
 
-    /** Asks every address by itself, all at the same time. */
+    /** Sends the request to every address concurrently, each over a separate connection. */
     <T> List<Answer<T>> askEach(Function<FluxkeeperClient, Mono<T>> question) throws InterruptedException {
         return awaitEnd(Flux.fromIterable(each)
                 .flatMapSequential(address -> ask(address, question), Integer.MAX_VALUE)
                 .collectList());
     }
 
-    /** Asks the peer at that address, within the timeout. */
+    /** Sends the request to the peer at that address, subject to the timeout. */
     <T> Mono<Answer<T>> ask(String address, Function<FluxkeeperClient, Mono<T>> question) {
         return Mono.usingWhen(single.get().addresses(address).connect(), question, FluxkeeperClient::close)
                 .map(value -> new Answer<>(address, value, null))
@@ -209,7 +211,7 @@ final class Service implements AutoCloseable {
                 .onErrorResume(failure -> Mono.just(new Answer<>(address, null, failure)));
     }
 
-    /** Goes on in a new session, with one more proof. If that is refused, everything stays as it was. */
+    /** Switches to a new session with an additional credential. If it is rejected, the old session stays in use. */
     void authenticate(String scheme, String proof) throws InterruptedException {
         FluxkeeperClientBuilder builder = atAll.get().authenticate(scheme, proof);
         Mono<FluxkeeperClient> connecting = builder.connect();
@@ -246,7 +248,7 @@ final class Service implements AutoCloseable {
         return timeout.compareTo(SHORT) < 0 && sinceStart() < STARTUP_MAX.toNanos() && whileConnecting.goesOn();
     }
 
-    /** The client gives each request the whole timeout, so time spent connecting has to be taken off here. */
+    /** The client gives each request the full timeout, so the time spent connecting is deducted here. */
     private void limitAnswer(long begun) {
         long now = sinceStart();
         long whole = timeout.toNanos();
@@ -255,12 +257,12 @@ final class Service implements AutoCloseable {
         }
     }
 
-    /** Waits for the answer to a read. */
+    /** Waits for the response to a read. */
     <T> T await(Mono<T> mono) throws InterruptedException {
         return present(awaitPossibly(mono));
     }
 
-    /** Waits for the answer to a write. Without one, the write may have been applied, and the user is told so. */
+    /** Waits for the response to a write. If none arrives, reports that the outcome is unknown. */
     <T> T awaitWrite(Mono<T> mono) throws InterruptedException {
         try {
             return present(inTime(mono));
@@ -268,16 +270,20 @@ final class Service implements AutoCloseable {
             console.complain("interrupted: the write may or may not have been applied");
             throw givenUp;
         } catch (TimeoutException late) {
-            throw new OutcomeUnknownException(0, "it was not answered in time", null);
+            throw new OutcomeUnknownException(0, "the request timed out", null);
         }
     }
 
-    /** As {@link #awaitWrite}, of a write that answers nothing. */
+    /** Like {@link #awaitWrite}, for a write without a result. */
     void awaitDone(Mono<Void> write) throws InterruptedException {
         awaitWrite(write.thenReturn(true));
     }
 
-    /** Waits for the answer to a read. @return null if it is empty */
+    /**
+     * Waits for the response to a read.
+     *
+     * @return null if the {@code Mono} is empty
+     */
     <T> @Nullable T awaitPossibly(Mono<T> mono) throws InterruptedException {
         try {
             return inTime(mono);
@@ -286,7 +292,7 @@ final class Service implements AutoCloseable {
         }
     }
 
-    /** Waits without a limit. */
+    /** Waits without a timeout. */
     <T> T awaitEnd(Mono<T> mono) throws InterruptedException {
         try {
             return present(mono.toFuture().get());
@@ -297,12 +303,12 @@ final class Service implements AutoCloseable {
 
     private static <T> T present(@Nullable T value) {
         if (value == null) {
-            throw new IllegalStateException("the client answered nothing");
+            throw new IllegalStateException("the client returned no result");
         }
         return value;
     }
 
-    /** Waits, and after a while tells the user what for. */
+    /** Waits until the deadline, and prints a notice if the response is slow. */
     private <T> @Nullable T inTime(Mono<T> mono) throws InterruptedException, TimeoutException {
         var answer = mono.toFuture();
         long pause = console.silence().toNanos();

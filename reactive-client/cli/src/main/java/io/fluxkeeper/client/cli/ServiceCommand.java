@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ParentCommand;
 
-/** A command that sends requests to the service and prints the answers. */
+/** Base class of the commands that send requests to the service and print the responses. */
 abstract class ServiceCommand implements Callable<Integer> {
     @ParentCommand
     private @Nullable Surroundings surroundings;
@@ -34,12 +34,12 @@ abstract class ServiceCommand implements Callable<Integer> {
 
     final Surroundings surroundings() {
         if (surroundings == null) {
-            throw new IllegalStateException("a command runs inside a command line");
+            throw new IllegalStateException("a subcommand must have a parent command");
         }
         return surroundings;
     }
 
-    /** Prints the answer as one line of text or as JSON, as asked for. */
+    /** Prints one line of text, or of JSON if {@code --json} was given. */
     final void print(Supplier<String> text, Supplier<JsonLine> json) {
         printLines(() -> List.of(text.get()), json);
     }
@@ -61,7 +61,7 @@ abstract class ServiceCommand implements Callable<Integer> {
                 .printlnVerbatim(surroundings().json() ? json.get().toString() : Text.shown(data));
     }
 
-    /** Flushes, and tells whether the reader has gone, as with {@code | head}. */
+    /** Flushes the output, and returns whether its reader has exited, as with {@code | head}. */
     final boolean isOutputClosed() {
         return surroundings().console().out().checkError();
     }

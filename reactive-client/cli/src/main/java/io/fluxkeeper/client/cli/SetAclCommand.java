@@ -12,11 +12,11 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "setacl",
         sortOptions = false,
-        description = {"Replaces who may do what with a znode, and prints the new version of that list.", ""},
+        description = {"Replaces the ACL of a znode, and prints the new ACL version.", ""},
         footer = {
             "",
-            "Permissions are letters of cdrwa: create and delete children, read, write, admin (change this list).",
-            "auth::cdrwa means whoever you are (--auth); world:anyone:r means everybody."
+            "Permissions are letters of cdrwa: create and delete children, read, write, admin (change the ACL).",
+            "auth::cdrwa means your own identities (--auth); world:anyone:r means everybody."
         })
 final class SetAclCommand extends ServiceCommand {
     @Option(
@@ -24,7 +24,7 @@ final class SetAclCommand extends ServiceCommand {
             order = 1,
             paramLabel = "N",
             converter = Arguments.VersionConverter.class,
-            description = "Only if the list is at this version (aversion in stat).")
+            description = "Only if the ACL is at this version (aversion in stat).")
     private int version = Operation.ANY_VERSION;
 
     @Parameters(index = "0", paramLabel = "PATH", converter = Arguments.PathConverter.class, description = "The znode.")
@@ -35,7 +35,7 @@ final class SetAclCommand extends ServiceCommand {
             paramLabel = AclText.FORM,
             hideParamSyntax = true,
             converter = AclText.Converter.class,
-            description = "The new list.")
+            description = "The new ACL.")
     private AclText acl = new AclText(List.of(Acl.OPEN));
 
     @Override

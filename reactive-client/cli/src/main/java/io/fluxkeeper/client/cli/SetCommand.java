@@ -32,7 +32,7 @@ final class SetCommand extends ServiceCommand {
     @Option(
             names = "--previous",
             order = 2,
-            description = "Print the data that it replaces, up to 511 bytes, and not the version.")
+            description = "Print the previous data, up to 511 bytes, instead of the version.")
     private boolean previous;
 
     @Parameters(index = "0", paramLabel = "PATH", converter = Arguments.PathConverter.class, description = "The znode.")

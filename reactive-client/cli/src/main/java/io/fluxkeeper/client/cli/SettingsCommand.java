@@ -19,9 +19,9 @@ import picocli.CommandLine.Spec;
         name = "settings",
         sortOptions = false,
         description = {
-            "Prints the settings of the ensemble, or changes some while it runs, all or none.",
-            "They count at every peer at once; a session keeps the timeout it was opened with.",
-            "semanticsVersion rises for good: older programs can then no longer read the data.",
+            "Prints the settings of the ensemble, or changes them atomically while it runs.",
+            "Changes apply to all peers at once; a session keeps the timeout it was opened with.",
+            "Raising semanticsVersion is permanent: older releases can no longer read the data.",
             ""
         })
 final class SettingsCommand extends ServiceCommand {
@@ -32,7 +32,7 @@ final class SettingsCommand extends ServiceCommand {
             arity = "0..*",
             paramLabel = "NAME=VALUE",
             hideParamSyntax = true,
-            description = "What to change, several at once if need be.")
+            description = "The settings to change.")
     private List<String> wanted = new ArrayList<>();
 
     @Spec
@@ -94,17 +94,17 @@ final class SettingsCommand extends ServiceCommand {
                 : line.put("min", setting.min()).put("max", setting.max());
     }
 
-    /** Who keeps the semantics version from being raised; null when all peers know the same. */
+    /** Describes which peers prevent raising the semantics version; null if all support the same version. */
     private static @Nullable String heldBack(List<ServerReply.PeerVersion> peers) {
         TreeSet<Integer> known = new TreeSet<>();
         List<String> each = new ArrayList<>();
         for (ServerReply.PeerVersion peer : peers) {
             Integer knows = peer.knows();
             known.add(knows == null ? 0 : knows);
-            each.add("peer " + peer.peer() + (knows == null ? " is not reached" : " knows " + knows));
+            each.add("peer " + peer.peer() + (knows == null ? " is unreachable" : " supports " + knows));
         }
         return known.size() < 2
                 ? null
-                : "Not every peer knows the newest semantics version: " + String.join(", ", each);
+                : "Not every peer supports the newest semantics version: " + String.join(", ", each);
     }
 }

@@ -47,7 +47,7 @@ final class ShellCommand extends ServiceCommand {
                     .appName("fluxkeeper")
                     .completer(new ShellCompleter(service))
                     .variable(LineReader.HISTORY_FILE, Path.of(System.getProperty("user.home"), HISTORY_FILE))
-                    .variable(LineReader.HISTORY_IGNORE, "*addauth*") // it has a password
+                    .variable(LineReader.HISTORY_IGNORE, "*addauth*") // these lines contain a password
                     .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)
                     .build();
             // Ctrl-C ends the command, not the shell.
@@ -59,7 +59,7 @@ final class ShellCommand extends ServiceCommand {
 
     private static @Nullable String prompted(LineReader reader, Console console) {
         while (!console.ending().get()) {
-            Thread.interrupted(); // the command it was meant for has ended
+            Thread.interrupted(); // clear an interrupt meant for the previous command
             try {
                 return reader.readLine(PROMPT);
             } catch (UserInterruptException lineGivenUp) {
@@ -101,9 +101,9 @@ final class ShellCommand extends ServiceCommand {
         return code;
     }
 
-    /** Where the lines come from. */
+    /** A source of command lines: the terminal or a pipe. */
     private interface Source {
-        /** @return null at the end */
+        /** @return the next line, or null at end of input */
         @Nullable String next() throws IOException, InterruptedException;
     }
 

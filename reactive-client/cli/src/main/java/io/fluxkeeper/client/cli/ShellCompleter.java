@@ -36,7 +36,7 @@ final class ShellCompleter implements Completer {
             "watch",
             "whoami");
 
-    /** How many names to offer. */
+    /** The maximum number of completions. */
     private static final int NAMES_MAX = 200;
 
     private final Service service;

@@ -4,7 +4,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
-/** A line in the shell, which shares the session of the shell. */
+/** The top-level command for one line of the shell. All lines share the shell's session. */
 @Command(
         name = "",
         sortOptions = false,

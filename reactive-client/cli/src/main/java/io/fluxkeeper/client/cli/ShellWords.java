@@ -11,7 +11,7 @@ import java.util.List;
 final class ShellWords {
     private static final char NONE = 0;
 
-    /** As in Bash, plus the single quote: nobody who escapes it wants to keep the backslash. */
+    /** The characters that can be escaped in double quotes: those of Bash, plus the single quote. */
     private static final String ESCAPED = "\\\"'$`";
 
     private static final String COMMENT = "#";

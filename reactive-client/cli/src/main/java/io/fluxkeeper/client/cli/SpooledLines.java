@@ -13,7 +13,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** The latest line for each path. Only the paths are in memory; the lines are in a temporary file. For one thread at a time. */
+/** Keeps the latest line for each path. Paths are held in memory, lines in a temporary file. Not thread-safe. */
 final class SpooledLines implements Closeable {
     private record Place(long position, int length) {}
 
@@ -43,7 +43,7 @@ final class SpooledLines implements Closeable {
         file.truncate(0);
     }
 
-    /** In the order of their paths; nothing is put afterwards. */
+    /** Visits the lines in path order. No line may be added afterwards. */
     void forEach(Consumer<String> taker) throws IOException {
         for (Place place : places.values()) {
             taker.accept(new String(

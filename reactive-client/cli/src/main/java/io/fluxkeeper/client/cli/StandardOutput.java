@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.io.OutputStream;
 import org.jspecify.annotations.Nullable;
 
-/** Remembers why a write failed, which {@link java.io.PrintStream} does not tell. */
+/** Records why a write failed, which {@link java.io.PrintStream} does not expose. */
 final class StandardOutput extends OutputStream {
-    /** The message of the system if the reader has gone, as with {@code | head}. That is no loss. */
+    /** The OS error when the reader has exited, as with {@code | head}. It does not count as lost output. */
     private static final String READER_ENDED = "Broken pipe";
 
     private final OutputStream target;
@@ -16,7 +16,7 @@ final class StandardOutput extends OutputStream {
         this.target = target;
     }
 
-    /** Why output was lost, in the system's words; null if none was. */
+    /** Returns the OS error that caused output to be lost, or null if none was lost. */
     @Nullable String lost() {
         return READER_ENDED.equals(lost) ? null : lost;
     }

@@ -3,8 +3,8 @@ package io.fluxkeeper.client.cli;
 import java.lang.management.ManagementFactory;
 
 /**
- * Tells whether this process is still starting. A JVM loads thousands of classes before its first answer. On a busy
- * machine that takes seconds, which the service must not be blamed for. For one thread.
+ * Detects whether the JVM is still starting. It loads thousands of classes before the first response, which takes
+ * seconds on a busy machine and must not be reported as a slow service. Not thread-safe.
  */
 final class Startup {
     private final int stragglers;

@@ -87,14 +87,14 @@ final class StatusCommand extends ServiceCommand {
                 .put("note", status.note());
     }
 
-    /** Null across epochs, whose positions cannot be subtracted. */
+    /** Returns the lag in transactions; null if the epochs differ, since their counters are not comparable. */
     static @Nullable Long lag(ServerReply.Status status, Zxid foremost) {
         return status.zxid().epoch() == foremost.epoch()
                 ? foremost.counter() - status.zxid().counter()
                 : null;
     }
 
-    /** Leaves out the address, which has a column of its own. */
+    /** Returns the failure message without the address, which has a separate column. */
     static String note(PeerStatus silent) {
         String failure = failure(silent);
         String prefix = silent.address() + ": ";

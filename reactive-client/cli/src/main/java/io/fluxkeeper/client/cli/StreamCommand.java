@@ -29,7 +29,7 @@ abstract class StreamCommand extends ServiceCommand {
     ZnodePath path = ZnodePath.ROOT;
 
     /**
-     * Waits for a peer to answer, within the timeout, since the first event of a stream may take any time.
+     * Checks within the timeout that a peer responds, because the stream's first event may take arbitrarily long.
      *
      * @return the client for the stream
      */

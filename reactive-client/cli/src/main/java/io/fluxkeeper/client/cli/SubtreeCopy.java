@@ -25,33 +25,38 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 
 /**
- * Copies a subtree as it is at one moment, also to another ensemble. It observes the source, and does to the copy what happens
- * there until all of it has been shown, so that memory use does not depend on its size. For one thread.
+ * Copies a consistent snapshot of a subtree, optionally to another ensemble. It observes the source and replays each
+ * event on the copy until the view is exact, so memory use does not depend on the subtree's size. Not thread-safe.
  *
- * <p>What fits one transaction is copied in one. Otherwise a znode next to the copy says that it is incomplete, until it is not.
+ * <p>A subtree that fits in one transaction is copied atomically. Otherwise a marker znode exists next to the copy
+ * until the copy is complete.
  */
 final class SubtreeCopy {
-    /** Znodes per transaction; with what is deleted before them, they are not more than there may be. */
+    /** Znodes per transaction, leaving room for the operation that deletes the old destination. */
     private static final int BATCH_COUNT = ClientRequest.MULTI_OPERATIONS_MAX - 1;
 
-    /** Bytes and characters of a transaction, unless a single znode has more. */
+    /** The size limit of a transaction's paths and data; a single larger znode is sent alone. */
     private static final int BATCH_BYTES = 512 << 10;
 
     /** Events to fetch ahead; each may have as much data as a znode. */
     private static final int AHEAD = 16;
 
-    /** How often to start over because the source had to be shown anew. */
+    /** The maximum number of attempts when the source stream resets. */
     private static final int STARTS_MAX = 5;
 
-    /** Access control lists that are read at the same time. */
+    /** The maximum number of ACL reads in flight. */
     private static final int ACLS_AT_ONCE = 64;
 
-    /** Of everybody who cannot change a list, in the place of a password's hash. */
+    /** The suffix that replaces a password hash for readers without the ADMIN permission. */
     private static final String HIDDEN = ":x";
 
-    /** What to copy, and how. @param depth levels; null for all */
+    /**
+     * What to copy, and how.
+     *
+     * @param depth how many levels to copy; null for all
+     */
     record Plan(ZnodePath from, ZnodePath to, @Nullable Integer depth, boolean replace, boolean acls) {
-        /** Next to the copy, for as long as it is incomplete. */
+        /** Returns the path of the marker znode that exists while the copy is incomplete. */
         ZnodePath marker() {
             return ZnodePath.of(to.value() + ".incomplete");
         }
@@ -87,7 +92,7 @@ final class SubtreeCopy {
         this.targetService = targetService;
     }
 
-    /** Whether there is a copy that is not complete, as its marker says. */
+    /** Whether a partial copy and its marker exist at the destination. */
     boolean isIncomplete() {
         return begun;
     }
@@ -96,12 +101,12 @@ final class SubtreeCopy {
         return copied;
     }
 
-    /** How many were left out, since they belong to sessions. */
+    /** Returns the number of ephemeral znodes that were skipped. */
     long ephemerals() {
         return ephemerals;
     }
 
-    /** @return the transaction of the source whose state the copy has */
+    /** @return the source zxid that the copy corresponds to */
     Zxid run() throws InterruptedException {
         Flux<TreeEvent> state = source.observe(new ObserveSpec(plan.from, plan.depth, true))
                 .takeUntil(TreeEvent.Exact.class::isInstance);
@@ -121,10 +126,10 @@ final class SubtreeCopy {
         }
     }
 
-    /** The source is shown from its beginning, also when it was out of reach for longer than its changes are kept. */
+    /** Handles a reset: the first event, or a reconnect after the change log has dropped the missed changes. */
     private void startOver() throws InterruptedException {
         if (++starts > STARTS_MAX) {
-            throw refused(ErrorCode.TOO_BUSY, plan.from, "it had to be read anew " + STARTS_MAX + " times");
+            throw refused(ErrorCode.TOO_BUSY, plan.from, "reading the source restarted " + STARTS_MAX + " times; try again later");
         }
         batch.clear();
         sources.clear();
@@ -147,7 +152,7 @@ final class SubtreeCopy {
         }
         if (event.stat() != null && Lines.owner(event.stat()) != null) {
             if (isTop) {
-                throw refused(ErrorCode.BAD_ARGUMENTS, plan.from, plan.from + " is ephemeral: it belongs to a session");
+                throw refused(ErrorCode.BAD_ARGUMENTS, plan.from, plan.from + " is ephemeral and cannot be copied");
             }
             ephemerals += type == EventType.CREATED ? 1 : 0;
             return;
@@ -176,7 +181,7 @@ final class SubtreeCopy {
         copied += type == EventType.CREATED ? 1 : 0;
     }
 
-    /** One that is not there is an ephemeral one, which was left out. */
+    /** Replays a deletion. A znode that is missing from the copy was ephemeral, and therefore skipped. */
     private void delete(ZnodePath path) throws InterruptedException {
         boolean waits = batch.stream()
                 .anyMatch(operation -> operation instanceof Operation.Create
@@ -217,7 +222,7 @@ final class SubtreeCopy {
         begun = false;
     }
 
-    /** @return false if what is to be replaced is too much for a transaction, or the ensemble cannot do that */
+    /** @return false if the old destination is too large for one transaction, or the ensemble cannot delete subtrees */
     private boolean copyAtOnce() throws InterruptedException {
         List<Operation> all = new ArrayList<>(withAcls());
         if (plan.replace) {
@@ -274,7 +279,7 @@ final class SubtreeCopy {
                         znode -> source.acl(znode.value())
                                 .map(found -> whole(znode, found.acl()))
                                 .onErrorReturn(
-                                        NoNodeException.class, new AclText(List.of(Acl.OPEN))), // and is deleted soon
+                                        NoNodeException.class, new AclText(List.of(Acl.OPEN))), // deleted meanwhile
                         ACLS_AT_ONCE)
                 .collectList());
         List<Operation> all = new ArrayList<>();
@@ -298,12 +303,12 @@ final class SubtreeCopy {
             throw refused(
                     ErrorCode.NO_AUTH,
                     znode,
-                    "the ACL of " + znode + " is shown in full to those alone who may change it");
+                    "copying the ACL of " + znode + " requires the ADMIN permission");
         }
         return new AclText(known);
     }
 
-    /** Whether both ends are the same ensemble: then the source has what is created at the target. */
+    /** Whether source and target are one ensemble. Creates a marker at the target and looks for it at the source. */
     boolean isSameEnsemble() throws InterruptedException {
         ServerReply.Created made = createMarker();
         ZnodePath marker = target.root().resolve(plan.marker());
@@ -317,7 +322,7 @@ final class SubtreeCopy {
     }
 
     private ServerReply.Created createMarker() throws InterruptedException {
-        byte[] why = ("This is here while " + plan.to + " is an incomplete copy of " + plan.from + ".")
+        byte[] why = ("This marker exists while " + plan.to + " is an incomplete copy of " + plan.from + ".")
                 .getBytes(StandardCharsets.UTF_8);
         while (true) {
             targetService.begin();
@@ -328,16 +333,16 @@ final class SubtreeCopy {
                     throw refused(
                             ErrorCode.NODE_EXISTS,
                             plan.marker(),
-                            plan.marker() + " says that an earlier copy is incomplete; --replace makes it anew");
+                            plan.marker() + " marks an earlier copy as incomplete; retry with --replace");
                 }
                 deleteMarker();
             }
         }
     }
 
-    /** Of a znode that would be missing. */
+    /** Returns the error for a source znode that this client may not read. */
     static RefusedException unreadable(ZnodePath znode) {
-        return refused(ErrorCode.NO_AUTH, znode, "you may not read " + znode + ", so the copy would lack it");
+        return refused(ErrorCode.NO_AUTH, znode, "you may not read " + znode + ", so the copy would be incomplete");
     }
 
     private static RefusedException refused(ErrorCode code, ZnodePath path, String why) {
@@ -349,7 +354,7 @@ final class SubtreeCopy {
         try {
             targetService.awaitWrite(target.delete(plan.marker().value()));
         } catch (NoNodeException none) {
-            // as usual
+            // already deleted
         }
     }
 }

@@ -20,27 +20,26 @@ import java.util.List;
 import reactor.core.publisher.Flux;
 
 /**
- * Deletes a znode and everything below it, children before parents, in transactions of up to {@link #BATCH_COUNT} znodes.
- * For one thread.
+ * Deletes a subtree, children before parents, in transactions of up to {@link #BATCH_COUNT} znodes. Not thread-safe.
  *
- * <p>If the ensemble cannot do this by itself, it reads the tree while deleting it, so that memory use does not depend on
- * its size. Znodes created in the meantime are deleted in another pass.
+ * <p>If the ensemble does not support subtree deletion, the client streams the tree while deleting it, so memory use
+ * does not depend on its size. Znodes created in the meantime are deleted in another pass.
  */
 final class SubtreeDeletion {
     /** Znodes per transaction. */
     private static final int BATCH_COUNT = ClientRequest.MULTI_OPERATIONS_MAX;
 
-    /** Characters of their paths, to stay well below the longest request a peer accepts. */
+    /** Total path length per transaction, well below the maximum request size. */
     private static final int BATCH_CHARACTERS = 256 << 10;
 
-    /** How often to start over because of new znodes. */
+    /** The maximum number of passes if new znodes keep appearing. */
     private static final int PASSES_MAX = 10;
 
     private final FluxkeeperClient client;
     private final Service service;
     private final ZnodePath top;
 
-    /** Znodes whose descendants are still being read; the top is the last. */
+    /** The stack of znodes whose descendants are still being read, with the subtree's root at the bottom. */
     private final Deque<ZnodePath> open = new ArrayDeque<>();
 
     private final List<ZnodePath> batch = new ArrayList<>();
@@ -60,12 +59,12 @@ final class SubtreeDeletion {
         return deleted;
     }
 
-    /** The last transaction. */
+    /** Returns the zxid of the last deletion. */
     Zxid zxid() {
         return zxid;
     }
 
-    /** @return whether the top is gone; if not, new znodes keep appearing below it */
+    /** @return whether the whole subtree was deleted; false if new znodes keep appearing in it */
     boolean run() throws InterruptedException {
         if (deleteThere()) {
             return true;
@@ -80,7 +79,11 @@ final class SubtreeDeletion {
         return false;
     }
 
-    /** @return false if the ensemble cannot */
+    /**
+     * Deletes the subtree on the server.
+     *
+     * @return false if the ensemble does not support that
+     */
     private boolean deleteThere() throws InterruptedException {
         boolean more = true;
         while (more) {
@@ -94,7 +97,7 @@ final class SubtreeDeletion {
                 if (zxid.equals(Zxid.ZERO)) {
                     throw gone;
                 }
-                more = false; // others have deleted the rest
+                more = false; // another client deleted the rest
             } catch (BadRequestException refused) {
                 if (Failures.isUnknownThere(refused)) {
                     return false;
@@ -105,7 +108,7 @@ final class SubtreeDeletion {
         return true;
     }
 
-    /** A peer that lags behind might not have all of the subtree yet. */
+    /** Uses a linearizable read, because a lagging peer might not have the whole subtree yet. */
     private void requireTop() throws InterruptedException {
         ServerReply.Existence found = service.await(client.existence(top.value(), Freshness.linearizable()));
         if (found.stat() == null && deleted == 0) {
@@ -140,7 +143,9 @@ final class SubtreeDeletion {
         return client.observe(new ObserveSpec(top, null, false)).takeUntil(TreeEvent.Exact.class::isInstance);
     }
 
-    /** Znodes arrive in the order of their paths, so one that does not contain the next is complete. */
+    /**
+     * Queues the finished znodes. Znodes arrive in path order, so one is finished unless it is an ancestor of the next.
+     */
     private void completeUpTo(ZnodePath next) throws InterruptedException {
         while (!open.isEmpty() && !open.element().contains(next)) {
             add(open.pop());
@@ -155,7 +160,7 @@ final class SubtreeDeletion {
         }
     }
 
-    /** Skips znodes that are gone already, and those that have new children. */
+    /** Deletes the batch, skipping znodes that are already deleted or have new children. */
     private void flush() throws InterruptedException {
         while (!batch.isEmpty()) {
             try {

@@ -17,14 +17,14 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.Exceptions;
 
 /**
- * Visits all znodes below one, with their stats: a page of children at a time, the deepest first. So it keeps some pages for each
- * level, however many znodes there are. For one thread.
+ * Walks a subtree depth-first, one page of children with their stats at a time. It holds a bounded number of pages per
+ * level, regardless of the number of znodes. Not thread-safe.
  */
 final class SubtreeSurvey {
-    /** Pages that are asked for at the same time. */
+    /** The maximum number of page requests in flight. */
     static final int PARALLEL = 16;
 
-    /** Children in a page. */
+    /** Children per page. */
     static final int PAGE = 1_000;
 
     private final FluxkeeperClient client;
@@ -37,19 +37,19 @@ final class SubtreeSurvey {
     private int asked;
     private @Nullable Stat topStat;
 
-    /** What is told of the znodes, on the thread that asked for them. */
+    /** Receives the znodes, on the thread that runs the walk. */
     interface Visitor {
         /**
-         * @param branch of the first level, in which it is, or which it is itself
-         * @param stat null for one that this client may not read; what is below it is not visited
+         * @param branch the first-level branch that contains the znode
+         * @param stat null if this client may not read the znode; its descendants are then skipped
          */
         void onZnode(Branch branch, ZnodePath path, @Nullable Stat stat);
 
-        /** Everything in it has been visited. */
+        /** Called when the whole branch has been visited. */
         void onBranchEnd(Branch branch);
     }
 
-    /** A znode of the first level with all below it. */
+    /** A first-level znode with all of its descendants. */
     static final class Branch {
         final ZnodePath path;
         long znodes;
@@ -61,7 +61,11 @@ final class SubtreeSurvey {
         }
     }
 
-    /** Children of a znode behind a name. @param branch null for those of the first level */
+    /**
+     * The children of a znode that sort after a given name.
+     *
+     * @param branch null for the first level
+     */
     private record Section(
             ZnodePath parent,
             @Nullable String after,
@@ -78,10 +82,10 @@ final class SubtreeSurvey {
     }
 
     /**
-     * Visits everything below the top. Znodes that come or go meanwhile are visited or not.
+     * Visits all descendants of {@code top}. Znodes created or deleted during the walk may or may not be visited.
      *
-     * @return the stat of the top
-     * @throws NoNodeException if there is nothing
+     * @return the stat of {@code top}
+     * @throws NoNodeException if {@code top} does not exist
      */
     Stat run(ZnodePath top) throws InterruptedException {
         open.push(new Section(top, null, null));
@@ -121,7 +125,7 @@ final class SubtreeSurvey {
 
     private void visit(Section section, ServerReply.Listed page) {
         if (topStat == null) {
-            topStat = page.stat(); // its first page comes before any other
+            topStat = page.stat(); // the first response is always the top's first page
         }
         List<ListedChild> children = page.children();
         if (page.more() && !children.isEmpty()) {

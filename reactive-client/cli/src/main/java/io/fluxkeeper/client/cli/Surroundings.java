@@ -22,7 +22,7 @@ abstract class Surroundings {
         return json;
     }
 
-    /** Connects with the first request. */
+    /** Returns the service, which connects on its first request. */
     abstract Service service();
 
     /** Whether the command may read standard input, which the shell needs for its commands. */

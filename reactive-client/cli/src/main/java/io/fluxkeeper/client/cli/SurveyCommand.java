@@ -8,7 +8,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
 
-/** A command that looks at everything below a znode, and shows the biggest. */
+/** Base class of the commands that walk a subtree and show the largest entries. */
 abstract class SurveyCommand extends ServiceCommand implements SubtreeSurvey.Visitor {
     @Option(
             names = {"-n", "--top"},
@@ -24,7 +24,11 @@ abstract class SurveyCommand extends ServiceCommand implements SubtreeSurvey.Vis
 
     private long hidden;
 
-    /** Visits all below the path, however long that takes. @return the stat of the znode itself */
+    /**
+     * Walks the subtree, without an overall timeout.
+     *
+     * @return the stat of the subtree's root
+     */
     final Stat survey(Service service) throws InterruptedException {
         return new SubtreeSurvey(service.forReads(), this).run(path);
     }
@@ -39,18 +43,22 @@ abstract class SurveyCommand extends ServiceCommand implements SubtreeSurvey.Vis
     @Override
     public void onBranchEnd(SubtreeSurvey.Branch branch) {}
 
-    /** Says what could not be looked at. @return the exit code */
+    /**
+     * Reports how many znodes were unreadable.
+     *
+     * @return the exit code
+     */
     final int verdict() {
         if (hidden > 0) {
             surroundings()
                     .console()
                     .complain("NO_AUTH: " + (hidden == 1 ? "1 znode" : hidden + " znodes")
-                            + " may not be read; what is in and below them is missing here");
+                            + " could not be read; the result omits their data and descendants");
         }
         return hidden > 0 ? Cli.REFUSED : Cli.OK;
     }
 
-    /** How many to show: they are kept until the end. */
+    /** Parses {@code --top}. It is bounded because that many entries are held in memory. */
     static final class TopConverter implements ITypeConverter<Integer> {
         static final int MAX = 10_000;
 
@@ -64,7 +72,7 @@ abstract class SurveyCommand extends ServiceCommand implements SubtreeSurvey.Vis
             } catch (NumberFormatException notANumber) {
                 // reported below
             }
-            throw new TypeConversionException("it is 1 to " + MAX + ", not '" + text + "'");
+            throw new TypeConversionException("must be 1 to " + MAX + ", not '" + text + "'");
         }
     }
 }

@@ -7,13 +7,13 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
-/** Whether to connect by TLS, and with which files. */
+/** The TLS options. */
 final class TlsChoice implements Consumer<FluxkeeperClientBuilder> {
     @Option(
             names = "--tls",
             scope = ScopeType.INHERIT,
             order = 15,
-            description = "Connect by TLS, to peers whose certificates Java trusts.")
+            description = "Connect by TLS, using Java's default trust store.")
     private boolean tls;
 
     @Option(
@@ -22,7 +22,7 @@ final class TlsChoice implements Consumer<FluxkeeperClientBuilder> {
             order = 16,
             paramLabel = "FILE",
             defaultValue = "${env:FLUXKEEPER_CA}",
-            description = "Connect by TLS, to peers whose certificates come from these authorities (PEM).")
+            description = "Connect by TLS, trusting these CA certificates (PEM).")
     private @Nullable Path ca;
 
     @Option(
@@ -31,7 +31,7 @@ final class TlsChoice implements Consumer<FluxkeeperClientBuilder> {
             order = 17,
             paramLabel = "FILE",
             defaultValue = "${env:FLUXKEEPER_CERT}",
-            description = "Your own certificate, for peers that ask for one (PEM).")
+            description = "The client certificate, for peers that request one (PEM).")
     private @Nullable Path certificate;
 
     @Option(
@@ -40,7 +40,7 @@ final class TlsChoice implements Consumer<FluxkeeperClientBuilder> {
             order = 18,
             paramLabel = "FILE",
             defaultValue = "${env:FLUXKEEPER_KEY}",
-            description = "Its private key. Default: the file of --cert.")
+            description = "The client certificate's private key. Default: the file of --cert.")
     private @Nullable Path key;
 
     @Option(
@@ -48,10 +48,10 @@ final class TlsChoice implements Consumer<FluxkeeperClientBuilder> {
             scope = ScopeType.INHERIT,
             order = 19,
             paramLabel = "NAME",
-            description = "The name in the peers' certificates, if you reach them by another, as through a tunnel.")
+            description = "The host name to verify in the peers' certificates, for example when using a tunnel.")
     private @Nullable String serverName;
 
-    /** Takes what a context says for an option that nobody has given. */
+    /** Sets an option that the user did not give to the context's value. */
     void take(String key, Context said) {
         switch (key) {
             case "tls" -> tls = Boolean.parseBoolean(said.get(key));
@@ -78,7 +78,7 @@ final class TlsChoice implements Consumer<FluxkeeperClientBuilder> {
         }
     }
 
-    /** A variable without a value is as good as none. */
+    /** An empty environment variable counts as unset. */
     private static boolean given(@Nullable Path file) {
         return file != null && !file.toString().isEmpty();
     }

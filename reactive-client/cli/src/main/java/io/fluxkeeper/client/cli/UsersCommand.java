@@ -20,20 +20,20 @@ import picocli.CommandLine.Spec;
             "",
             "users                     list them, with the names of their tokens",
             "users add NAME            add one",
-            "users passwd NAME         set another password",
-            "users token NAME PROGRAM  make a token for a program, and print it; --remove ends it",
-            "users remove NAME         remove one, and end its connections",
+            "users passwd NAME         change the password",
+            "users token NAME PROGRAM  create and print a token for a program; --remove revokes it",
+            "users remove NAME         remove one, and close its connections",
             "",
             "Passwords are read from the terminal, or from standard input.",
-            "Users prove who they are with --auth user:NAME:PASSWORD, or a token in place of the password."
+            "Users authenticate with --auth user:NAME:PASSWORD, or a token in place of the password."
         })
 final class UsersCommand extends ServiceCommand {
     private static final List<String> HEADER = List.of("NAME", "PASSWORD", "TOKENS");
 
-    @Option(names = "--no-password", order = 1, description = "With add: the user gets tokens alone.")
+    @Option(names = "--no-password", order = 1, description = "With add: the user can authenticate only with tokens.")
     private boolean noPassword;
 
-    @Option(names = "--remove", order = 2, description = "With token: end that one.")
+    @Option(names = "--remove", order = 2, description = "With token: revoke the token.")
     private boolean remove;
 
     @Parameters(
@@ -53,13 +53,13 @@ final class UsersCommand extends ServiceCommand {
             case "" -> 0;
             case "add", "passwd", "remove" -> 2;
             case "token" -> 3;
-            default -> throw wrong("there are add, passwd, token and remove, not '" + action + "'");
+            default -> throw wrong("the action must be add, passwd, token or remove, not '" + action + "'");
         };
         if (words.size() != wordsNeeded) {
-            throw wrong("write users " + action + (action.equals("token") ? " NAME PROGRAM" : " NAME"));
+            throw wrong("usage: users " + action + (action.equals("token") ? " NAME PROGRAM" : " NAME"));
         }
         if (noPassword && !action.equals("add") || remove && !action.equals("token")) {
-            throw wrong(noPassword ? "--no-password goes with add" : "--remove goes with token");
+            throw wrong(noPassword ? "--no-password requires users add" : "--remove requires users token");
         }
         if (action.isEmpty()) {
             list(service);

@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
             "",
             "COMMAND finds the change in the variables FLUXKEEPER_TYPE, FLUXKEEPER_PATH,",
             "FLUXKEEPER_VERSION, FLUXKEEPER_ZXID and FLUXKEEPER_POSITION, and with --data the data",
-            "on its standard input. If it fails, this says so and goes on; the exit code is then 1."
+            "on its standard input. If it fails, the watch reports that, continues, and exits with 1."
         })
 final class WatchCommand extends StreamCommand {
     /** Which znodes to watch. */
@@ -49,8 +49,8 @@ final class WatchCommand extends StreamCommand {
             paramLabel = "POSITION",
             converter = Arguments.PositionConverter.class,
             description =
-                    "Start after this position, as printed: 4:17@9f3c01ab. A bare zxid works too, but then a service that"
-                            + " was emptied or restored may go unnoticed. Default: now.")
+                    "Start after this position, as printed: 4:17@9f3c01ab. A bare zxid works too, but"
+                    + " cannot detect that the ensemble was wiped or restored. Default: now.")
     private @Nullable ChangePosition from;
 
     @Option(names = "--data", order = 9, description = "Print the data after each change.")
@@ -75,7 +75,7 @@ final class WatchCommand extends StreamCommand {
         return Cli.OK;
     }
 
-    /** A program may take longer than the service waits for a subscriber: then it goes on after the last event. */
+    /** If a slow program makes the server drop the subscription, resubscribes after the last event. */
     private int runForEach(FluxkeeperClient client, WatchSpec spec) throws InterruptedException {
         EventProgram program =
                 new EventProgram(command, withData, surroundings().console());

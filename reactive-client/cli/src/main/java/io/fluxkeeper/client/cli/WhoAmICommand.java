@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
         name = "whoami",
         sortOptions = false,
         description = {
-            "Prints who you are to the service, an identity a line; and, to standard error, what is open to everybody.",
+            "Prints your identities, one per line. Warns on standard error if access is open to everybody.",
             ""
         })
 final class WhoAmICommand extends ServiceCommand {
@@ -35,12 +35,12 @@ final class WhoAmICommand extends ServiceCommand {
         return Cli.OK;
     }
 
-    /** Null for nothing that everybody should know of. */
+    /** Returns a warning if ACLs are not enforced or the root is open to everyone; otherwise null. */
     private static @Nullable String whatIsOpen(FluxkeeperClient client, Service service) throws InterruptedException {
         boolean enforced = service.await(client.settings()).settings().stream()
                 .anyMatch(setting -> setting.name().equals(ENFORCE_ACLS) && setting.value() == 1);
         if (!enforced) {
-            return "everybody may do everything: this ensemble does not enforce ACLs (setting " + ENFORCE_ACLS + ")";
+            return "access is unrestricted: this ensemble does not enforce ACLs (setting " + ENFORCE_ACLS + ")";
         }
         try {
             List<Acl> root = service.await(client.acl("/")).acl();

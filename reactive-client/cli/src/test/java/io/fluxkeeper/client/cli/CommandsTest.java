@@ -123,7 +123,7 @@ class CommandsTest {
                 .extracting(ClientRequest.Create::mode)
                 .containsExactly(CreateMode.CONTAINER);
         assertThat(refused.code()).isEqualTo(2);
-        assertThat(refused.err()).contains("--container does not go with --sequential");
+        assertThat(refused.err()).contains("--container cannot be combined with --sequential");
     }
 
     @Test
@@ -670,8 +670,7 @@ class CommandsTest {
                         "NAME              VALUE  CAN BE",
                         "ephemeralsMax     7      0 to 100",
                         "semanticsVersion  1      -",
-                        "Not every peer knows the newest semantics version: peer 1 knows 2, peer 2 knows 1, peer 3 is not"
-                                + " reached");
+                        "Not every peer supports the newest semantics version: peer 1 supports 2, peer 2 supports 1, peer 3 is unreachable");
         assertThat(run("--json", "settings").lines())
                 .containsExactly(
                         "{\"name\":\"ephemeralsMax\",\"value\":7,\"min\":0,\"max\":100}",
@@ -863,7 +862,7 @@ class CommandsTest {
                 .isEqualTo(new Run(
                         1,
                         "/me\n",
-                        "fluxkeeper: SESSION_EXPIRED: the session has ended (EXPIRED), and the znode with it\n"));
+                        "fluxkeeper: SESSION_EXPIRED: the session has ended (EXPIRED), so the znode is deleted\n"));
     }
 
     @Test
@@ -902,7 +901,7 @@ class CommandsTest {
                 AT, ErrorCode.SUBSCRIBER_STALLED, null, "took nothing", null, null, null, ChangePosition.after(AT)));
 
         assertThat(run("watch", "--from", "4:1", "/a"))
-                .isEqualTo(new Run(1, "", "fluxkeeper: SUBSCRIBER_STALLED: took nothing; go on with --from 4:1\n"));
+                .isEqualTo(new Run(1, "", "fluxkeeper: SUBSCRIBER_STALLED: took nothing; resume with --from 4:1\n"));
     }
 
     @Test
@@ -952,7 +951,7 @@ class CommandsTest {
                         null,
                         new ChangePosition(Zxid.of(4, 7), 3)));
 
-        assertThat(run("watch", "--from", "4:1", "/a").err()).endsWith("go on with --from 4:7+3\n");
+        assertThat(run("watch", "--from", "4:1", "/a").err()).endsWith("resume with --from 4:7+3\n");
         run("watch", "--from", "4:7+3", "/a");
         assertThat(peer.received(ClientRequest.Watch.class).get(1).from())
                 .isEqualTo(new ChangePosition(Zxid.of(4, 7), 3));

@@ -63,14 +63,14 @@ class ContextFileTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            `[a]\nconnekt = h:1` | line 2: there is no key 'connekt' in a context; there are connect, tls, ca
-            `connect = h:1` | line 1: there is no key 'connect' before the first [NAME]; there are use
+            `[a]\nconnekt = h:1` | line 2: unknown key 'connekt' in a context; valid keys: connect, tls, ca
+            `connect = h:1` | line 1: unknown key 'connect' before the first [NAME]; valid keys: use
             `[a]\nconnect = h:1\nconnect = h:2` | line 3: connect is set twice
-            `[a]\n\n[a]` | line 3: there is a context a already
-            `[a]\nh:1 h:2` | line 2: there is no key 'h' in a context
-            `[a]\nlocalhost` | line 2: write KEY = VALUE, or [NAME] to begin a context
-            `[a b]` | line 1: a name has up to 64 letters, digits, '.', '_' and '-', not 'a b'
-            `[a]\ntls = yes` | line 2: tls is true or false, not 'yes'
+            `[a]\n\n[a]` | line 3: context a is defined twice
+            `[a]\nh:1 h:2` | line 2: unknown key 'h' in a context
+            `[a]\nlocalhost` | line 2: expected KEY = VALUE, or [NAME] to begin a context
+            `[a b]` | line 1: a name must have at most 64 letters, digits, '.', '_' and '-', not 'a b'
+            `[a]\ntls = yes` | line 2: tls must be true or false, not 'yes'
             """)
     void whatIsWrongIsSaidWithItsLine(String text, String message) {
         assertThatThrownBy(() -> read(text.getBytes(UTF_8)))
@@ -82,13 +82,13 @@ class ContextFileTest {
     void aSwitchIsReadInAnyCaseAndAnotherEncodingIsNamed() throws IOException {
         assertThat(read("[a]\ntls = True".getBytes(UTF_8)).get("a").values()).isEqualTo(Map.of("tls", "True"));
         assertThatThrownBy(() -> read(new byte[] {'#', (byte) 0xfc, '\n'}))
-                .hasMessage(file + " is not UTF-8; save it as that");
+                .hasMessage(file + " is not UTF-8; save it as UTF-8");
     }
 
     @Test
     void aPasswordInTheFileIsRefusedAndNotRepeated() {
         assertThatThrownBy(() -> read("[a]\nauth = user:anna:secret".getBytes(UTF_8)))
-                .hasMessageContaining("line 2: auth is NAME or user:NAME; the password stays in the file")
+                .hasMessageContaining("line 2: auth must be NAME or user:NAME; put the password in the file")
                 .hasMessageNotContaining("secret");
     }
 
@@ -142,7 +142,7 @@ class ContextFileTest {
         assertThat(contexts.get("a").proof(Map.of())).isEqualTo("user:anna:s3cret");
         assertThat(contexts.get("b").proof(Map.of("SECRET", "x"))).isEqualTo("bert:x");
         assertThatThrownBy(() -> contexts.get("b").proof(Map.of()))
-                .hasMessage("context b: the variable SECRET, which should have the password, is not set");
+                .hasMessage("context b: the password variable SECRET is not set");
         assertThatThrownBy(() -> contexts.get("c").proof(Map.of())).hasMessageContaining("password-file");
     }
 

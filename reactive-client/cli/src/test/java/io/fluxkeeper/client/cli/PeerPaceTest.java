@@ -18,7 +18,7 @@ class PeerPaceTest {
     void aSlowDiskIsMarkedWithWhatOthersTake() {
         PeerPace slow = peer(38_000, 0);
         List<PeerPace> all = List.of(peer(1_000, 0), slow, peer(1_200, 5));
-        assertThat(slow.whySlow(all)).containsExactly("its disk takes 38.0ms, others 1.0ms");
+        assertThat(slow.whySlow(all)).containsExactly("disk write 38.0ms, others 1.0ms");
         assertThat(all.get(0).whySlow(all)).isEmpty();
         assertThat(all.get(2).whySlow(all)).isEmpty();
     }
@@ -36,7 +36,7 @@ class PeerPaceTest {
         List<PeerPace> all = List.of(peer(9_000, 900), peer(100, 0), peer(100, 0));
         assertThat(all.get(0).whySlow(all)).isEmpty();
         PeerPace behind = peer(100, 5_000);
-        assertThat(behind.whySlow(List.of(behind, peer(100, 0)))).containsExactly("it is behind by 5000, others 0");
+        assertThat(behind.whySlow(List.of(behind, peer(100, 0)))).containsExactly("behind by 5000, others 0");
         assertThat(behind.whySlow(List.of(behind))).isEmpty();
     }
 }

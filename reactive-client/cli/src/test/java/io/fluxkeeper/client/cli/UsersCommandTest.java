@@ -105,12 +105,12 @@ class UsersCommandTest {
 
     @Test
     void whatIsWrongIsSaidInWords() {
-        assertWrong("there are add, passwd, token and remove, not 'delete'", "delete", "anna");
-        assertWrong("write users add NAME", "add");
-        assertWrong("write users token NAME PROGRAM", "token", "anna");
-        assertWrong("write users add NAME", "add", "anna", "secret");
+        assertWrong("the action must be add, passwd, token or remove, not 'delete'", "delete", "anna");
+        assertWrong("usage: users add NAME", "add");
+        assertWrong("usage: users token NAME PROGRAM", "token", "anna");
+        assertWrong("usage: users add NAME", "add", "anna", "secret");
         assertWrong("the password is empty", "add", "anna");
-        assertWrong("--remove goes with token", "remove", "--remove", "anna");
+        assertWrong("--remove requires users token", "remove", "--remove", "anna");
         assertThat(run("secret", "add", "a/b").err()).contains("64 letters");
     }
 

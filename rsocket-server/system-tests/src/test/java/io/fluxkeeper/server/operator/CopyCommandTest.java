@@ -105,14 +105,14 @@ class CopyCommandTest {
         client.create("/in", null).block(SOON);
         String address = HERE.ensemble().addresses().get(0).toString();
 
-        assertThat(here.run("cp", "-R", "/in", "/in/side").err()).contains("/in/side is in what is copied");
-        assertThat(here.run("cp", "-R", "--replace", "/in/side", "/in").err()).contains("/in has what is copied in it");
+        assertThat(here.run("cp", "-R", "/in", "/in/side").err()).contains("/in/side is inside the source");
+        assertThat(here.run("cp", "-R", "--replace", "/in/side", "/in").err()).contains("/in contains the source");
         assertThat(here.run("cp", "-R", "--to", address, "/in", "/in/side"))
                 .satisfies(run -> assertThat(run.code()).isEqualTo(2))
-                .satisfies(run -> assertThat(run.err()).contains("both ensembles are the same"));
+                .satisfies(run -> assertThat(run.err()).contains("source and destination are in the same ensemble"));
         assertThat(here.run("cp", "-R", "--to", address, "--replace", "/in", "/in")
                         .err())
-                .contains("both ensembles are the same");
+                .contains("source and destination are in the same ensemble");
         assertThat(tree(client, "/in")).hasSize(1);
         assertThat(client.exists("/in.incomplete").block(SOON)).isNull();
         assertThat(here.run("cp", "-R", "/nothing", "/x").err())
@@ -182,11 +182,11 @@ class CopyCommandTest {
         assertThat(run.code()).isEqualTo(1);
         assertThat(run.out()).isEmpty();
         assertThat(run.err())
-                .contains("/half is incomplete, as /half.incomplete says there")
+                .contains("/half is incomplete (marked by /half.incomplete)")
                 .contains("NODE_EXISTS");
         assertThat(other.get("/half.incomplete").block(SOON).data())
                 .asString(StandardCharsets.UTF_8)
-                .isEqualTo("This is here while /half is an incomplete copy of /large.");
+                .isEqualTo("This marker exists while /half is an incomplete copy of /large.");
         String to = THERE.ensemble().addresses().get(0).toString();
         assertThat(here.run("cp", "-R", "--to", to, "/large", "/half").err()).contains("/half exists; --replace");
         assertThat(here.run("cp", "-R", "--replace", "--to", to, "/large", "/half")
@@ -218,7 +218,7 @@ class CopyCommandTest {
                 .block(SOON);
         assertThat(here.run("cp", "-R", "/shared", "/lacks"))
                 .isEqualTo(new Run(
-                        1, "", "fluxkeeper: NO_AUTH: you may not read /shared/secret, so the copy would lack it\n"));
+                        1, "", "fluxkeeper: NO_AUTH: you may not read /shared/secret, so the copy would be incomplete\n"));
         await().atMost(SOON)
                 .until(() -> client.exists("/lacks").blockOptional(SOON).isEmpty());
     }

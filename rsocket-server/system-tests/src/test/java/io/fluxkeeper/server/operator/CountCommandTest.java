@@ -98,13 +98,13 @@ class CountCommandTest {
                 .isEqualTo(new Run(
                         1,
                         "ZNODES  BYTES  PATH\n2       0      /shut\n1       0      /shut/in\n",
-                        "fluxkeeper: NO_AUTH: 1 znode may not be read; what is in and below them is missing here\n"));
+                        "fluxkeeper: NO_AUTH: 1 znode could not be read; the result omits their data and descendants\n"));
     }
 
     @Test
     void mistakesAreSaid() {
         assertThat(commands.run("count", "/none"))
                 .isEqualTo(new Run(1, "", "fluxkeeper: NO_NODE: /none does not exist\n"));
-        assertThat(commands.run("biggest", "-n", "0", "/").err()).contains("--top: it is 1 to 10000, not '0'");
+        assertThat(commands.run("biggest", "-n", "0", "/").err()).contains("--top: must be 1 to 10000, not '0'");
     }
 }

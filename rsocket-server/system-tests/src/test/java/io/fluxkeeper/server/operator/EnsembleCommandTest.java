@@ -76,7 +76,7 @@ class EnsembleCommandTest {
                 "4=127.0.0.1:7501 | ID=HOST:PEERPORT:CLIENTPORT",
                 "four | ID=HOST:PEERPORT:CLIENTPORT or ID=none",
                 "0=none | not 0",
-                "--all | --all needs the members"
+                "--all | --all requires the complete list of members"
             })
     void whatCannotBeIsRefusedInWords(String arguments, String words) {
         Run refused = commands.run(("ensemble " + arguments).split(" "));

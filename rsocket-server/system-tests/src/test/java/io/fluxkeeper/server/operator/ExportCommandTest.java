@@ -94,7 +94,7 @@ class ExportCommandTest {
                 {"path":"/refused","data":"x","acl":"auth::cdrwa"}
                 {"path":"/refused/child"}
                 """, "import", "-");
-        assertThat(refused.err()).contains("INVALID_ACL", "0 were written");
+        assertThat(refused.err()).contains("INVALID_ACL", "0 znodes were imported");
         assertThat(shell.run("get", "/refused").err()).contains("NO_NODE");
     }
 
@@ -156,7 +156,7 @@ class ExportCommandTest {
                 .contains("data must be a string");
         assertThat(shell.withInput("{\"path\":\"/n\"}\n{\"path\":\"/o\",\"Data\":\"5\"}", "import", "-")
                         .err())
-                .contains("line 2", "no field \"Data\"", "1 were written");
+                .contains("line 2", "unknown field \"Data\"", "1 znodes were imported");
     }
 
     @Test
@@ -164,7 +164,7 @@ class ExportCommandTest {
         Path file = Files.writeString(directory.resolve("lines"), "{\"path\":\"/b\",\"data\":\"1\"}\nnonsense\n");
         CommandLines.Run run = shell.run("import", file.toString());
         assertThat(run.code()).isNotZero();
-        assertThat(run.err()).startsWith("fluxkeeper: line 2 of " + file + ": this is no JSON object");
+        assertThat(run.err()).startsWith("fluxkeeper: line 2 of " + file + ": invalid JSON");
         assertThat(shell.withInput("{\"path\":\"b\"}\n", "import", "-").err()).contains("line 1 of -");
         assertThat(shell.run("export", "/not/there").err())
                 .startsWith("fluxkeeper: NO_NODE: /not/there does not exist");

@@ -100,11 +100,11 @@ class HandoverCommandTest {
                                 "",
                                 "fluxkeeper: BAD_ARGUMENTS: peer " + gone
                                         + " is not connected to the leader, or is not following it\n")));
-        assertThat(commands.run("handover", "--to", "0").err()).contains("--to: a peer's id is 1 to 255, not '0'");
+        assertThat(commands.run("handover", "--to", "0").err()).contains("--to: a peer id must be 1 to 255, not '0'");
         assertThat(leader()).isEqualTo(leader);
         String follower =
                 ensemble.addresses().get(otherThan(leader, gone).value() - 1).toString();
         assertThat(new CommandLines(follower).run("handover").err())
-                .isEqualTo("fluxkeeper: peer " + leader + " leads; name it with --connect too\n");
+                .isEqualTo("fluxkeeper: peer " + leader + " is the leader; add it to --connect\n");
     }
 }

@@ -100,7 +100,7 @@ class WatchProgramTest {
         assertThat(run.code()).isEqualTo(1);
         assertThat(run.out()).isEmpty();
         assertThat(run.err())
-                .matches("fluxkeeper: sh ended with 3 for " + created + "@[0-9a-f]{8} CREATED /a version 0\n");
+                .matches("fluxkeeper: sh exited with code 3 for " + created + "@[0-9a-f]{8} CREATED /a version 0\n");
         assertThat(logged()).isEqualTo("x\nx\n");
         assertThat(commands.run("watch", "--from", before.toString(), "--count", "1", "/a", "--", "no-such-program"))
                 .satisfies(wrong -> assertThat(wrong.code()).isEqualTo(1))

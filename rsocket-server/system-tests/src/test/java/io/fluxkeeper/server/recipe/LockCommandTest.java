@@ -134,7 +134,7 @@ class LockCommandTest {
         server.kill().block(SOON);
         assertThat(code.get()).isEqualTo(1);
         assertThat(logged()).isEqualTo("started\nstopped\n");
-        assertThat(said.toString(UTF_8)).contains("fluxkeeper: /a is lost: sh was stopped");
+        assertThat(said.toString(UTF_8)).contains("fluxkeeper: lost the lock /a: sh was stopped");
     }
 
     @Test

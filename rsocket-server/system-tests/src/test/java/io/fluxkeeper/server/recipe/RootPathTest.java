@@ -197,7 +197,7 @@ class RootPathTest {
         assertThat(whole.get("/copy/zookeeper").block(SOON).text()).isEqualTo("ours");
 
         assertThat(run(2, "/cli", "cp", "-r", "--replace", "/zookeeper", "/cli", "--to", address("")))
-                .contains("both ensembles are the same");
+                .contains("source and destination are in the same ensemble");
         assertThat(run(2, "/cli", "delete", "-r", "/")).contains("connect without it");
         run(0, "/cli", "delete", "-r", "/zookeeper");
         assertThat(scene.children("/cli")).isEmpty();
