@@ -35,23 +35,26 @@ final class AdminConnections {
 
     static final int CONNECTIONS_MAX = 100;
 
-    /** Operators' requests in progress, including streams. Below {@link #CONNECTIONS_MAX}, which leaves room for probes. */
+    /**
+     * The limit on operator requests in progress, including streams. It is below {@link #CONNECTIONS_MAX} to leave room
+     * for probes.
+     */
     static final int OPERATOR_REQUESTS_MAX = 64;
 
-    /** Request bodies and unsent responses of all operators. */
+    /** The memory budget for the request bodies and unsent responses of all operators. */
     static final long OPERATOR_BYTES_MAX = 16 << 20;
 
-    /** Unsent responses of all other clients. */
+    /** The memory budget for the unsent responses of all other clients. */
     static final long PUBLIC_BYTES_MAX = 4 << 20;
 
-    /** The estimated heap of the unanswered requests of one connection, without their bodies. */
+    /** The limit on the estimated heap use of one connection's unanswered requests, excluding bodies. */
     static final int PIPELINED_BYTES_MAX = 64 << 10;
 
     private static final int REQUEST_OVERHEAD_BYTES = 512;
     private static final int HEADER_OVERHEAD_BYTES = 128;
     private static final AttributeKey<Client> KEY = AttributeKey.valueOf(AdminConnections.class, "client");
 
-    /** Ordered by the start of their last request. */
+    /** Ordered by the start of each connection's last request, oldest first. */
     private final Set<Client> clients = new LinkedHashSet<>();
 
     /** Call once for each new channel, when its pipeline has the HTTP codec. */
@@ -81,7 +84,10 @@ final class AdminConnections {
                 .ifPresent(client -> client.close("the port has " + CONNECTIONS_MAX + " connections"));
     }
 
-    /** Closes the connections that hold most until the budget is kept. Strangers cannot displace operators. */
+    /**
+     * Closes the largest consumers until usage is within budget. Operators have a separate budget, so unauthenticated
+     * clients cannot evict them.
+     */
     private void enforceBudget(Client growing) {
         long budget = growing.operator ? OPERATOR_BYTES_MAX : PUBLIC_BYTES_MAX;
         while (true) {
@@ -99,11 +105,11 @@ final class AdminConnections {
             if (total <= budget || largest == growing) {
                 return;
             }
-            largest.close("clients hold more than " + budget + " bytes, and this one holds most");
+            largest.close("clients hold more than " + budget + " bytes, and this one holds the most");
         }
     }
 
-    /** One connection. It sits right behind the HTTP codec. */
+    /** Tracks one connection. This handler directly follows the HTTP codec in the pipeline. */
     final class Client extends ChannelDuplexHandler {
         private final Channel channel;
         private final InetAddress address;
@@ -123,7 +129,11 @@ final class AdminConnections {
             this.address = ((InetSocketAddress) channel.remoteAddress()).getAddress();
         }
 
-        /** Lasts until the response has been sent. @return false if too many are in progress */
+        /**
+         * Counts the request as an operator's until its response is sent.
+         *
+         * @return false if too many are in progress
+         */
         boolean beginOperatorRequest() {
             operator = clients.stream().filter(client -> client.operator).count() < OPERATOR_REQUESTS_MAX;
             return operator;
@@ -174,7 +184,7 @@ final class AdminConnections {
             unsentBytes += bytes;
             enforceBudget(this);
             ChannelPromise sent = context.newPromise();
-            // Before the caller's listeners, which may start the next request.
+            // Update the counts before the caller's listeners run, since those may start the next request.
             ChannelFuture unused = context.write(message, sent).addListener(done -> {
                 unsentBytes -= bytes;
                 if (last) {

@@ -29,14 +29,14 @@ import reactor.netty.http.server.HttpServerRequest;
 import reactor.netty.http.server.HttpServerResponse;
 import reactor.netty.resources.LoopResources;
 
-/** Listens at the admin port, lets in whoever may see a {@link Page}, and sends its answer. */
+/** The admin port's HTTP server: routes each request to a {@link Page}, authorizes it, and sends the response. */
 public final class AdminListener {
     private static final Logger LOG = LoggerFactory.getLogger(AdminListener.class);
 
-    /** Until a request has come whole, and between two requests of one connection. */
+    /** The timeout for receiving a complete request, and for an idle connection. */
     private static final Duration IDLE_MAX = Duration.ofSeconds(60);
 
-    /** For the replica's answer; a probe that gets none in time learns nothing. */
+    /** The timeout for the replica's response. */
     static final Duration ANSWER_MAX = Duration.ofSeconds(5);
 
     private final Map<String, Page> pages = new TreeMap<>();
@@ -44,14 +44,15 @@ public final class AdminListener {
     private final LoopResources loops;
     private final PortTls tls;
 
-    /** What needs the peer's data is added later, with those who may see it; null until then. */
+    /** The endpoints that need the peer's data, and their authorization check; null until the data is open. */
     private volatile @Nullable Opened opened;
 
     private record Opened(OperatorCheck operators, Map<String, Page> pages) {}
 
     /**
-     * @param loops a single event loop for this port alone, so that it answers when others are stuck; the caller's to dispose of
-     * @param tls probes and scrapers may do without, even where it is required
+     * @param loops a dedicated single event loop, so that this port responds when others are stuck; the caller disposes
+     *     of it
+     * @param tls the TLS setup; probes and scrapers may use plain HTTP even if TLS is required
      */
     public AdminListener(Vitals vitals, Exposition metrics, LoopResources loops, PortTls tls) {
         this.loops = loops;
@@ -61,12 +62,20 @@ public final class AdminListener {
         pages.put("/metrics", new MetricsPage(metrics));
     }
 
-    /** From now on it shows the peer's state too. @param front knows who may see that */
+    /**
+     * Enables the endpoints that need the peer's state.
+     *
+     * @param front used to authenticate operators
+     */
     public void open(FrontServices front, Map<String, Page> more) {
         opened = new Opened(new OperatorCheck(front), Map.copyOf(more));
     }
 
-    /** Starts to listen. @param address port 0 for any free one */
+    /**
+     * Binds the port.
+     *
+     * @param address port 0 selects any free port
+     */
     public Mono<DisposableServer> start(InetSocketAddress address) {
         return HttpServer.create()
                 .bindAddress(() -> address)
@@ -90,10 +99,10 @@ public final class AdminListener {
                     request.requestHeaders().get(HttpHeaderNames.ACCEPT),
                     OperatorCheck.tokenIn(request));
         } catch (IllegalArgumentException noText) {
-            return Mono.just(Answer.error(HttpResponseStatus.BAD_REQUEST, "the address is not UTF-8"));
+            return Mono.just(Answer.error(HttpResponseStatus.BAD_REQUEST, "the URL is not valid UTF-8"));
         }
         if (request.method().equals(HttpMethod.HEAD) && query.path().equals(BackupPage.PATH)) {
-            return Mono.just(Answer.error(HttpResponseStatus.METHOD_NOT_ALLOWED, "a backup is for GET only"));
+            return Mono.just(Answer.error(HttpResponseStatus.METHOD_NOT_ALLOWED, "/backup supports only GET"));
         }
         Page page = page(query);
         if (page == null) {
@@ -101,10 +110,10 @@ public final class AdminListener {
                     opened == null
                             ? Answer.error(HttpResponseStatus.SERVICE_UNAVAILABLE, "the peer is starting")
                             : Answer.error(
-                                    HttpResponseStatus.NOT_FOUND, "there is no such page; there are " + names()));
+                                    HttpResponseStatus.NOT_FOUND, "unknown path; available paths: " + names()));
         }
         if (!isRead(request.method()) && !page.canChange()) {
-            return Mono.just(Answer.error(HttpResponseStatus.METHOD_NOT_ALLOWED, "this page answers GET only"));
+            return Mono.just(Answer.error(HttpResponseStatus.METHOD_NOT_ALLOWED, "this path supports only GET"));
         }
         if (page.isOpen(query)) {
             return answer(page, query);
@@ -125,7 +134,7 @@ public final class AdminListener {
             return Mono.just(Answer.error(
                     HttpResponseStatus.SERVICE_UNAVAILABLE,
                     "this port already has " + AdminConnections.OPERATOR_REQUESTS_MAX
-                            + " requests and streams of operators in progress; try again later"));
+                            + " operator requests and streams in progress; try again later"));
         }
         return isRead(request.method()) ? answer(page, query) : change(page, request, query, who);
     }
@@ -144,7 +153,7 @@ public final class AdminListener {
         return page == null ? known.pages.get(parentOf(query.path())) : page;
     }
 
-    /** With a time of its own, which begins once the whole of it has come. */
+    /** Handles a write request. Its timeout starts once the whole body has been received. */
     private static Mono<Answer> change(Page page, HttpServerRequest request, Query query, Identities who) {
         return Change.read(request, query, who)
                 .flatMap(change -> page.change(change)
@@ -153,7 +162,7 @@ public final class AdminListener {
                                 Mono.just(Answer.error(
                                         HttpResponseStatus.GATEWAY_TIMEOUT,
                                         "no answer within " + ANSWER_MAX.toSeconds()
-                                                + " s: the change may or may not be made"))))
+                                                + " s: the change may or may not have been applied"))))
                 .onErrorResume(failed -> Mono.just(answerFor(failed)));
     }
 
@@ -180,11 +189,11 @@ public final class AdminListener {
             return Answer.error(
                     HttpResponseStatus.BAD_REQUEST, "the connection was closed before the request was complete");
         }
-        LOG.error("a page of the admin port failed", failed);
-        return Answer.error(HttpResponseStatus.INTERNAL_SERVER_ERROR, "this page failed; see the peer's log");
+        LOG.error("an admin request failed", failed);
+        return Answer.error(HttpResponseStatus.INTERNAL_SERVER_ERROR, "internal error; see the peer's log");
     }
 
-    /** Pages with something behind their name, as {@code /commands/ruok}. */
+    /** Returns the path prefix, for endpoints with a path parameter such as {@code /commands/ruok}. */
     private static String parentOf(String path) {
         return path.substring(0, Math.max(0, path.lastIndexOf('/')) + 1);
     }

@@ -26,8 +26,8 @@ import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * {@code /backup}: the whole state at one moment, as a file. The store keeps that version while it is sent, so there is one backup
- * at a time, and it ends after {@link #TIME_MAX}: meanwhile the state file grows.
+ * {@code /backup}: streams a consistent snapshot of the whole state. The store pins that version during the transfer,
+ * which makes the state file grow, so only one backup runs at a time, for at most {@link #TIME_MAX}.
  */
 public final class BackupPage implements Page {
     static final String PATH = "/backup";
@@ -37,12 +37,12 @@ public final class BackupPage implements Page {
     private static final Logger LOG = LoggerFactory.getLogger(BackupPage.class);
     private static final int CHUNK_BYTES = 256 << 10;
 
-    /** The store is told twice a second what was executed. */
+    /** The interval at which to poll the store, which receives applied changes twice a second. */
     private static final Duration LOOK = Duration.ofMillis(100);
 
     private static final int LOOKS_MAX = 200;
 
-    /** A backup begins with a commit of the store, which takes seconds under load. */
+    /** A backup starts with a checkpoint, which takes seconds under load. */
     private static final Duration BEGIN_MAX = Duration.ofSeconds(45);
 
     private final Inquiry inquiry;
@@ -51,13 +51,15 @@ public final class BackupPage implements Page {
     private final LongConsumer whenDone;
     private final AtomicBoolean busy = new AtomicBoolean();
 
-    /** The store's thread's own: a version is gone with the file that it is in, when a peer copies another's state. */
+    /**
+     * The current store; confined to the store thread. Installing a snapshot replaces it, which invalidates any pin.
+     */
     private @Nullable StateStore present;
 
-    /** Reads run where the version is kept; cancelling one interrupts nobody. */
+    /** Runs reads on the store thread. Cancelling a read does not interrupt that thread. */
     private final Scheduler storeThread;
 
-    /** @param whenDone told the time in milliseconds at which the state was that of a complete backup */
+    /** @param whenDone called after a complete backup with the time of its state, in milliseconds since 1970 */
     public BackupPage(Inquiry inquiry, StoreTasks store, LongSupplier ensembleId, LongConsumer whenDone) {
         this.inquiry = inquiry;
         this.store = store;
@@ -79,15 +81,15 @@ public final class BackupPage implements Page {
         query.allowOnly(Set.of());
         if (ensembleId.getAsLong() == 0) {
             return Mono.just(
-                    Answer.error(HttpResponseStatus.SERVICE_UNAVAILABLE, "this peer belongs to no ensemble yet"));
+                    Answer.error(HttpResponseStatus.SERVICE_UNAVAILABLE, "this peer has not joined an ensemble yet"));
         }
         if (!busy.compareAndSet(false, true)) {
             return Mono.just(Answer.error(
                     HttpResponseStatus.SERVICE_UNAVAILABLE,
-                    "a backup of this peer is under way; there is one at a time"));
+                    "a backup of this peer is already in progress; try again later"));
         }
         Version version = new Version();
-        return inquiry.ask(new ClientRequest.Sync(ReadStamp.NONE)) // whatever was acknowledged by now, by any peer
+        return inquiry.ask(new ClientRequest.Sync(ReadStamp.NONE)) // include every write that any peer has acknowledged
                 .flatMap(synced ->
                         version.taken(synced.zxid()).repeatWhenEmpty(LOOKS_MAX, looks -> looks.delayElements(LOOK)))
                 .map(ready -> new Answer(
@@ -95,19 +97,19 @@ public final class BackupPage implements Page {
                         "application/octet-stream",
                         version.writer.header(ensembleId.getAsLong()),
                         ready.parts()))
-                .doOnError(failed -> version.release("it could not begin"))
-                .doOnCancel(() -> version.release("nobody waited for it"))
+                .doOnError(failed -> version.release("failed to start"))
+                .doOnCancel(() -> version.release("cancelled by the client"))
                 .onErrorResume(
-                        IllegalStateException.class, // looked too often
+                        IllegalStateException.class, // polling limit reached
                         behind -> Mono.just(Answer.error(
                                 HttpResponseStatus.SERVICE_UNAVAILABLE,
-                                "the disk of this peer is behind; try another peer, or again later")));
+                                "this peer's store is lagging; try another peer, or try again later")));
     }
 
-    /** Fails when the time is over, which cuts the connection: an answer that ends in order would pass for a whole backup. */
+    /** Fails on timeout, which aborts the connection; a normal end would look like a complete backup. */
     static Flux<byte[]> within(Duration time, Flux<byte[]> parts) {
         Mono<byte[]> late =
-                Mono.error(() -> new IOException("the backup was not taken within " + time.toMinutes() + " minutes"));
+                Mono.error(() -> new IOException("the backup was not downloaded within " + time.toMinutes() + " minutes"));
         return Flux.defer(() -> {
             AtomicBoolean whole = new AtomicBoolean();
             return parts.doOnComplete(() -> whole.set(true))
@@ -116,7 +118,7 @@ public final class BackupPage implements Page {
         });
     }
 
-    /** One version of the state, from when it is taken until it is released. On the store's thread. */
+    /** The pinned version of the state for one backup. Confined to the store thread. */
     private final class Version {
         private final long sinceMillis = System.currentTimeMillis();
         private @Nullable StateStore of;
@@ -125,10 +127,10 @@ public final class BackupPage implements Page {
         private final BackupWriter writer = new BackupWriter();
         private boolean released;
 
-        /** Empty while the store has not come so far. */
+        /** Pins the state; empty if the store has not yet applied {@code least}. */
         Mono<Version> taken(Zxid least) {
             return Mono.create(sink -> store.execute((inUse, files) -> {
-                inUse.commit(); // what was folded since the last time is to be in it
+                inUse.commit(); // include the changes since the last checkpoint
                 if (least.isAfter(inUse.meta().applied())) {
                     sink.success();
                     return;
@@ -152,7 +154,7 @@ public final class BackupPage implements Page {
             StateStore.Pin from = pin;
             Iterator<StateChunk> left = chunks;
             if (released || from == null || left == null || of != present) {
-                sink.error(new UncheckedIOException(new IOException("the backup was given up")));
+                sink.error(new UncheckedIOException(new IOException("the backup was aborted")));
             } else if (left.hasNext()) {
                 sink.next(writer.chunk(left.next()));
             } else {

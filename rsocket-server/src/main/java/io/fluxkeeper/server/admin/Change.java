@@ -9,12 +9,19 @@ import java.util.List;
 import reactor.core.publisher.Mono;
 import reactor.netty.http.server.HttpServerRequest;
 
-/** What an operator wants changed. @param body what a znode is to hold @param who wants it */
+/**
+ * An operator's write request.
+ *
+ * @param body the znode's new data
+ * @param who the operator's identities
+ */
 record Change(HttpMethod method, Query query, byte[] body, List<Identity> who) {
-    /** As much as a znode of ZooKeeper holds. */
+    /** The same as ZooKeeper's default limit on znode data. */
     static final int BODY_BYTES_MAX = 1 << 20;
 
-    /** Once its body has come whole. What is too long is read to its end, so that whoever sends it hears the refusal. */
+    /**
+     * Reads the whole body. An oversized body is read to its end too, so that the client receives the error response.
+     */
     static Mono<Change> read(HttpServerRequest request, Query query, Identities who) {
         return request.receive()
                 .asByteArray()
@@ -43,7 +50,7 @@ record Change(HttpMethod method, Query query, byte[] body, List<Identity> who) {
             if (length > BODY_BYTES_MAX) {
                 throw new Page.BadQuery(
                         HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE,
-                        "a value sent to this port has at most " + BODY_BYTES_MAX + " bytes, not " + length);
+                        "a value sent to this port must have at most " + BODY_BYTES_MAX + " bytes, not " + length);
             }
             return kept.toByteArray();
         }

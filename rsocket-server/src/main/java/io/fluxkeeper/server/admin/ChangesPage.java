@@ -20,13 +20,14 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * {@code /changes?path=/a}: what happens to a znode and below it from now on, as server-sent events. The first one says from when:
- * whoever reads the tree after it misses nothing. A reader that is slow gets the last of several changes of a znode.
+ * {@code /changes?path=/a}: streams the changes to a subtree as server-sent events. The first event gives the starting
+ * zxid, so a client that reads the tree after it misses nothing. For a slow client, several changes to one znode are
+ * conflated into the last.
  *
- * @param token this peer's operator token, for its own client port
+ * @param token this peer's operator token, used to connect to its client port
  */
 public record ChangesPage(Inquiry inquiry, PeersByClient peers, String token) implements Page {
-    /** Finds out that a reader has gone. */
+    /** The heartbeat interval. Heartbeats detect a client that has disconnected. */
     private static final Duration SILENCE_MAX = Duration.ofSeconds(15);
 
     private static final byte[] NOTHING_NEW = ":\n\n".getBytes(StandardCharsets.UTF_8);

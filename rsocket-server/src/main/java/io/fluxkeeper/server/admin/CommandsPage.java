@@ -8,9 +8,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
-/** {@code /commands/NAME}, as ZooKeeper's servers answer it. */
+/** {@code /commands/NAME}: compatible with ZooKeeper's AdminServer. */
 public record CommandsPage(Inquiry inquiry, HttpCommands commands) implements Page {
-    /** Where they are. */
+    /** The path prefix of all commands. */
     public static final String PATH = "/commands/";
 
     private static final String NOT_SERVING = "This ZooKeeper instance is not currently serving requests";
@@ -21,7 +21,7 @@ public record CommandsPage(Inquiry inquiry, HttpCommands commands) implements Pa
         String name = query.path().substring(PATH.length());
         String command = HttpCommands.known(name);
         if (command == null) {
-            return Mono.just(Answer.error(HttpResponseStatus.NOT_FOUND, "there is no command " + name + " here"));
+            return Mono.just(Answer.error(HttpResponseStatus.NOT_FOUND, "unknown command " + name));
         }
         return inquiry.overview()
                 .map(overview -> overview.status().serving() || command.equals("ruok")
@@ -36,7 +36,7 @@ public record CommandsPage(Inquiry inquiry, HttpCommands commands) implements Pa
         return json;
     }
 
-    /** Whether it runs is no secret, and probes ask. */
+    /** {@code ruok} needs no authentication: probes use it, and it reveals only that the peer is running. */
     @Override
     public boolean isOpen(Query query) {
         return query.path().equals(PATH + "ruok");

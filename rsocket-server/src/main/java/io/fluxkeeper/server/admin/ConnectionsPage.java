@@ -16,7 +16,7 @@ import reactor.core.publisher.Mono;
 public record ConnectionsPage(FrontPort port) implements Page {
     private static final int ITEMS_MAX = 1_000;
 
-    /** A page ends when its identities are this long: one connection may have a hundred long ones. */
+    /** Limits the total length of the identities in one page, since a connection may have a hundred long ones. */
     private static final int CHARACTERS_MAX = 256 << 10;
 
     @Override

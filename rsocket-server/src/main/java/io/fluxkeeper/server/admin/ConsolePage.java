@@ -10,14 +10,14 @@ import java.util.TreeMap;
 import reactor.core.publisher.Mono;
 
 /**
- * {@code /console}: a page for people, and the files that it is made of. They hold no data, so everybody gets them; what they show
- * comes from the other pages, for the token that somebody types in.
+ * {@code /console}: the web console's static files. They contain no data and need no authentication; the console
+ * fetches its data from the other endpoints, with the token that the user enters.
  */
 public record ConsolePage(String type, byte[] file) implements Page {
-    /** Where its files are. */
+    /** The path prefix of the console's scripts and styles. */
     static final String FILES = "/console/";
 
-    /** A browser takes nothing for the console but what this port sends, whatever a znode holds. */
+    /** The Content-Security-Policy: the console loads resources only from this port, whatever a znode contains. */
     static final String POLICY =
             "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:;"
                     + " base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
@@ -33,7 +33,7 @@ public record ConsolePage(String type, byte[] file) implements Page {
             "tree.js", SCRIPT,
             "znode.js", SCRIPT);
 
-    /** By path. Reads them from the program's own archive. */
+    /** Loads the console's files from the class path, indexed by URL path. */
     public static Map<String, Page> all() {
         Map<String, Page> pages = new TreeMap<>();
         pages.put("/console", new ConsolePage("text/html; charset=utf-8", read("console.html")));
@@ -44,7 +44,7 @@ public record ConsolePage(String type, byte[] file) implements Page {
     private static byte[] read(String name) {
         try (InputStream file = ConsolePage.class.getResourceAsStream(FILES + name)) {
             if (file == null) {
-                throw new IllegalStateException("this program is not whole: " + FILES + name + " is missing");
+                throw new IllegalStateException("the server jar is incomplete: " + FILES + name + " is missing");
             }
             return file.readAllBytes();
         } catch (IOException unreadable) {

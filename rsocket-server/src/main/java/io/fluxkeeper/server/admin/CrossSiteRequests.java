@@ -7,19 +7,22 @@ import java.net.URISyntaxException;
 import java.util.function.Predicate;
 
 /**
- * Recognizes requests that a browser sends for a foreign page. Browsers attach a client certificate to those too, so it must
- * not authenticate them. Pages cannot change the headers that this class reads.
+ * Detects cross-site requests (CSRF). Browsers attach the client certificate to those too, so the certificate must not
+ * authenticate them. Web pages cannot change the headers that this class reads.
  */
 final class CrossSiteRequests {
     private CrossSiteRequests() {}
 
-    /** @param isOwnHost whether a host name or address is this peer's; with DNS rebinding, a foreign page is same-origin */
+    /**
+     * @param isOwnHost whether a host name or address belongs to this peer; guards against DNS rebinding, which makes a
+     *     foreign page same-origin
+     */
     static boolean isCrossSite(HttpHeaders headers, Predicate<String> isOwnHost) {
         String site = headers.get("Sec-Fetch-Site");
         String origin = headers.get(HttpHeaderNames.ORIGIN);
         String referer = headers.get(HttpHeaderNames.REFERER);
         if (site == null && origin == null && referer == null) {
-            return false; // not sent for a page
+            return false; // not sent by a web page
         }
         String own = "https://" + headers.get(HttpHeaderNames.HOST, "");
         boolean sameOrigin = (site == null || site.equals("same-origin") || site.equals("none"))

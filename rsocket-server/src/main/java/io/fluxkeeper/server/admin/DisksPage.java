@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** {@code /disks}: how full and how fast the disk of every peer's journal is, asked for at its port for clients. */
+/** {@code /disks}: the free space and latency of each peer's journal disk, queried through its client port. */
 public record DisksPage(PeersByClient peers) implements Page {
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 

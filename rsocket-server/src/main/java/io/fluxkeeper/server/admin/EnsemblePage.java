@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** {@code /ensemble}: the status of every peer, asked for at its port for clients. */
+/** {@code /ensemble}: the status of each peer, queried through its client port. */
 public record EnsemblePage(PeersByClient peers) implements Page {
-    /** Shorter than what a page may take: a peer that does not answer is shown as such. */
+    /** Shorter than the request timeout, so that one unresponsive peer does not fail the whole request. */
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
     @Override

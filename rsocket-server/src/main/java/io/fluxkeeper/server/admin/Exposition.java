@@ -17,11 +17,11 @@ import java.util.Set;
 import java.util.stream.DoubleStream;
 import org.jspecify.annotations.Nullable;
 
-/** The meters of this process as text for Prometheus. Thread-safe. */
+/** Exports this process's metrics in the Prometheus text format. Thread-safe. */
 public final class Exposition implements AutoCloseable {
     private static final String OPEN_METRICS = "application/openmetrics-text";
 
-    /** Percentiles of several peers cannot be added up; counts of what took no longer than these can. */
+    /** Histogram buckets, which can be aggregated across peers, unlike percentiles. */
     private static final double[] BUCKETS = DoubleStream.of(1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 5_000)
             .map(millis -> millis * Duration.ofMillis(1).toNanos())
             .toArray();
@@ -33,10 +33,10 @@ public final class Exposition implements AutoCloseable {
     private final MeterRegistry all;
     private final JvmGcMetrics pauses = new JvmGcMetrics();
 
-    /** @param text with the content type it was asked for in */
+    /** A scrape result and its negotiated content type. */
     record Text(String contentType, String lines) {}
 
-    /** @param embedder's registry, which gets all meters too; null for none */
+    /** @param embedder the embedding application's registry, which also receives the peer's meters; may be null */
     public Exposition(@Nullable MeterRegistry embedder) {
         prometheus = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         prometheus.config().meterFilter(new Buckets());
@@ -50,7 +50,7 @@ public final class Exposition implements AutoCloseable {
                 : new CompositeMeterRegistry().add(embedder).add(prometheus);
     }
 
-    /** Where the peer's meters belong. */
+    /** Returns the registry for the peer's meters. */
     public MeterRegistry registry() {
         return all;
     }

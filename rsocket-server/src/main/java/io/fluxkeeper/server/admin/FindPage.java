@@ -17,17 +17,17 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** {@code /find?name=lock&path=/a}: znodes below a path whose names have a text in them, whatever its case. */
+/** {@code /find?name=lock&path=/a}: finds the znodes below a path whose names contain a text, ignoring case. */
 public record FindPage(Inquiry inquiry) implements Page {
     private static final int ITEMS_MAX = 100;
     private static final int ZNODES_MAX = 200_000;
 
-    /** Of the paths that a search keeps: its results, and the znodes whose children it has yet to list. */
+    /** Limits the total length of the paths that a search holds: its results, and the znodes still to be listed. */
     private static final int CHARACTERS_MAX = 2 << 20;
 
     private static final int LISTED_AT_ONCE = 1_000;
 
-    /** Shorter than what a page may take. */
+    /** Shorter than the request timeout. */
     private static final Duration TIME_MAX = Duration.ofSeconds(3);
 
     @Override
@@ -35,7 +35,7 @@ public record FindPage(Inquiry inquiry) implements Page {
         query.allowOnly(Set.of("name", "path"));
         String name = query.text("name");
         if (name == null || name.isEmpty()) {
-            throw new BadQuery("name is the text to look for, as in /find?name=lock");
+            throw new BadQuery("the name parameter is required, as in /find?name=lock");
         }
         Search search = new Search(name.toLowerCase(Locale.ROOT));
         return Flux.just(new Place(query.znode("path"), null))
@@ -43,10 +43,14 @@ public record FindPage(Inquiry inquiry) implements Page {
                 .then(Mono.fromSupplier(search::result));
     }
 
-    /** Children still to be looked at. @param after the last one that was; null for none */
+    /**
+     * A page of children still to be searched.
+     *
+     * @param after the last child already searched; null for the first page
+     */
     private record Place(ZnodePath parent, @Nullable String after) {}
 
-    /** Asks for one listing after the other, those near the top first. */
+    /** A breadth-first search with one listing in flight at a time. */
     private final class Search {
         private final String part;
         private final long until = System.nanoTime() + TIME_MAX.toNanos();
@@ -82,7 +86,7 @@ public record FindPage(Inquiry inquiry) implements Page {
             List<Place> next = new ArrayList<>();
             for (ListedChild child : listed.children()) {
                 if (characters > CHARACTERS_MAX) {
-                    listings++; // the rest of this listing is never looked at
+                    listings++; // marks the result as incomplete
                     return List.of();
                 }
                 looked++;

@@ -15,12 +15,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
-/** {@code /holders?path=/a}: who holds the lock there and who waits, as {@code fluxkeeper holders} tells it. */
+/** {@code /holders?path=/a}: the holders and waiters of a lock, like {@code fluxkeeper holders}. */
 public record HoldersPage(Inquiry inquiry) implements Page {
     private static final int ITEMS_MAX = 100;
     private static final int PAGE_CHILDREN_MAX = 1_000;
 
-    /** The first in line may have any name, so all children are looked at; of more than these, nothing is said. */
+    /** The holder may have any name, so all children must be read. A znode with more children than this is rejected. */
     private static final int CHILDREN_MAX = 20_000;
 
     @Override
@@ -54,12 +54,12 @@ public record HoldersPage(Inquiry inquiry) implements Page {
                 .collect(() -> new LockLine(ITEMS_MAX), LockLine::add);
     }
 
-    /** With data, which name the holders, only where there may be some. */
+    /** Lists one page. Fetches the data, which names the holders, only if the page has ephemeral znodes. */
     private Mono<ServerReply.Listed> page(ZnodePath path, @Nullable String after) {
         return list(path, after, false).flatMap(page -> {
             if (page.stat().numChildren() > CHILDREN_MAX) {
                 return Mono.error(new BadQuery(path + " has more than " + CHILDREN_MAX
-                        + " children: if it is a lock, fluxkeeper holders tells who has it"));
+                        + " children; if it is a lock, use fluxkeeper holders"));
             }
             return page.children().stream().anyMatch(HoldersPage::isEphemeral)
                     ? list(path, after, true)

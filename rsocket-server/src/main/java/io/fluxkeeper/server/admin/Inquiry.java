@@ -16,7 +16,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.MonoSink;
 import reactor.core.scheduler.Scheduler;
 
-/** Asks this peer's replica for an operator, whom no access control list holds back. */
+/** Sends requests to the local replica on behalf of an operator, bypassing ACLs. */
 public final class Inquiry {
     private static final byte[] NO_PASSWORD = {};
     private static final List<Identity> OPERATOR = List.of(Identity.SUPER);
@@ -24,23 +24,23 @@ public final class Inquiry {
     private final FrontServices front;
     private final Scheduler scheduler;
 
-    /** @param scheduler where answers are dealt with: not on the replica's thread, which brings them */
+    /** @param scheduler processes the responses, to keep that work off the replica thread */
     public Inquiry(FrontServices front, Scheduler scheduler) {
         this.front = front;
         this.scheduler = scheduler;
     }
 
-    /** The reply, unless it is a refusal: that is a {@link Page.BadQuery}. */
+    /** Returns the reply. A rejection is signalled as a {@link Page.BadQuery} error. */
     Mono<ServerReply> ask(ClientRequest request) {
         return ask(request, OPERATOR);
     }
 
-    /** @param who asks; a znode that it creates may be theirs */
+    /** @param who the caller's identities, which the ACL of a new znode may refer to */
     Mono<ServerReply> ask(ClientRequest request, List<Identity> who) {
         return ask((number, handle) -> new ReplicaInput.Requested(number, handle, request, NO_PASSWORD, who));
     }
 
-    /** What monitoring made for ZooKeeper asks for. */
+    /** Returns the statistics for ZooKeeper-compatible monitoring. */
     public Mono<ServerReply.Overview> overview() {
         return ask((number, handle) -> new ReplicaInput.InLine(number, handle, new LineRequest.Status(), OPERATOR))
                 .cast(ServerReply.Overview.class);
@@ -65,7 +65,7 @@ public final class Inquiry {
         };
     }
 
-    /** Each question counts as a connection of its own, which is over with the answer. */
+    /** Each request acts as a separate connection, which closes after the response. */
     private void send(BiFunction<Long, ReplyHandle, ReplicaInput> input, MonoSink<ServerReply> sink) {
         long number = front.port().nextNumber();
         ReplyHandle handle = (reply, applied) -> {

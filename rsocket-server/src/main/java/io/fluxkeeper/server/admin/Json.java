@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import java.nio.charset.StandardCharsets;
 
-/** Writes maps, lists, texts and numbers as JSON: one line, with an end, for a terminal. */
+/** Serializes a value as one line of JSON, with a trailing newline for terminals. */
 final class Json {
     private static final ObjectWriter WRITER = new ObjectMapper().writer();
 

@@ -4,7 +4,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import java.nio.charset.StandardCharsets;
 import reactor.core.publisher.Mono;
 
-/** {@code /metrics}, for Prometheus and whoever reads its format. */
+/** {@code /metrics}: the metrics in Prometheus format. */
 record MetricsPage(Exposition metrics) implements Page {
     @Override
     public Mono<Answer> answer(Query query) {

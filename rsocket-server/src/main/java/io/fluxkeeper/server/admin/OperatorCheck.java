@@ -25,17 +25,16 @@ import reactor.netty.Connection;
 import reactor.netty.http.server.HttpServerRequest;
 
 /**
- * Tells who is an operator: whoever has the peer's own token, a certificate of somebody whom the configuration names, or the
- * token of a user whom it names.
+ * Authenticates operators. It accepts this peer's operator token, or the client certificate or user token of an
+ * identity listed in {@code access.super}.
  */
 final class OperatorCheck {
     private static final String BEARER = "Bearer ";
 
-    private static final String WHAT_IS_NEEDED = "this needs the header \"Authorization: Bearer TOKEN\", with what "
-            + Operators.TOKEN_FILE
-            + " in the data directory says, or with NAME:TOKEN of a user whom access.super names";
+    private static final String WHAT_IS_NEEDED = "authentication required: send the header" + " \"Authorization: Bearer TOKEN\", with the contents of "
+                    + Operators.TOKEN_FILE + " in the data directory, or NAME:TOKEN of a user listed in access.super";
 
-    /** Delays each response while the audit log has a backlog, so that requests cannot come faster than their lines. */
+    /** Back-pressure: delays each response while the audit log has a backlog, so that requests cannot outpace it. */
     private static final Duration BACKLOG_PAUSE = Duration.ofMillis(200);
 
     private final FrontServices front;
@@ -44,7 +43,7 @@ final class OperatorCheck {
         this.front = front;
     }
 
-    /** The identities that the connection itself gives a request: its address and its client certificate. */
+    /** Returns the identities that come from the connection: its address and its client certificate. */
     Identities identities(HttpServerRequest request) {
         Channel channel = AdminListener.channelOf(request);
         Identities who = new Identities(((InetSocketAddress) channel.remoteAddress()).getAddress(), front.operators());
@@ -59,7 +58,7 @@ final class OperatorCheck {
         return CrossSiteRequests.isCrossSite(request.requestHeaders(), host -> PortTls.isCertifiedFor(channel, host));
     }
 
-    /** Until the response is complete, removing the user or token that authenticated the request closes its connection. */
+    /** Closes the connection if its user or token is removed before the response is complete. */
     void closeOnRevocation(HttpServerRequest request, Identities who) {
         Runnable stop = front.users().closeOnRevocation(caller(request, who));
         ((Connection) request)
@@ -74,7 +73,11 @@ final class OperatorCheck {
         return new Caller(front.port().nextNumber(), channel, who, front.port().outboxOf(channel.eventLoop()));
     }
 
-    /** The answer, of which the audit log is told. @param who as it is known when there is an answer */
+    /**
+     * Records the request and its result in the audit log.
+     *
+     * @param who read when the response is ready, so it includes identities authenticated in the meantime
+     */
     Mono<Answer> audited(HttpServerRequest request, Identities who, Query query, Mono<Answer> answer) {
         InetSocketAddress address =
                 (InetSocketAddress) ((Connection) request).channel().remoteAddress();
@@ -90,10 +93,10 @@ final class OperatorCheck {
         };
         return answer.doOnNext(given -> tell.accept(result(given)))
                 .delayUntil(given -> front.oversight().audit().hasBacklog() ? Mono.delay(BACKLOG_PAUSE) : Mono.empty())
-                .doOnCancel(() -> tell.accept(ErrorCode.OUTCOME_UNKNOWN.name())); // a change may be made all the same
+                .doOnCancel(() -> tell.accept(ErrorCode.OUTCOME_UNKNOWN.name())); // a write may still be applied
     }
 
-    /** Changes have their method before them. */
+    /** Describes the request for the audit log. Writes are prefixed with their HTTP method. */
     private static String what(HttpServerRequest request, Query query) {
         HttpMethod method = request.method();
         return AdminListener.isRead(method) ? query.inShort() : method + " " + query.inShort();
@@ -105,11 +108,15 @@ final class OperatorCheck {
                 : given.status().codeAsText().toString();
     }
 
-    /** On the event loop of the request: the refusal; empty for an operator. @param who learns what the request proves */
+    /**
+     * Returns the error response, or empty if the caller is an operator. Call it on the request's event loop.
+     *
+     * @param who receives the identities that the request authenticates
+     */
     Mono<Answer> refusal(HttpServerRequest request, Identities who) {
         Channel channel = AdminListener.channelOf(request);
         if (PortTls.isMissing(channel)) {
-            return Mono.just(Answer.error(HttpResponseStatus.FORBIDDEN, "this page is shown by https alone"));
+            return Mono.just(Answer.error(HttpResponseStatus.FORBIDDEN, "this path requires https"));
         }
         String text = tokenIn(request);
         if (text == null && PortTls.subject(channel) != null && isCrossSite(request)) {
@@ -134,7 +141,7 @@ final class OperatorCheck {
                 : null;
     }
 
-    /** The account is read as it is in the whole ensemble, so a token that was removed opens nothing any more. */
+    /** Reads the account linearizably, so that a removed token stops working immediately. */
     private Mono<Answer> refusalOfUser(Caller caller, byte[] proof) {
         return Mono.create(sink -> front.users().judgeToken(caller, proof, why -> {
             if (why != null) {
@@ -146,12 +153,12 @@ final class OperatorCheck {
                 sink.success();
             } else {
                 sink.success(Answer.error(
-                        HttpResponseStatus.FORBIDDEN, "this user is no operator; access.super names those who are"));
+                        HttpResponseStatus.FORBIDDEN, "this user is not an operator; operators are listed in access.super"));
             }
         }));
     }
 
-    /** The client of one request. */
+    /** Presents one HTTP request as a client connection. */
     private record Caller(long number, Channel channel, Identities identities, Outbox outbox)
             implements FrontConnection {
         @Override

@@ -8,34 +8,39 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** What one path of the admin port shows, and what it lets operators change. */
+/** One endpoint of the admin port. */
 public interface Page {
-    /** Answers one request, on the port's event loop: never blocks. An error is answered as {@link BadQuery} or logged. */
+    /**
+     * Handles a read on the port's event loop, and must not block. A {@link BadQuery} is sent to the client; other
+     * errors are logged.
+     */
     Mono<Answer> answer(Query query);
 
-    /** How long it may take to begin its answer. */
+    /** The timeout for the start of the response. */
     default Duration patience() {
         return AdminListener.ANSWER_MAX;
     }
 
-    /** Whether it is shown to everybody. Probes and scrapers have no credentials. */
+    /** Whether the request needs no authentication. Probes and scrapers have no credentials. */
     default boolean isOpen(Query query) {
         return false;
     }
 
-    /** Whether it takes {@link Change}s. */
+    /** Whether this endpoint accepts a {@link Change}. */
     default boolean canChange() {
         return false;
     }
 
-    /** Makes a change, as {@link #answer} answers. */
+    /** Handles a write, under the same rules as {@link #answer}. */
     default Mono<Answer> change(Change change) {
-        throw new IllegalStateException("this page is only read");
+        throw new IllegalStateException("this endpoint is read-only");
     }
 
     /**
-     * @param body sent as it is
-     * @param parts sent behind it, as fast as they are taken; null for none
+     * An HTTP response.
+     *
+     * @param body sent verbatim
+     * @param parts streamed after the body, with back-pressure; null if there are none
      */
     record Answer(
             HttpResponseStatus status,
@@ -61,7 +66,7 @@ public interface Page {
         }
     }
 
-    /** A request that cannot be answered as it is; its message goes to whoever asked. */
+    /** A rejected request. The status and the message are sent to the client. */
     final class BadQuery extends RuntimeException {
         private static final long serialVersionUID = 1L;
 

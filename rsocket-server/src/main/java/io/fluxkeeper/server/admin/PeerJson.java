@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What {@code fluxkeeper --json} prints of a peer or a znode, as JSON that has the same names. */
+/** Builds the JSON for a peer or a znode, with the same field names as {@code fluxkeeper --json}. */
 final class PeerJson {
     private PeerJson() {}
 
-    /** @param foremost the last transaction of whichever peer is ahead of the others */
+    /** @param foremost the highest zxid among all peers */
     static Map<String, @Nullable Object> status(
             String address, ServerReply.Status status, int connections, Zxid foremost) {
         Map<String, @Nullable Object> json = new LinkedHashMap<>();
@@ -36,7 +36,7 @@ final class PeerJson {
         return json;
     }
 
-    /** As {@code getacl} prints it, a text each. */
+    /** Formats each ACL entry as {@code getacl} prints it. */
     static List<String> acl(@Nullable List<Acl> lines) {
         return (lines == null ? List.of(Acl.OPEN) : lines)
                 .stream().map(Acl::text).toList();

@@ -12,21 +12,22 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * Connects to the client ports of the peers for a page, and decides which credentials may go there: an operator token never
- * goes to another peer, and a user's token only where that user could send it too.
+ * Connects to the peers' client ports for an endpoint, and decides which credentials may be forwarded. An operator
+ * token is never sent to another peer, and a user's token only over a connection that the user could also use.
  *
  * @param own the address of this peer
  * @param tls null if this peer has no TLS for clients
- * @param tlsRequired false while clients change over to TLS, when other peers may not have it yet
+ * @param tlsRequired false during a migration to TLS, when other peers may not support it yet
  * @param plain whether {@code access.plain} lets users' tokens cross the network unencrypted
  */
 public record PeersByClient(
         List<String> addresses, String own, @Nullable TlsFiles tls, boolean tlsRequired, boolean plain) {
     /**
-     * Asks a peer without credentials, and after a failure again with the caller's token, provided that is safe. Any failure
-     * counts, because a peer that requires authentication may close the connection before its refusal arrives.
+     * Sends a request without credentials, and on failure retries with the caller's token, if that is safe. Any failure
+     * triggers the retry, because a peer that requires authentication may close the connection before its rejection
+     * arrives.
      *
-     * @param request must fail if the peer refuses it
+     * @param request must fail if the peer rejects it
      */
     <T> Mono<T> ask(String address, @Nullable String token, Function<FluxkeeperClientBuilder, Mono<T>> request) {
         return Mono.defer(() -> request.apply(builder(address, tlsRequired)))
@@ -38,7 +39,7 @@ public record PeersByClient(
                         .subscribeOn(Schedulers.boundedElastic()));
     }
 
-    /** Null if the token must not go to that address. */
+    /** Returns null if the token must not be sent to that address. */
     private @Nullable FluxkeeperClientBuilder authenticated(String address, String token) {
         boolean ofUser = token.indexOf(':') >= 0;
         if (address.equals(own)) {
@@ -54,7 +55,9 @@ public record PeersByClient(
         return literal == null ? host.equals("localhost") : literal.isLoopbackAddress();
     }
 
-    /** A new client of this peer. Connecting it reads certificates: not on an event loop. */
+    /**
+     * Returns a builder for a client of this peer. Connecting reads certificates, so do not connect on an event loop.
+     */
     FluxkeeperClientBuilder toItself() {
         return builder(own, tlsRequired);
     }

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The path of a request, and what it asks for behind the question mark. */
+/** The path, query parameters and relevant headers of a request. */
 public final class Query {
     private final String path;
     private final Map<String, List<String>> parameters;
@@ -16,8 +16,8 @@ public final class Query {
     private final @Nullable String token;
 
     /**
-     * @param uri as it was sent; refused with an {@link IllegalArgumentException} if it is no text
-     * @param token of whoever asks; null for none
+     * @param uri the raw URI; an {@link IllegalArgumentException} is thrown if it cannot be decoded
+     * @param token the caller's bearer token, or null
      */
     Query(String uri, @Nullable String accept, @Nullable String token) {
         QueryStringDecoder decoder = new QueryStringDecoder(uri);
@@ -31,27 +31,27 @@ public final class Query {
         return path;
     }
 
-    /** For the audit log: what else is behind the question mark may be a secret in the wrong place. */
+    /** Formats the request for the audit log. Only the path parameter is kept, since others might hold a secret. */
     String inShort() {
         List<String> znodes = parameters.getOrDefault("path", List.of());
         return znodes.isEmpty() ? path : path + "?path=" + znodes.get(0);
     }
 
-    /** The formats that whoever asks would take. */
+    /** Returns the Accept header. */
     @Nullable String accept() {
         return accept;
     }
 
-    /** What proves to other peers too who asks, if it is a user's. */
+    /** Returns the caller's bearer token. A user's token is also valid at other peers. */
     @Nullable String token() {
         return token;
     }
 
-    /** Refuses what nobody would read: a mistyped name would change the answer in silence. */
+    /** Rejects unknown parameters, because a mistyped name would silently change the response. */
     void allowOnly(Set<String> names) {
         for (String name : parameters.keySet()) {
             if (!names.contains(name)) {
-                throw new Page.BadQuery("there is no parameter " + name + " here; "
+                throw new Page.BadQuery("unknown parameter " + name + "; "
                         + (names.isEmpty() ? "none is" : names + " are") + " allowed");
             }
         }
@@ -65,7 +65,7 @@ public final class Query {
         return values.isEmpty() ? null : values.get(0);
     }
 
-    /** A znode's path; the root, if none is given. */
+    /** Parses a parameter as a znode path; the default is the root. */
     ZnodePath znode(String name) {
         String text = text(name);
         try {
@@ -75,7 +75,7 @@ public final class Query {
         }
     }
 
-    /** As a stat shows it; null if none is given. */
+    /** Parses a parameter as {@code EPOCH:COUNTER}; null if it is absent. */
     @Nullable Zxid zxid(String name) {
         String text = text(name);
         if (text == null) {
@@ -86,7 +86,7 @@ public final class Query {
             return Zxid.of(
                     Long.parseLong(text.substring(0, Math.max(0, colon))), Long.parseLong(text.substring(colon + 1)));
         } catch (IllegalArgumentException wrong) {
-            throw new Page.BadQuery(name + " is a zxid like 4:17, not \"" + text + "\"");
+            throw new Page.BadQuery(name + " must be a zxid like 4:17, not \"" + text + "\"");
         }
     }
 
@@ -101,8 +101,8 @@ public final class Query {
                 return value;
             }
         } catch (NumberFormatException refusedBelow) {
-            // as a number outside the bounds is
+            // reported below, like a number out of range
         }
-        throw new Page.BadQuery(name + " is a whole number from " + min + " to " + max + ", not \"" + text + "\"");
+        throw new Page.BadQuery(name + " must be a whole number from " + min + " to " + max + ", not \"" + text + "\"");
     }
 }

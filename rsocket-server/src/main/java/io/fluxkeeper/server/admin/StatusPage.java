@@ -6,7 +6,11 @@ import io.fluxkeeper.server.front.FrontPort;
 import java.util.Set;
 import reactor.core.publisher.Mono;
 
-/** {@code /status}: this peer's view of itself. @param address where its clients find it */
+/**
+ * {@code /status}: this peer's status.
+ *
+ * @param address this peer's client address
+ */
 public record StatusPage(Inquiry inquiry, FrontPort port, String address) implements Page {
     @Override
     public Mono<Answer> answer(Query query) {

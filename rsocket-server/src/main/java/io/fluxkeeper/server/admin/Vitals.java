@@ -7,16 +7,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a peer is, for probes: whether a restart would help it, and whether clients should be sent there. In an election all
- * peers stop serving at once; a probe that took them out of service then, or restarted them, would prolong it.
+ * A peer's health, for liveness and readiness probes. During a leader election all peers stop serving at once, so the
+ * probes tolerate that: restarting the peers or taking them out of service would prolong the outage.
  *
- * <p>Thread-safe: the peer's parts tell it, and any thread asks.
+ * <p>Thread-safe.
  */
 public final class Vitals {
-    /** How long a peer that has served counts as ready while it does not: an election is over by then. */
+    /** How long a peer stays ready after it stops serving; long enough for a leader election. */
     static final Duration ELECTION_MAX = Duration.ofSeconds(10);
 
-    /** How long the replica may take for one turn before only a restart helps. */
+    /** How long one iteration of the replica loop may take before the liveness probe fails. */
     static final Duration TURN_MAX = Duration.ofSeconds(60);
 
     private static final Condition STARTING = new Condition(Stage.STARTING, false, 0, "the peer is starting");
@@ -28,13 +28,17 @@ public final class Vitals {
     }
 
     /**
-     * @param serving whether it takes requests
-     * @param servedUntilNanos when it last did, if it does not now; 0 for never
-     * @param words what it is doing
+     * @param serving whether the peer accepts requests
+     * @param servedUntilNanos when the peer last stopped serving; 0 if it never has
+     * @param words a description of the peer's status
      */
     private record Condition(Stage stage, boolean serving, long servedUntilNanos, String words) {}
 
-    /** The answer to a probe. @param why not; null if it is well */
+    /**
+     * The result of a probe.
+     *
+     * @param why the reason for a failure; null if the probe passes
+     */
     public record Verdict(@Nullable String why) {
         static final Verdict WELL = new Verdict(null);
 
@@ -45,7 +49,7 @@ public final class Vitals {
 
     private final LongSupplier nanoTime;
     private final long turnMaxNanos;
-    /** Changed with this object as its lock. */
+    /** Written only while holding this object's lock. */
     private volatile Condition now = STARTING;
 
     private volatile @Nullable LongSupplier lastTurnNanos;
@@ -56,7 +60,7 @@ public final class Vitals {
         this(TURN_MAX);
     }
 
-    /** @param turnMax in the place of {@link #TURN_MAX} */
+    /** @param turnMax overrides {@link #TURN_MAX} */
     public Vitals(Duration turnMax) {
         this(turnMax, System::nanoTime);
     }
@@ -70,7 +74,11 @@ public final class Vitals {
         this.nanoTime = nanoTime;
     }
 
-    /** The data is open, and the replica runs. @param turnNanos when it last finished a turn, by {@link System#nanoTime} */
+    /**
+     * Records that the data is open and the replica is running.
+     *
+     * @param turnNanos supplies the {@link System#nanoTime} at which the replica loop last finished an iteration
+     */
     public synchronized void running(LongSupplier turnNanos) {
         lastTurnNanos = turnNanos;
         if (now.stage == Stage.STARTING) {
@@ -78,18 +86,18 @@ public final class Vitals {
         }
     }
 
-    /** @param words of the peer's role, as its log has them */
+    /** @param words the peer's status, as it is logged */
     public synchronized void changed(boolean serving, String words) {
         long until = now.serving && !serving ? notZero(nanoTime.getAsLong()) : now.servedUntilNanos;
         now = new Condition(now.stage, serving, until, words);
     }
 
-    /** The peer's own disk hangs. No election will end that, so the peer is not ready from now on. */
+    /** Records a stall of the local disk. An election cannot fix that, so the peer becomes unready immediately. */
     public synchronized void stalled(String words) {
         now = new Condition(now.stage, false, 0, words);
     }
 
-    /** Sets the source of {@link #warning}; it is asked on any thread. */
+    /** Sets the source of {@link #warning}, which may be called on any thread. */
     public void warnWith(Supplier<@Nullable String> source) {
         warnings = source;
     }
@@ -103,16 +111,16 @@ public final class Vitals {
         now = new Condition(Stage.STOPPING, false, 0, "the peer is stopping");
     }
 
-    /** Whether a restart would not help. */
+    /** The liveness probe; fails only if a restart would help. */
     public Verdict live() {
         LongSupplier turns = lastTurnNanos;
         long idle = turns == null ? 0 : nanoTime.getAsLong() - turns.getAsLong();
         return now.stage != Stage.RUNNING || idle <= turnMaxNanos
                 ? Verdict.WELL
-                : new Verdict("the replica has not moved for " + TimeUnit.NANOSECONDS.toSeconds(idle) + " s");
+                : new Verdict("the replica has made no progress for " + TimeUnit.NANOSECONDS.toSeconds(idle) + " s");
     }
 
-    /** Whether clients should be sent to this peer. */
+    /** The readiness probe: whether clients should be sent to this peer. */
     public Verdict ready() {
         Condition condition = now;
         boolean elects = condition.servedUntilNanos != 0

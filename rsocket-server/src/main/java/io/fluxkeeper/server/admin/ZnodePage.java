@@ -26,11 +26,11 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
- * {@code /znode?path=/a}: one znode with its data and its access control list. POST creates it, PUT sets its data, DELETE deletes
- * it; both take the version that must be there, and the czxid, since versions begin anew when a znode is created again.
+ * {@code /znode?path=/a}: one znode with its data and ACL. POST creates it, PUT sets its data, and DELETE deletes it.
+ * PUT and DELETE accept an expected version and an expected czxid, since versions restart when a znode is recreated.
  */
 public record ZnodePage(Inquiry inquiry) implements Page {
-    /** Longer data are cut off here, for people. */
+    /** Longer data is truncated in the response. */
     private static final int DATA_BYTES_MAX = 256 << 10;
 
     private static final int ANY_VERSION = -1;
@@ -61,7 +61,7 @@ public record ZnodePage(Inquiry inquiry) implements Page {
         return json;
     }
 
-    /** Null for what is no text. */
+    /** Decodes the data; null if it is not UTF-8. */
     private static @Nullable String text(byte[] data) {
         try {
             return StandardCharsets.UTF_8
@@ -93,7 +93,7 @@ public record ZnodePage(Inquiry inquiry) implements Page {
                     .map(result -> Answer.json(Map.of("path", path.value())));
         }
         return Mono.just(
-                Answer.error(HttpResponseStatus.METHOD_NOT_ALLOWED, "a znode takes GET, POST, PUT and DELETE"));
+                Answer.error(HttpResponseStatus.METHOD_NOT_ALLOWED, "/znode supports only GET, POST, PUT and DELETE"));
     }
 
     private Mono<OperationResult> write(ZnodePath path, Operation operation, Change change) {
@@ -116,7 +116,7 @@ public record ZnodePage(Inquiry inquiry) implements Page {
                         HttpResponseStatus.CONFLICT, path + " has been deleted and created again since " + created)));
     }
 
-    /** The next best thing in an ensemble whose semantics version has no conditions yet. */
+    /** A non-atomic czxid check, for an ensemble whose semantics version does not support conditions yet. */
     private Mono<Boolean> isStill(ZnodePath path, Zxid created) {
         return inquiry.ask(new ClientRequest.Sync(ReadStamp.NONE))
                 .then(inquiry.ask(new ClientRequest.GetAcl(path, ReadStamp.NONE)))

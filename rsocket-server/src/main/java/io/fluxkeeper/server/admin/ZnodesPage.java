@@ -13,7 +13,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
-/** {@code /znodes?path=/a}: a znode's stat, and its children with theirs, in pages by name. */
+/** {@code /znodes?path=/a}: a znode's stat, and its children with their stats, paged in name order. */
 public record ZnodesPage(Inquiry inquiry) implements Page {
     private static final int ITEMS_MAX = 100;
 

@@ -1,7 +1,7 @@
 /**
- * The port for whoever looks after a peer: probes, monitoring, operators. It speaks HTTP, has an event loop of its own, opens
- * before everything else and closes last. {@link io.fluxkeeper.server.admin.AdminListener} takes requests, and each {@link
- * io.fluxkeeper.server.admin.Page} answers one path.
+ * The admin HTTP port, for probes, monitoring and operators. It has a dedicated event loop, opens first and closes
+ * last. {@link io.fluxkeeper.server.admin.AdminListener} accepts requests, and each
+ * {@link io.fluxkeeper.server.admin.Page} handles one path.
  */
 @NullMarked
 package io.fluxkeeper.server.admin;

@@ -15,7 +15,7 @@ class BackupPageTest {
         Flux<byte[]> slow = Flux.<byte[]>never().doOnCancel(() -> cancelled.set(true));
 
         assertThatThrownBy(() -> BackupPage.within(Duration.ofMillis(1), slow).blockLast(Duration.ofSeconds(60)))
-                .hasMessageContaining("was not taken within");
+                .hasMessageContaining("was not downloaded within");
         await().untilTrue(cancelled);
     }
 }

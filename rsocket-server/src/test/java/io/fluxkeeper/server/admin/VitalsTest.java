@@ -74,7 +74,7 @@ class VitalsTest {
         assertThat(vitals.live().ok()).isTrue();
 
         pass(Duration.ofSeconds(1));
-        assertThat(vitals.live().why()).isEqualTo("the replica has not moved for 61 s");
+        assertThat(vitals.live().why()).isEqualTo("the replica has made no progress for 61 s");
         assertThat(vitals.ready().ok()).isFalse();
 
         passMoving(Duration.ZERO);

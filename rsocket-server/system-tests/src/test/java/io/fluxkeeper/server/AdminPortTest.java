@@ -212,12 +212,12 @@ class AdminPortTest {
         assertThat(get("/nothing").body()).contains("/livez, /metrics, /readyz, /settings, /status, /znode, /znodes");
         HttpResponse<String> limit = get("/znodes?limit=0", "Authorization", operator);
         assertThat(limit.statusCode()).isEqualTo(400);
-        assertThat(limit.body()).contains("limit is a whole number from 1 to 100, not \\\"0\\\"");
+        assertThat(limit.body()).contains("limit must be a whole number from 1 to 100, not \\\"0\\\"");
         assertThat(get("/znodes?path=a", "Authorization", operator).statusCode())
                 .isEqualTo(400);
         assertThat(get("/znodes?path=/absent", "Authorization", operator).body())
                 .contains("/absent does not exist");
-        assertThat(get("/znodes?pth=/", "Authorization", operator).body()).contains("there is no parameter pth here");
+        assertThat(get("/znodes?pth=/", "Authorization", operator).body()).contains("unknown parameter pth");
         assertThat(get("/commands/dump", "Authorization", operator).statusCode())
                 .isEqualTo(404);
         HttpRequest post = HttpRequest.newBuilder(

@@ -130,7 +130,7 @@ class AdminPortUsersTest {
         HttpResponse<String> refused = as("bert:" + token);
 
         assertThat(refused.statusCode()).isEqualTo(403);
-        assertThat(refused.body()).contains("this user is no operator; access.super names those who are");
+        assertThat(refused.body()).contains("this user is not an operator; operators are listed in access.super");
         assertThat(as("nobody:" + token).statusCode()).isEqualTo(401);
         assertThat(as("anna:secret").statusCode()).isEqualTo(401); // only the client port accepts passwords
     }

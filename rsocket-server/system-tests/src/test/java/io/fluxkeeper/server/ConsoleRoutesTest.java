@@ -120,7 +120,7 @@ class ConsoleRoutesTest {
         done("POST", "/znode?path=/again", "");
         refused(409, "created again", "PUT", first);
         refused(409, "created again", "DELETE", first);
-        refused(400, "czxid is a zxid like 4:17", "PUT", "/znode?path=/again&czxid=17");
+        refused(400, "czxid must be a zxid like 4:17", "PUT", "/znode?path=/again&czxid=17");
     }
 
     @Test
@@ -152,10 +152,10 @@ class ConsoleRoutesTest {
         done("POST", "/znode?path=/with/parent&parents=1", "x");
         refused(409, "/with", "DELETE", "/znode?path=/with");
         refused(405, "GET, POST, PUT and DELETE", "PATCH", "/znode?path=/with");
-        refused(405, "answers GET only", "POST", "/znodes");
-        refused(400, "there is no parameter versoin here", "PUT", "/znode?path=/with&versoin=1");
-        refused(400, "version is a whole number", "PUT", "/znode?path=/with&version=x");
-        refused(400, "name is the text to look for", "GET", "/find");
+        refused(405, "supports only GET", "POST", "/znodes");
+        refused(400, "unknown parameter versoin", "PUT", "/znode?path=/with&versoin=1");
+        refused(400, "version must be a whole number", "PUT", "/znode?path=/with&version=x");
+        refused(400, "the name parameter is required", "GET", "/find");
         HttpResponse<String> tooLong =
                 send("PUT", "/znode?path=/with", BodyPublishers.ofByteArray(new byte[(1 << 20) + 1]));
         assertThat(tooLong.statusCode()).isEqualTo(413);

@@ -175,7 +175,7 @@ class ProbesTest {
             client.get("/").subscribe(data -> {}, failed -> {});
 
             await().atMost(SOON).until(() -> ask(server, "/livez").statusCode() == 503);
-            assertThat(ask(server, "/livez").body()).contains("the replica has not moved for ");
+            assertThat(ask(server, "/livez").body()).contains("the replica has made no progress for ");
             assertThat(ask(server, "/readyz").statusCode()).isEqualTo(503);
 
             parts.beforeRequest = () -> {};
