@@ -3,18 +3,18 @@ package io.fluxkeeper.server.config;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where clients are told to find a peer, which need not be where it listens.
+ * The address advertised to clients, which may differ from the bind address.
  *
- * @param off whether they are told nothing
- * @param address null for the peer's own, or for nothing
+ * @param off whether no address is advertised
+ * @param address null if {@code off} is set, or to advertise the peer's own address
  */
 public record Advertised(boolean off, @Nullable HostPort address) {
-    /** The peer's address in its ensemble. */
+    /** Advertises the peer's address from the ensemble configuration. */
     public static final Advertised AUTO = new Advertised(false, null);
 
     static final Advertised OFF = new Advertised(true, null);
 
-    /** Null for nowhere. */
+    /** Returns the address to advertise, with {@code own} as the default; null if advertising is off. */
     public @Nullable HostPort or(HostPort own) {
         return off ? null : address == null ? own : address;
     }

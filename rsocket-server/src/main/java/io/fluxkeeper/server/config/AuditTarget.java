@@ -4,9 +4,9 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether there is an audit log, and where.
+ * Whether the audit log is enabled, and where it is written.
  *
- * @param file null for the one in the data directory
+ * @param file null for the default file in the data directory
  */
 public record AuditTarget(boolean on, @Nullable Path file) {
     private static final String IN_DATA_DIRECTORY = "audit.log";
@@ -17,13 +17,13 @@ public record AuditTarget(boolean on, @Nullable Path file) {
         }
         Path file = ConfigValues.path(text);
         if (file.getNameCount() < 2
-                || text.contains("%")) { // a word that was meant to be another; a pattern to the log
+                || text.contains("%")) { // a bare word is likely a typo; Logback expands %
             throw new IllegalArgumentException();
         }
         return new AuditTarget(true, file);
     }
 
-    /** @param data the peer's directory */
+    /** @param data the peer's data directory */
     public Path in(Path data) {
         return file == null ? data.resolve(IN_DATA_DIRECTORY) : file;
     }

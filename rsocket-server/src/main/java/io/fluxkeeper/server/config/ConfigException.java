@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.config;
 
-/** The configuration cannot be used. The message is for the operator: it names the key and says what is allowed. */
+/** The configuration is invalid. The message is for the operator: it names the key and the allowed values. */
 public final class ConfigException extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;
 

@@ -20,12 +20,11 @@ import java.util.SortedSet;
 import java.util.function.Function;
 
 /**
- * A key of the configuration, as it is written in the file. {@code rsocket-server/docs/configuration.md} describes each;
- * a test compares.
+ * A configuration key. {@code rsocket-server/docs/configuration.md} documents each key, and a test checks that it does.
  *
- * @param name with dots between the levels of the file
- * @param defaultText the value when it is not given; empty for none
- * @param allowed completes "use …"
+ * @param name the key's path in the YAML file, separated by dots
+ * @param defaultText the default value as text; empty if there is none
+ * @param allowed describes the allowed values; follows "use " in error messages
  */
 public record ConfigKey<T>(String name, String defaultText, String allowed, Function<String, T> parser) {
     private static final List<ConfigKey<?>> ALL = new ArrayList<>();
@@ -91,7 +90,7 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
             ConfigValues::requirable);
     public static final ConfigKey<Path> JAAS =
             key("access.jaas", "", "a JAAS file with a section Server", ConfigValues::path);
-    /** Those two are called as with ZooKeeper. */
+    /** This key and {@link #REMOVE_REALM} have the same names as in ZooKeeper. */
     public static final ConfigKey<Boolean> REMOVE_HOST =
             key("kerberos.removeHostFromPrincipal", "false", "true or false", ConfigValues::yesOrNo);
 
@@ -119,7 +118,7 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
             key("acceptLoss", "false", "true or false", ConfigValues::yesOrNo);
     public static final ConfigKey<SortedSet<PeerId>> FOUND =
             key("found", "", "peer ids with commas between them, each once", ConfigValues::peerIds);
-    /** Of the process: an application that embeds a peer has a log of its own. */
+    /** Applies to the standalone server only; an application that embeds a peer configures logging itself. */
     public static final ConfigKey<String> LOG_FORMAT = key("log.format", "text", "text or json", text -> {
         String format = text.toLowerCase(Locale.ROOT);
         if (!format.equals("text") && !format.equals("json")) {
@@ -181,7 +180,7 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
     public static final ConfigKey<Long> WATCH_BYTES_MAX =
             key("limits.watchBytesMax", "auto", "auto or " + SIZE, ConfigKey::watchBytes);
 
-    /** Absent for the data directory. */
+    /** Defaults to the data directory. */
     public static final ConfigKey<Path> JOURNAL_DIRECTORY =
             key("journal.directory", "", "a directory", ConfigValues::path);
 
@@ -196,7 +195,7 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
             key("store.commitBytes", "auto", "auto or " + SIZE, ConfigKey::commitBytes);
     public static final ConfigKey<Duration> COMMIT_INTERVAL =
             key("store.commitInterval", "10s", TIME, ConfigValues::duration);
-    /** The replica hands over some thousands at once. */
+    /** Has a lower bound because the replica submits several thousand changes to the store at once. */
     public static final ConfigKey<Integer> CHANGES_MAX = key(
             "store.changesMax", "200000", "a whole number, 10000 or more", text -> ConfigValues.count(text, 10_000));
 
@@ -212,7 +211,7 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
         return Collections.unmodifiableList(ALL);
     }
 
-    /** @throws ConfigException naming the key and what is allowed */
+    /** @throws ConfigException with the key and the allowed values */
     T parse(String text) {
         try {
             return parser.apply(text.strip());
@@ -243,12 +242,12 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
         return new HostPort("any", ConfigValues.count(text, 0)).port();
     }
 
-    /** What is written in one request fits one item of a stream. */
+    /** The upper bound ensures that the data of one request fits in one stream item. */
     private static int requestBytes(String text) {
         return (int) size(text, 1 << 10, ApiCodec.DATA_BYTES_MAX);
     }
 
-    /** The upper end leaves room for base64 and quotes below 4 MiB, the longest message that released clients take. */
+    /** The upper bound keeps a base64-encoded reply below 4 MiB, the largest message that released clients accept. */
     private static long replyBytes(String text) {
         return size(text, 64 << 10, 2 << 20);
     }

@@ -14,14 +14,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Values by key, as text: what a file says, overlaid by what flags say. */
+/** Unparsed configuration values by key, from the configuration file and from flags. */
 public final class ConfigText {
     private static final Set<ConfigKey<?>> LISTS =
             Set.of(ConfigKey.FOUND, ConfigKey.REQUIRED, ConfigKey.WEBSOCKET_ORIGINS, ConfigKey.ZOOKEEPER_WORDS);
 
     private final Map<String, SaidValue> values = new TreeMap<>();
 
-    /** @throws ConfigException for a file that cannot be read or says nothing, and for keys that do not exist */
+    /** @throws ConfigException if the file is unreadable or empty, or has an unknown key */
     public static ConfigText ofFile(Path file) {
         try {
             return ofYaml(TypedText.decode(Files.readAllBytes(file)), file.toString(), System.getenv());
@@ -41,20 +41,20 @@ public final class ConfigText {
             text.new FileReader(source, environment).takeLevel("", root);
         }
         if (text.values.isEmpty()) {
-            // Most likely it was not meant: a mount that failed, a template that was not filled in.
+            // An empty file is almost certainly a mistake, such as a failed mount or an unrendered template.
             throw new ConfigException(
-                    "config: " + source + " is empty: it sets no key. Correct it, or leave out --config");
+                    "config: " + source + " is empty: it sets no key. Correct it, or omit --config");
         }
         return text;
     }
 
-    /** Replaces what was said of the key before. */
+    /** Sets a key, replacing any earlier value. */
     public <T> ConfigText set(ConfigKey<T> key, String value) {
         values.put(key.name(), SaidValue.of(value));
         return this;
     }
 
-    /** This, with everything that the other says in the place of what this one says. */
+    /** Returns a merged copy in which the values of {@code other} take precedence. */
     public ConfigText overlaidBy(ConfigText other) {
         ConfigText both = new ConfigText();
         both.values.putAll(values);
@@ -66,7 +66,7 @@ public final class ConfigText {
         return values.containsKey(key.name());
     }
 
-    /** The value, or the key's default; empty when there is neither. */
+    /** Returns the parsed value or the key's default; empty if there is neither. */
     <T> Optional<T> find(ConfigKey<T> key) {
         SaidValue said = values.get(key.name());
         if (said != null) {
@@ -75,19 +75,19 @@ public final class ConfigText {
         return key.defaultText().isEmpty() ? Optional.empty() : Optional.of(key.parse(key.defaultText()));
     }
 
-    /** For keys with a default. */
+    /** Returns the parsed value of a key that is set or has a default. */
     public <T> T get(ConfigKey<T> key) {
         return find(key).orElseThrow();
     }
 
-    /** Where the data lies: as is said, unless an earlier version read that as the name of a directory which is there. */
+    /** Returns the data directory. See {@link EarlierData} for when it differs from the configured one. */
     Path dataDirectory() {
         Path said = get(ConfigKey.DATA);
         SaidValue value = values.get(ConfigKey.DATA.name());
         return value == null ? said : EarlierData.orElse(said, value.earlier());
     }
 
-    /** Takes over what a file says. */
+    /** Copies the values of a YAML file into this object. */
     private final class FileReader {
         private final String source;
         private final Map<String, String> environment;
@@ -99,7 +99,7 @@ public final class ConfigText {
 
         private void takeLevel(String prefix, TypedYaml.Node node) {
             if (node.isNothing()) {
-                return; // all below it is commented out
+                return; // an empty section, or all its keys are commented out
             }
             if (!(node instanceof TypedYaml.Level level)) {
                 throw wrong(node, "keys with values are expected, as in \"id: 1\"");
@@ -127,9 +127,10 @@ public final class ConfigText {
         }
 
         /**
-         * Members of an ensemble may be written as a map or a list, and ids, identities, origins and words as a list; both become what a flag would say.
+         * Converts a YAML node to the text that the equivalent flag would have. The ensemble may be a map or a list;
+         * ids, identities, origins and words may be lists.
          *
-         * @param typed whether as typed, with variables; else as a version that knew no such difference took it
+         * @param typed true for the literal text with variables expanded; false for the value as older releases read it
          */
         private String textOf(ConfigKey<?> key, TypedYaml.Node node, boolean typed) {
             List<String> parts = new ArrayList<>();

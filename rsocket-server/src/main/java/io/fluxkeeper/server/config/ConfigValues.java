@@ -18,23 +18,25 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads values from their text. Each throws IllegalArgumentException with a reason, or none, for what it refuses. */
+/**
+ * Parsers for configuration values. Each throws IllegalArgumentException for invalid input, often without a message.
+ */
 final class ConfigValues {
-    /** A year: longer than anything here is waited for, and far from what nanoseconds can count. */
+    /** One year: longer than any useful timeout, and far from overflowing a count of nanoseconds. */
     private static final Duration DURATION_MAX = Duration.ofHours(8_760);
 
     private static final Pattern QUANTITY = Pattern.compile("(\\d{1,18}) ?([A-Za-z]*)");
 
-    /** What connections prove: others in a list of operators would never be found. */
-    /** The others prove nothing that keeps anybody out. */
+    /** The schemes allowed in {@code access.required}. Any client can satisfy the other schemes. */
     private static final Set<String> REQUIRABLE = Set.of("user", "sasl", "x509");
 
+    /** The schemes that a connection can authenticate with; an operator with any other scheme could never match. */
     private static final Set<String> PROVABLE = Set.of("digest", "sasl", "user", "x509");
 
     private static final Pattern ORIGIN =
             Pattern.compile("\\*|null|[a-z][a-z0-9+.-]*://([a-z0-9._-]+|\\[[0-9a-f:.]+])(:(\\d{1,5}|\\*))?");
 
-    /** Those of ZooKeeper's four-letter words that a peer can answer. */
+    /** The ZooKeeper four-letter words that a peer supports. */
     static final List<String> WORDS = List.of("ruok", "srvr", "stat", "mntr", "conf", "isro", "cons", "envi");
 
     private ConfigValues() {}
@@ -63,7 +65,7 @@ final class ConfigValues {
         return ids;
     }
 
-    /** A shell replaces {@code ~} only where it begins a word: not in {@code --data=~/fk}, and not in a file. */
+    /** Expands a leading {@code ~}, because a shell does not expand it in {@code --data=~/fk} or in a file. */
     static Path path(String text) {
         require(!text.isBlank());
         return text.equals("~") || text.startsWith("~/")
@@ -132,7 +134,7 @@ final class ConfigValues {
                 port(text.substring(clientColon + 1)));
     }
 
-    /** {@code 1=host:peerPort:clientPort,2=…}. */
+    /** Parses {@code 1=host:peerPort:clientPort,2=…}. */
     static SortedMap<PeerId, PeerAddress> ensemble(String text) {
         SortedMap<PeerId, PeerAddress> ensemble = new TreeMap<>();
         for (String member : text.split(",", -1)) {
@@ -145,7 +147,7 @@ final class ConfigValues {
         return ensemble;
     }
 
-    /** As browsers write them: in small letters, without the port that the scheme has anyway. */
+    /** Normalizes origins to the form that browsers send: lower case, without the scheme's default port. */
     static SortedSet<String> origins(String text) {
         SortedSet<String> origins = new TreeSet<>();
         for (String part : text.split(",", -1)) {
@@ -195,7 +197,7 @@ final class ConfigValues {
         return host;
     }
 
-    /** Digits alone: a sign would be taken silently. */
+    /** Rejects a leading plus sign, which {@code parseInt} would accept. */
     private static int number(String text) {
         require(!text.startsWith("+"));
         return Integer.parseInt(text);

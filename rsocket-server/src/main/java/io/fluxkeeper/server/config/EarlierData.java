@@ -7,8 +7,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Data that lies where nobody meant it: for versions that let YAML read values, {@code data: 1.10} was the directory
- * {@code 1.1}, and {@code $HOME/fk} a name. A peer that looked elsewhere would begin anew, without what is there.
+ * Finds a data directory that an older release created under an unintended name. Those releases used YAML's typing, so
+ * {@code data: 1.10} meant the directory {@code 1.1}, and they did not expand {@code $HOME/fk}. Ignoring such a
+ * directory would start the peer with no data.
  */
 final class EarlierData {
     private static final Logger LOG = LoggerFactory.getLogger(EarlierData.class);
@@ -23,13 +24,13 @@ final class EarlierData {
         }
     }
 
-    /** @param earlier what was taken for the directory's name */
+    /** @param earlier the directory name as older releases read it */
     static Path orElse(Path said, String earlier) {
         if (Files.exists(said) || !isIn(earlier) || Path.of(earlier).equals(said)) {
             return said;
         }
         LOG.warn(
-                "using the data directory {}, as an earlier version read the configuration; to use {}, stop the peer and"
+                "using the data directory {}, which is how an earlier version read the configuration; to use {}, stop the peer and"
                         + " rename the directory",
                 Path.of(earlier).toAbsolutePath(),
                 said.toAbsolutePath());

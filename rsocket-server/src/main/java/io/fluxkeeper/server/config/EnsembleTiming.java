@@ -3,16 +3,15 @@ package io.fluxkeeper.server.config;
 import java.time.Duration;
 
 /**
- * How a peer measures the others' silence. The same at all peers.
+ * The failure detection timeouts. They must be the same on all peers.
  *
- * @param tickTime length of a tick, the unit of the other fields; 10 ms to 10 s
- * @param pingTicks ticks between a leader's pings
- * @param syncTicks ticks without word after which a follower leaves its leader, and a leader without a quorum gives up;
- *     more than twice pingTicks. Longer survives pauses, shorter fails over sooner from a peer that hangs (one whose process
- *     ended is noticed at once)
- * @param initTicks ticks that election, discovery and synchronisation may take before they begin anew; at least
- *     syncTicks
- * @param diskStallTicks ticks without its disk answering after which a peer stops serving or leading; more than pingTicks
+ * @param tickTime the length of a tick, which is the unit of the other fields; 10 ms to 10 s
+ * @param pingTicks the interval between the leader's heartbeats
+ * @param syncTicks the timeout after which a follower abandons a silent leader, and a leader without a quorum steps
+ *     down; must exceed twice pingTicks. A longer one tolerates pauses, a shorter one fails over sooner from a hung
+ *     peer. A process that exits is detected immediately.
+ * @param initTicks the timeout for election, discovery and synchronisation before they restart; at least syncTicks
+ * @param diskStallTicks how long the disk may stall before a peer stops serving or leading; must exceed pingTicks
  */
 public record EnsembleTiming(Duration tickTime, int pingTicks, int syncTicks, int initTicks, int diskStallTicks) {
     public static final EnsembleTiming DEFAULT = new EnsembleTiming(Duration.ofMillis(50), 4, 30, 60, 60);
@@ -41,7 +40,7 @@ public record EnsembleTiming(Duration tickTime, int pingTicks, int syncTicks, in
                 pingTicks);
     }
 
-    /** Ticks that last at least as long; 1 or more. */
+    /** Converts a duration to ticks, rounding up; the result is at least 1. */
     public int ticksOf(Duration duration) {
         long ticks = (duration.toNanos() + tickTime.toNanos() - 1) / tickTime.toNanos();
         return (int) Math.max(1, Math.min(ticks, Integer.MAX_VALUE));

@@ -3,10 +3,10 @@ package io.fluxkeeper.server.config;
 import java.net.InetSocketAddress;
 
 /**
- * Where something listens.
+ * A host and a port.
  *
- * @param host name or address, an IPv6 address without brackets
- * @param port 0 to 65535; 0 takes a free one
+ * @param host a name or an IP address; IPv6 without brackets
+ * @param port 0 to 65535; 0 selects a free port
  */
 public record HostPort(String host, int port) {
     public HostPort {
@@ -14,16 +14,16 @@ public record HostPort(String host, int port) {
             throw new IllegalArgumentException("host is empty");
         }
         if (port < 0 || port > 65_535) {
-            throw new IllegalArgumentException("a port is 0 to 65535, not " + port);
+            throw new IllegalArgumentException("a port must be 0 to 65535, not " + port);
         }
     }
 
-    /** Resolved now. */
+    /** Resolves the host immediately. */
     public InetSocketAddress socketAddress() {
         return new InetSocketAddress(host, port);
     }
 
-    /** To be resolved at each use, for addresses of others that may move. */
+    /** Returns an address that is resolved on each use, for remote hosts whose IP address may change. */
     public InetSocketAddress unresolved() {
         return InetSocketAddress.createUnresolved(host, port);
     }

@@ -3,11 +3,11 @@ package io.fluxkeeper.server.config;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Finds the key that somebody meant. */
+/** Looks up configuration keys by name, and suggests the nearest one for a typo. */
 final class KeyNames {
     private KeyNames() {}
 
-    /** The key of that name; letter case, {@code -} and {@code _} do not count. */
+    /** Finds a key by name, ignoring case, {@code -} and {@code _}. */
     static Optional<ConfigKey<?>> find(String name) {
         String plain = plain(name);
         return ConfigKey.all().stream()
@@ -15,7 +15,7 @@ final class KeyNames {
                 .findFirst();
     }
 
-    /** Whether there are keys below that name. */
+    /** Whether the name is a section that contains keys. */
     static boolean isLevel(String name) {
         String prefix = plain(name) + ".";
         return ConfigKey.all().stream().anyMatch(key -> plain(key.name()).startsWith(prefix));
@@ -41,7 +41,7 @@ final class KeyNames {
         return name.replace("-", "").replace("_", "").toLowerCase(Locale.ROOT);
     }
 
-    /** Levenshtein's: single letters put in, taken out or changed. */
+    /** Returns the Levenshtein distance. */
     private static int editDistance(String a, String b) {
         int[] row = new int[b.length() + 1];
         for (int j = 0; j <= b.length(); j++) {

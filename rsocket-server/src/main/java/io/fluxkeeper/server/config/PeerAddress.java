@@ -1,11 +1,11 @@
 package io.fluxkeeper.server.config;
 
 /**
- * Where a peer of the ensemble is found.
+ * The address of a member of the ensemble.
  *
- * @param host name or address, an IPv6 address without brackets
- * @param peerPort where the other peers reach it
- * @param clientPort where clients reach it
+ * @param host a name or an IP address; IPv6 without brackets
+ * @param peerPort the port for other peers
+ * @param clientPort the port for clients
  */
 public record PeerAddress(String host, int peerPort, int clientPort) {
     public PeerAddress {

@@ -2,11 +2,11 @@ package io.fluxkeeper.server.config;
 
 /** Which thread the replica runs on. */
 public enum ReplicaThreading {
-    /** Shared on two processors or fewer, else one of its own. */
+    /** {@link #SHARED} on two processors or fewer, otherwise {@link #OWN}. */
     AUTO,
-    /** One of its own: a long turn keeps no connection waiting. */
+    /** A dedicated thread, so that a long batch does not delay network I/O. */
     OWN,
-    /** That of an event loop: fewer switches of threads. */
+    /** An event loop's thread, which saves context switches. */
     SHARED;
 
     static ReplicaThreading of(String text) {
@@ -15,6 +15,6 @@ public enum ReplicaThreading {
                 return threading;
             }
         }
-        throw new IllegalArgumentException("no threading");
+        throw new IllegalArgumentException("unknown threading mode");
     }
 }

@@ -1,18 +1,18 @@
 package io.fluxkeeper.server.config;
 
 /**
- * What somebody said of a key.
+ * The unparsed value of a key.
  *
- * @param text as typed, with the variables in it replaced
- * @param earlier as versions took it that let YAML read numbers and truth values, and knew no variables
- * @param where the file and the line, to begin a message with; empty for a flag
+ * @param text the literal text, with variables expanded
+ * @param earlier the value as older releases read it: with YAML's numbers and booleans, and without variables
+ * @param where the file and line, as a prefix for error messages; empty for a flag
  */
 record SaidValue(String text, String earlier, String where) {
     static SaidValue of(String text) {
         return new SaidValue(text, text, "");
     }
 
-    /** Where the key does not allow what was typed, a number counts as YAML has it: {@code 1_000}, {@code 0x10}. */
+    /** Parses the literal text. If that fails, tries YAML's reading of it, as for {@code 1_000} or {@code 0x10}. */
     <T> T as(ConfigKey<T> key) {
         try {
             return key.parse(text);

@@ -3,10 +3,10 @@ package io.fluxkeeper.server.config;
 import java.nio.file.Path;
 
 /**
- * How clients of ZooKeeper prove their names by SASL.
+ * SASL authentication for ZooKeeper clients.
  *
- * @param jaas a file with the section {@code Server} that ZooKeeper's servers read
- * @param removeHostFromPrincipal whether access control lists name a service in Kerberos without its host
- * @param removeRealmFromPrincipal whether they name principals of the default realm without it
+ * @param jaas a JAAS file with a {@code Server} section, as for a ZooKeeper server
+ * @param removeHostFromPrincipal whether to strip the host from Kerberos principals before ACL checks
+ * @param removeRealmFromPrincipal whether to strip the default realm from Kerberos principals before ACL checks
  */
 public record SaslSettings(Path jaas, boolean removeHostFromPrincipal, boolean removeRealmFromPrincipal) {}

@@ -26,34 +26,34 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one peer is told when it starts.
+ * The validated configuration of one peer.
  *
- * @param id which of the ensemble's peers it is
- * @param ensemble all of them, this one included
- * @param peers where this peer listens for the others
- * @param clients where this peer listens for clients
- * @param webSocket where it listens for clients that come by WebSocket; null for nowhere
- * @param zooKeeper where it listens for clients of ZooKeeper; null for nowhere
- * @param zooKeeperAdvertised where those are told to find it
- * @param zooKeeperRequestBytesMax bytes of one of their requests
- * @param zooKeeperWords the four-letter words that are answered there
- * @param data its data directory, of no other process
- * @param journalDirectory where its journal is; null for among its data
- * @param consensus the algorithm of the ensemble, the same at all peers and for good
- * @param acceptLoss whether the peer may go on though its journal has lost acknowledged writes
- * @param found the peers that found the ensemble, a quorum at least; once it is founded they are of no use
- * @param shutdownTimeout how long a peer that is to stop may take to hand over
- * @param requestBytesMax bytes of one client's request
- * @param connectionsMax of clients; 0 for no limit
- * @param connectionsPerAddressMax of clients with the same IP address; 0 for no limit
- * @param watchBytesMax bytes of the heap that the clients' watches may take; 0 for the default share of it
- * @param historyEntriesKept entries kept in memory for followers that come back, after the state store has them
- * @param webSocketOrigins the web pages that may come by WebSocket, as browsers call them; {@code *} for all
- * @param access whom it lets in, and as whom
- * @param admin where it listens for probes, monitoring and operators; null for nowhere
- * @param sasl how clients of ZooKeeper prove their names by SASL; null for not at all
- * @param tls null for none
- * @param audit what it writes down of its clients
+ * @param id this peer's id
+ * @param ensemble all peers, including this one
+ * @param peers the bind address for other peers
+ * @param clients the bind address for clients
+ * @param webSocket the bind address for WebSocket clients; null if disabled
+ * @param zooKeeper the bind address for ZooKeeper clients; null if disabled
+ * @param zooKeeperAdvertised the address advertised to ZooKeeper clients
+ * @param zooKeeperRequestBytesMax the maximum size of a ZooKeeper request
+ * @param zooKeeperWords the enabled four-letter words
+ * @param data the data directory, which must not be shared with another process
+ * @param journalDirectory the journal's directory; null to use the data directory
+ * @param consensus the consensus algorithm; must be the same on all peers, and cannot be changed later
+ * @param acceptLoss whether the peer may continue although its journal has lost acknowledged writes
+ * @param found the peers that bootstrap the ensemble, at least a quorum; ignored after bootstrap
+ * @param shutdownTimeout how long a stopping peer may take to transfer leadership
+ * @param requestBytesMax the maximum size of a client request
+ * @param connectionsMax the maximum number of client connections; 0 for no limit
+ * @param connectionsPerAddressMax the maximum number of client connections per IP address; 0 for no limit
+ * @param watchBytesMax the heap budget for watches; 0 for the default share of the heap
+ * @param historyEntriesKept how many checkpointed entries stay in memory for followers that reconnect
+ * @param webSocketOrigins the origins allowed to connect by WebSocket; {@code *} for all
+ * @param access the authentication and operator settings
+ * @param admin the bind address for probes, monitoring and operators; null if disabled
+ * @param sasl SASL authentication for ZooKeeper clients; null if disabled
+ * @param tls null if TLS is disabled
+ * @param audit the audit log settings
  */
 public record ServerConfig(
         PeerId id,
@@ -88,10 +88,12 @@ public record ServerConfig(
         @Nullable SaslSettings sasl,
         @Nullable TlsSettings tls,
         AuditSettings audit) {
-    /** Where a peer without an ensemble serves clients. */
+    /** The client address of a peer that has no ensemble configured. */
     public static final HostPort DEFAULT_CLIENTS = new HostPort("127.0.0.1", 7400);
 
-    /** A request is in the heap several times on its way, each time in one piece. */
+    /**
+     * The heap needed, as a multiple of the request size: a request is copied several times, each time contiguously.
+     */
     private static final int HEAP_A_REQUEST = 16;
 
     public ServerConfig {
@@ -107,7 +109,7 @@ public record ServerConfig(
         requireDistinctAddresses(ensemble);
     }
 
-    /** Serves no clients of ZooKeeper, and lets no web page in. */
+    /** Creates a configuration without a ZooKeeper port and without allowed WebSocket origins. */
     public ServerConfig(
             PeerId id,
             SortedMap<PeerId, PeerAddress> ensemble,
@@ -161,13 +163,13 @@ public record ServerConfig(
                 AuditSettings.OFF);
     }
 
-    /** Of a peer that is in no ensemble, which is refused, it is anywhere. */
+    /** Returns the peer's address, or a placeholder if its id is not in the ensemble, which the constructor rejects. */
     private static PeerAddress placeOf(PeerId id, SortedMap<PeerId, PeerAddress> ensemble) {
         PeerAddress own = ensemble.get(id);
         return own == null ? new PeerAddress(DEFAULT_CLIENTS.host(), 0, 0) : own;
     }
 
-    /** @throws ConfigException naming the key and what is allowed */
+    /** @throws ConfigException with the key and the allowed values */
     public static ServerConfig of(ConfigText text) {
         EnsembleTiming timing = new EnsembleTiming(
                 text.get(ConfigKey.TICK_TIME),
@@ -178,7 +180,7 @@ public record ServerConfig(
         SortedMap<PeerId, PeerAddress> ensemble = text.find(ConfigKey.ENSEMBLE).orElseGet(TreeMap::new);
         if (!ensemble.isEmpty() && !text.has(ConfigKey.ID)) {
             throw new ConfigException(
-                    "id: is missing; it says which peer of the ensemble this is, one of " + ensemble.keySet());
+                    "id: is missing; set it to this peer's id in the ensemble, one of " + ensemble.keySet());
         }
         PeerId id = text.find(ConfigKey.ID).orElseGet(() -> new PeerId(1));
         if (ensemble.isEmpty()) {
@@ -262,7 +264,7 @@ public record ServerConfig(
             throw new ConfigException("tls.certificate: is missing; with tls.clients or tls.peers, name a PEM file");
         }
         if (ca == null && (certificates || peers != TlsUse.OFF)) {
-            throw new ConfigException("tls.ca: is missing; name the authorities that certificates have to come from");
+            throw new ConfigException("tls.ca: is missing; set it to a PEM file with the trusted CA certificates");
         }
         return new TlsSettings(new TlsFiles(certificate, key, ca), clients, peers, certificates);
     }
@@ -291,16 +293,16 @@ public record ServerConfig(
                 text.get(ConfigKey.VALUE_CACHE));
     }
 
-    /** They are objects first, and then buffers outside of the heap. */
+    /** Responses are first heap objects and then direct buffers, so the budget follows the smaller memory limit. */
     private static long answerBytesMax() {
         long heap = MemoryBudgets.ofThisJvm().heap();
         long direct = Long.parseLong(ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
                 .getVMOption("MaxDirectMemorySize")
                 .getValue());
-        return ReplicaConfig.Bounds.answerShare(direct == 0 ? heap : Math.min(heap, direct)); // 0: as much as heap
+        return ReplicaConfig.Bounds.answerShare(direct == 0 ? heap : Math.min(heap, direct)); // 0 = heap size
     }
 
-    /** 0 stays 0, which is for ever; any other time is a tick at least. */
+    /** Zero means no timeout; any other duration is at least one tick. */
     private static int stallTicks(Duration time, EnsembleTiming timing) {
         return time.isZero() ? 0 : timing.ticksOf(time);
     }
@@ -330,7 +332,7 @@ public record ServerConfig(
         }
     }
 
-    /** Ports of 0 are not compared: each takes a free one. */
+    /** Port 0 is exempt, because each use of it selects a different free port. */
     private static void requireDistinctAddresses(SortedMap<PeerId, PeerAddress> ensemble) {
         TreeMap<String, PeerId> users = new TreeMap<>();
         ensemble.forEach((id, address) -> {
@@ -344,7 +346,7 @@ public record ServerConfig(
         });
     }
 
-    /** Whether there are other peers to talk to. */
+    /** Whether this peer is the only one in the configured ensemble. */
     public boolean isAlone() {
         return ensemble.size() == 1;
     }

@@ -3,10 +3,10 @@ package io.fluxkeeper.server.config;
 import io.fluxkeeper.link.tls.TlsFiles;
 
 /**
- * TLS of a peer.
+ * A peer's TLS settings.
  *
- * @param clients at the ports for clients
- * @param peers between peers
- * @param certificatesRequired whether a client that connects by TLS has to show a certificate
+ * @param clients the mode of the client ports
+ * @param peers the mode of connections between peers
+ * @param certificatesRequired whether a TLS client must present a certificate
  */
 public record TlsSettings(TlsFiles files, TlsUse clients, TlsUse peers, boolean certificatesRequired) {}

@@ -2,13 +2,13 @@ package io.fluxkeeper.server.config;
 
 import java.util.Locale;
 
-/** Whether connections of a port are encrypted. */
+/** Whether a port's connections are encrypted. */
 public enum TlsUse {
-    /** None is. */
+    /** Plaintext only. */
     OFF,
-    /** As the other end likes: while clients change over. */
+    /** Both plaintext and TLS are accepted, for use during a migration. */
     BOTH,
-    /** All are. */
+    /** TLS only. */
     REQUIRED;
 
     static TlsUse of(String text) {

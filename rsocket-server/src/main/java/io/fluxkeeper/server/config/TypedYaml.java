@@ -16,8 +16,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * YAML as its author typed it. YAML knows numbers and truth values, and takes {@code off} for false, {@code 010} for 8 and
- * {@code 1.10} for 1.1; here all of them stay text, until a key says what it wants.
+ * Parses YAML while preserving the literal text of scalars. YAML would read {@code off} as false, {@code 010} as 8 and
+ * {@code 1.10} as 1.1; here they stay text until a key's parser interprets them.
  */
 final class TypedYaml {
     private static final YAMLFactory YAML = YAMLFactory.builder()
@@ -35,17 +35,17 @@ final class TypedYaml {
         this.parser = parser;
     }
 
-    /** A part of a file, and the line it begins in. */
+    /** A YAML node, with the line on which it starts. */
     sealed interface Node {
         int line();
 
-        /** Whether there is no value; {@code ~} and {@code null} are none to YAML, unless they stand in quotes. */
+        /** Whether the node is empty. Unquoted {@code ~} and {@code null} count as empty. */
         default boolean isNothing() {
             return false;
         }
     }
 
-    /** @param asYaml what YAML takes it for: another text for some numbers and truth values */
+    /** @param asYaml the value as YAML reads it, which differs from the text for some numbers and booleans */
     record Scalar(int line, String typed, String asYaml) implements Node {
         @Override
         public boolean isNothing() {
@@ -57,7 +57,7 @@ final class TypedYaml {
 
     record Level(int line, Map<String, Node> nodes) implements Node {}
 
-    /** @return null for a file in which there is nothing but comments */
+    /** @return null if the file is empty or has only comments */
     static @Nullable Node parse(String yaml, String source) {
         try (YAMLParser parser = YAML.createParser(yaml)) {
             JsonToken first = parser.nextToken();
@@ -73,7 +73,7 @@ final class TypedYaml {
         } catch (JsonProcessingException malformed) {
             throw malformed(malformed, yaml, source);
         } catch (IOException impossible) {
-            throw new IllegalStateException("a text can be read", impossible);
+            throw new IllegalStateException("reading from a string failed", impossible);
         }
     }
 
@@ -127,7 +127,7 @@ final class TypedYaml {
                 source + ": line " + parser.currentTokenLocation().getLineNr() + " " + what);
     }
 
-    /** Where the parser noticed it, unless what it stumbled over is a space that is none to it, some lines before. */
+    /** Builds the syntax error. For a tab or a no-break space, reports that line instead of the parser's later one. */
     private static ConfigException malformed(JsonProcessingException malformed, String yaml, String source) {
         String reason = reason(malformed);
         int line = malformed.getLocation() == null ? 0 : malformed.getLocation().getLineNr();
@@ -151,7 +151,7 @@ final class TypedYaml {
                 .findFirst();
     }
 
-    /** What was found; before it the parser may say what it was about to do, and behind it where, indented. */
+    /** Extracts the problem from the parser's message, dropping its "while …" prefix and its indented location. */
     private static String reason(JsonProcessingException malformed) {
         return malformed
                 .getOriginalMessage()

@@ -6,21 +6,22 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts the environment's variables into a value, as Docker Compose and Spring do: {@code ${NAME}}, with
- * {@code ${NAME:default}} or {@code ${NAME:-default}} for one that is not set or empty. {@code $NAME} counts at the
- * beginning of a value or of a part of a path; elsewhere a dollar is a dollar, as is one that is written twice.
+ * Expands environment variables in a value, as Docker Compose and Spring do: {@code ${NAME}}, or
+ * {@code ${NAME:default}} and {@code ${NAME:-default}} with a default for an unset or empty variable. {@code $NAME} is
+ * expanded only at the start of a value or of a path segment. Any other dollar sign is literal, and {@code $${NAME}}
+ * escapes a reference.
  */
 final class Variables {
     private static final String NAME = "[A-Za-z_][A-Za-z0-9_]*";
     private static final Pattern REFERENCE = Pattern.compile(
-            "\\$(?<literal>\\$(?=\\{))" // $${ is ${
+            "\\$(?<literal>\\$(?=\\{))" // $${ is an escaped ${
                     + "|\\$\\{(?<braced>" + NAME + ")(?::-?(?<otherwise>[^}]*))?}"
                     + "|(?<=^|/)\\$(?<bare>" + NAME + ")"
                     + "|\\$\\{[^}]*}?");
 
     private Variables() {}
 
-    /** @throws IllegalArgumentException saying which variable is not set, or how one is written */
+    /** @throws IllegalArgumentException if a variable is not set, or a reference is malformed */
     static String expand(String text, Map<String, String> environment) {
         if (text.indexOf('$') < 0) {
             return text;

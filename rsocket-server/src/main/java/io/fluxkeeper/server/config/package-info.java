@@ -1,7 +1,7 @@
 /**
- * What a server is told when it starts: {@link io.fluxkeeper.server.config.ServerConfig} as a validated record, and its
- * textual form, {@link io.fluxkeeper.server.config.ConfigKey keys} with values, from a YAML file and from flags.
- * Imports {@code core.PeerId} and the records of bounds; Jackson for YAML. Begin at {@code ConfigKey}.
+ * The server's configuration. {@link io.fluxkeeper.server.config.ServerConfig} is the validated record; it is parsed
+ * from {@link io.fluxkeeper.server.config.ConfigKey keys} and values in a YAML file and in flags. Depends on
+ * {@code core.PeerId}, the records that hold limits, and Jackson. Start with {@code ConfigKey}.
  */
 @NullMarked
 package io.fluxkeeper.server.config;

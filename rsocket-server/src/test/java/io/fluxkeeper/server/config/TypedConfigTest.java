@@ -111,7 +111,7 @@ class TypedConfigTest {
         Path file = Files.writeString(directory.resolve("peer.yaml"), empty);
         assertThatThrownBy(() -> ConfigText.ofFile(file))
                 .isInstanceOf(ConfigException.class)
-                .hasMessage("config: " + file + " is empty: it sets no key. Correct it, or leave out --config");
+                .hasMessage("config: " + file + " is empty: it sets no key. Correct it, or omit --config");
     }
 
     @Test
