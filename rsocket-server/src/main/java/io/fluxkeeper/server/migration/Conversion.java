@@ -30,22 +30,22 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Turns ZooKeeper's tree into a backup of this service. Sessions stay behind, and what belongs to them. */
+/** Converts a ZooKeeper tree into a Fluxkeeper backup. Sessions and their ephemeral znodes are not imported. */
 final class Conversion {
     private static final int CHUNK_BYTES = 256 << 10;
     private static final String CONFIG = "/zookeeper/config";
     private static final long NO_ENSEMBLE = 1;
 
-    /** Imported values stay in their rows, and no row has ever had a larger one. */
+    /** Imported values are stored inline, not as blobs, and this is the largest size that an inline value ever had. */
     private static final int VALUE_BYTES_MAX = 1920 << 10;
 
-    /** What cannot come along, with the reason. */
+    /** The znodes that cannot be imported, each with the reason. */
     final List<String> problems = new ArrayList<>();
 
-    /** Znodes of sessions. */
+    /** The number of ephemeral znodes skipped. */
     int ephemerals;
 
-    /** By the key that they are stored under. */
+    /** The imported znodes, sorted by storage key. */
     private final TreeMap<String, OldZnode> kept = new TreeMap<>();
 
     private final Map<String, Integer> children = new HashMap<>();
@@ -70,7 +70,7 @@ final class Conversion {
         if (why == null) {
             keep(path, znode);
         } else if (ZnodeTree.BUILT_IN.contains(path)) {
-            throw new IllegalArgumentException(path + " can neither come along nor be left out: " + why);
+            throw new IllegalArgumentException(path + " cannot be imported or skipped: " + why);
         } else {
             problems.add(path + ": " + why);
         }
@@ -86,20 +86,20 @@ final class Conversion {
         newest = Math.max(newest, Math.max(znode.ctime, znode.mtime));
     }
 
-    /** Null if it can come along. */
+    /** Returns the reason why the znode cannot be imported, or null if it can. */
     private @Nullable String whyNot(String path, OldZnode znode) {
         String parent = OldTree.parentOf(path);
         if (parent != null && !kept.containsKey(StateTable.ZNODES.storedKey(parent))) {
-            return "its parent does not come along";
+            return "its parent is not imported";
         }
         if (path.equals(MemberList.PATH) || Users.isWithin(path)) {
-            return "it has another meaning here";
+            return "the path is reserved in Fluxkeeper";
         }
         if (znode.data != null && znode.data.length > VALUE_BYTES_MAX) {
             return "its value has " + znode.data.length + " bytes, and at most " + VALUE_BYTES_MAX + " are allowed";
         }
         try {
-            new Operation.SetAcl(new ZnodePath(path), znode.acl, Operation.ANY_VERSION); // checks both
+            new Operation.SetAcl(new ZnodePath(path), znode.acl, Operation.ANY_VERSION); // validates path and ACL
         } catch (IllegalArgumentException wrong) {
             return String.valueOf(wrong.getMessage());
         }
@@ -113,12 +113,12 @@ final class Conversion {
         return kept.size();
     }
 
-    /** Of paths and values. */
+    /** Returns the total size of the imported paths and values. */
     long bytes() {
         return bytes;
     }
 
-    /** What the tree will take of a peer's heap, as {@code replica.treeBytesMax} counts it. */
+    /** Estimates the tree's heap use, as counted against {@code replica.treeBytesMax}. */
     long heapBytes() {
         long sum = 0;
         for (Map.Entry<String, OldZnode> each : kept.entrySet()) {
@@ -157,7 +157,7 @@ final class Conversion {
 
     private Znode znode(String path, OldZnode old) {
         int count = children.getOrDefault(path, 0);
-        // Peers tell by themselves where they are, and how much of a quota is used.
+        // Peers regenerate the member list and the quota usage, so the old data is dropped.
         boolean madeUpHere = path.equals(CONFIG) || QuotaPaths.usedIn(path) != null;
         byte @Nullable [] data = madeUpHere ? new byte[0] : old.data;
         Stat stat = new Stat(
@@ -185,7 +185,7 @@ final class Conversion {
         return all;
     }
 
-    /** What gathers for one chunk. */
+    /** Collects the rows of one chunk. */
     private static final class Rows {
         private final StateTable table;
         private List<String> keys = new ArrayList<>();

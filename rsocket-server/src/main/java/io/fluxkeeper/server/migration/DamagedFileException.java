@@ -2,7 +2,7 @@ package io.fluxkeeper.server.migration;
 
 import java.io.IOException;
 
-/** A file of ZooKeeper's is not as it writes them; the message continues "cannot be used: ". */
+/** A ZooKeeper snapshot or log is corrupt. The message is a clause for use inside another message. */
 final class DamagedFileException extends IOException {
     private static final long serialVersionUID = 1L;
 

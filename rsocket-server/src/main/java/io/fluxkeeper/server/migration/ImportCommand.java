@@ -17,17 +17,19 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code fluxkeeper server import-zookeeper DIR --out FILE}: makes a backup of ZooKeeper's files, to be restored as any other. */
+/**
+ * {@code fluxkeeper server import-zookeeper DIR --out FILE}: converts ZooKeeper's data files into an ordinary backup.
+ */
 @Command(
         name = "fluxkeeper server import-zookeeper",
         sortOptions = false,
         usageHelpWidth = 120,
         description = {
-            "Reads the data directory of a ZooKeeper server that does not run, or a copy of one,",
-            "and writes a backup that `fluxkeeper server restore FILE` makes an ensemble of.",
+            "Reads the data directory of a stopped ZooKeeper server, or a copy of one,",
+            "and writes a backup for `fluxkeeper server restore FILE`.",
             ""
         },
-        footer = {"", "Exit codes: 0 done, 1 it cannot be done, 2 wrong usage."})
+        footer = {"", "Exit codes: 0 done, 1 failed, 2 wrong usage."})
 public final class ImportCommand extends Tool {
     public static final String NAME = "import-zookeeper";
 
@@ -38,23 +40,23 @@ public final class ImportCommand extends Tool {
             index = "0",
             paramLabel = "DIR",
             description =
-                    "dataDir of its zoo.cfg, or the version-2 in it; or the zoo.cfg itself: then prints a configuration of this"
-                            + " service.")
+                    "ZooKeeper's dataDir, or its version-2 subdirectory. Given a zoo.cfg instead, prints the"
+                    + " equivalent Fluxkeeper configuration.")
     private Path data = Path.of("");
 
-    @Option(names = "--logs", paramLabel = "DIR", description = "dataLogDir, if its zoo.cfg has one.")
+    @Option(names = "--logs", paramLabel = "DIR", description = "ZooKeeper's dataLogDir, if zoo.cfg sets one.")
     private @Nullable Path logs;
 
     @Option(
             names = "--out",
             paramLabel = "FILE",
-            description = "Where to write the backup; there must be no such file yet.")
+            description = "The backup file, which must not exist yet.")
     private @Nullable Path out;
 
-    @Option(names = "--dry-run", description = "Only say what would come along, and what cannot.")
+    @Option(names = "--dry-run", description = "Only report what can and cannot be imported.")
     private boolean dryRun;
 
-    @Option(names = "--skip", description = "Leave out what cannot come along; else nothing is written.")
+    @Option(names = "--skip", description = "Skip znodes that cannot be imported, instead of failing.")
     private boolean skip;
 
     @Override
@@ -67,7 +69,7 @@ public final class ImportCommand extends Tool {
             return;
         }
         if (out == null && !dryRun) {
-            throw new IOException("where to? Name a file by --out, or try it with --dry-run");
+            throw new IOException("no output file: pass --out FILE, or use --dry-run");
         }
         if (out != null) {
             NewFile.requireNone(out);
@@ -77,12 +79,12 @@ public final class ImportCommand extends Tool {
         notes.forEach(told::println);
         told.println(conversion.znodes() + " znodes with " + conversion.bytes() + " bytes, as of zxid 0x"
                 + Long.toHexString(conversion.last().value()));
-        told.println(conversion.ephemerals + " ephemeral znodes stay behind, with their sessions");
+        told.println(conversion.ephemerals + " ephemeral znodes and their sessions are not imported");
         long tree = conversion.heapBytes();
         told.println("the tree takes " + mebibytes(tree) + " MiB of the heap: each peer needs -Xmx"
                 + mebibytes(ReplicaConfig.Bounds.heapFor(tree)) + "m, and more for the tree to grow");
         List<String> problems = conversion.problems;
-        problems.stream().limit(SHOWN_MAX).forEach(problem -> told.println("cannot come along: " + problem));
+        problems.stream().limit(SHOWN_MAX).forEach(problem -> told.println("cannot import: " + problem));
         if (problems.size() > SHOWN_MAX) {
             told.println("and " + (problems.size() - SHOWN_MAX) + " more");
         }
@@ -91,7 +93,7 @@ public final class ImportCommand extends Tool {
             return;
         }
         if (!problems.isEmpty() && !skip) {
-            throw new IOException(problems.size() + " znodes cannot come along: --skip leaves them out");
+            throw new IOException(problems.size() + " znodes cannot be imported; use --skip to omit them");
         }
         NewFile.write(file, unfinished -> {
             try (OutputStream to = new BufferedOutputStream(Files.newOutputStream(unfinished), BUFFER_BYTES)) {

@@ -6,20 +6,20 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.zip.Adler32;
 
-/** As much of ZooKeeper's log as the head of an entry claims for it. The length in that head is under no checksum. */
+/** One entry of a ZooKeeper transaction log, read with the length in its header. No checksum covers that length. */
 final class LogEntry {
     private static final int END = 'B';
 
-    /** A checksum and a length. */
+    /** The header consists of a checksum and a length. */
     private static final int HEAD_BYTES = Long.BYTES + Integer.BYTES;
 
-    /** Session, cxid, zxid, time and type. */
+    /** The size of session, cxid, zxid, time and type, which every entry has. */
     private static final int BODY_BYTES_MIN = 32;
 
     private final long sum;
     private final int length;
 
-    /** With the mark at its end; fewer where the file ends. */
+    /** The body and the end marker; shorter if the file is truncated. */
     private final byte[] bytes;
 
     private LogEntry(long sum, int length, byte[] bytes) {
@@ -28,7 +28,7 @@ final class LogEntry {
         this.bytes = bytes;
     }
 
-    /** @param log behind the head, which has that checksum and length */
+    /** @param log positioned just after the header that gave {@code sum} and {@code length} */
     static LogEntry read(InputStream log, long sum, int length) throws IOException {
         if (length > RecordReader.BYTES_MAX) {
             throw new DamagedFileException("it has a transaction of " + length + " bytes");
@@ -44,7 +44,10 @@ final class LogEntry {
         return new RecordReader(Arrays.copyOf(bytes, length));
     }
 
-    /** A length that is too great reaches over whole transactions into the zeros or past the end, and so looks like a torn write. */
+    /**
+     * Fails unless this invalid entry is a torn write. A corrupt, oversized length looks like one, because it extends
+     * over intact transactions into the zero padding or past the end of the file.
+     */
     void requireTorn() throws DamagedFileException {
         if (endsEarlier() || coversAnother()) {
             throw new DamagedFileException("the length of a transaction is wrong");
@@ -66,7 +69,7 @@ final class LogEntry {
         ByteBuffer all = ByteBuffer.wrap(bytes);
         for (int at = 0; at + HEAD_BYTES < bytes.length; at++) {
             int size = all.getInt(at + Long.BYTES);
-            boolean isSum = all.getInt(at) == 0; // it has 32 bits
+            boolean isSum = all.getInt(at) == 0; // an Adler-32 checksum has zero upper bits
             if (isSum && size >= BODY_BYTES_MIN && isBody(at + HEAD_BYTES, size, all.getLong(at))) {
                 return true;
             }

@@ -8,9 +8,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
-/** A file that has its name only once it is whole and on the disk. Only its owner can read it. Nothing is overwritten. */
+/**
+ * Creates a file atomically: it gets its name only once it is complete and durable. Only its owner can read it.
+ * {@link #requireNone} guards against overwriting.
+ */
 public final class NewFile {
-    /** Writes it, and fails if it is not as it should be. */
+    /** Writes the contents to a temporary file and verifies them. */
     public interface Filling {
         void fill(Path unfinished) throws IOException, InterruptedException;
     }
@@ -19,7 +22,7 @@ public final class NewFile {
 
     public static void requireNone(Path file) throws IOException {
         if (Files.exists(file)) {
-            throw new IOException(file + " exists already, and nothing is overwritten");
+            throw new IOException(file + " already exists; choose another file");
         }
     }
 

@@ -11,8 +11,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tree of a ZooKeeper ensemble, from a snapshot and the transactions behind it. A snapshot is written while the tree changes:
- * so some transactions are in it already, and executing them again must come to the same.
+ * A ZooKeeper tree, rebuilt from a snapshot and the transactions after it. ZooKeeper's snapshots are fuzzy: they may
+ * already contain some of those transactions, so replay must be idempotent.
  */
 final class OldTree {
     private static final int CREATE = 1;
@@ -30,10 +30,10 @@ final class OldTree {
 
     final Map<String, OldZnode> znodes = new HashMap<>();
 
-    /** By session, the paths at which it has had znodes. */
+    /** For each session, the paths at which it has ever owned an ephemeral znode. */
     private final Map<Long, Set<String>> owned = new HashMap<>();
 
-    /** The last transaction in it. */
+    /** The zxid of the last transaction applied. */
     long last;
 
     void put(String path, OldZnode znode) {
@@ -43,7 +43,7 @@ final class OldTree {
         }
     }
 
-    /** The last transaction that has left a trace in a znode. */
+    /** Returns the highest zxid in any znode's stat. */
     long newestTrace() {
         return znodes.values().stream()
                 .mapToLong(znode -> Math.max(znode.mzxid, znode.pzxid))
@@ -51,7 +51,7 @@ final class OldTree {
                 .orElse(0);
     }
 
-    /** One transaction of the log. */
+    /** Applies one transaction from the log. */
     void apply(long zxid, long timeMillis, long session, int type, RecordReader record) throws IOException {
         last = Math.max(last, zxid);
         if (type == MULTI) {
@@ -63,7 +63,7 @@ final class OldTree {
         }
     }
 
-    /** From ZooKeeper 3.6 on, the record lists the session's znodes, which the snapshot may lack already. */
+    /** Closes a session. Since ZooKeeper 3.6, the record lists its ephemeral znodes, which the snapshot may lack. */
     private void close(long session, long zxid, RecordReader record) throws IOException {
         for (String path : Objects.requireNonNullElse(owned.remove(session), Set.<String>of())) {
             OldZnode znode = znodes.get(path);
@@ -76,7 +76,7 @@ final class OldTree {
         }
     }
 
-    /** One that was refused is written down all the same, with an error in the place of what failed. */
+    /** Applies a multi. ZooKeeper also logs a failed multi, with an error in place of the failed operation. */
     private void multi(long zxid, long timeMillis, long session, RecordReader record) throws IOException {
         int count = record.readCount();
         int[] types = new int[count];
@@ -130,24 +130,24 @@ final class OldTree {
                     znode.aversion = record.readInt();
                 }
             }
-            default -> {} // sessions that open, checks and errors change no znode
+            default -> {} // new sessions, checks and errors change no znode
         }
     }
 
     private void create(String path, OldZnode created, int parentCreates) {
         OldZnode parent = znodes.get(parentOf(path));
         if (parent == null) {
-            return; // it was deleted since, and the snapshot knows that
+            return; // the fuzzy snapshot already reflects the parent's later deletion
         }
         int creates = parentCreates == -1 ? parent.creates + 1 : parentCreates;
         if (creates > parent.creates) {
             parent.creates = creates;
             parent.pzxid = created.czxid;
         }
-        put(path, created); // if the snapshot has it already, the log has all that happened to it since
+        put(path, created); // safe to overwrite: the log has all later changes to the znode
     }
 
-    /** The snapshot may have the parent from before, and lack the znode all the same. */
+    /** Updates the parent even if the znode is missing: a fuzzy snapshot may have the old parent without the child. */
     private void delete(String path, long zxid) {
         znodes.remove(path);
         OldZnode parent = znodes.get(parentOf(path));

@@ -4,9 +4,9 @@ import io.fluxkeeper.core.znode.Acl;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A znode as ZooKeeper has it, while its log is replayed. */
+/** A mutable ZooKeeper znode, used during log replay. */
 final class OldZnode {
-    /** Its owner is no session, but says what kind of znode this is. */
+    /** The special ephemeralOwner value that marks a container. */
     private static final long CONTAINER = Long.MIN_VALUE;
 
     private static final int TTL_BYTE = 0xff;
@@ -14,7 +14,7 @@ final class OldZnode {
 
     byte @Nullable [] data;
 
-    /** Null for open to all; empty if the snapshot names an ACL that it does not have, until the log tells it. */
+    /** Null for the open ACL. Empty if the snapshot refers to an ACL that it lacks, until the log supplies it. */
     @Nullable List<Acl> acl;
 
     long czxid;
@@ -24,12 +24,12 @@ final class OldZnode {
     long mtime;
     int version;
 
-    /** How often a child was created under it, ever. */
+    /** The total number of children ever created under this znode. */
     int creates;
 
     int aversion;
 
-    /** 0 for none. */
+    /** ZooKeeper's ephemeralOwner; 0 for a plain persistent znode. */
     long owner;
 
     static OldZnode created(byte @Nullable [] data, @Nullable List<Acl> acl, long zxid, long timeMillis, long owner) {
@@ -57,7 +57,10 @@ final class OldZnode {
         return owner == CONTAINER;
     }
 
-    /** In milliseconds; null for none. Sessions of server 255 begin with the same byte, but not with zeros after it. */
+    /**
+     * Returns the TTL in milliseconds, or null. The session ids of server 255 also start with 0xff, but a TTL has zeros
+     * after that byte.
+     */
     @Nullable Long ttl() {
         return owner >>> TTL_BITS == ownerOfTtl(0) >>> TTL_BITS ? owner & (1L << TTL_BITS) - 1 : null;
     }

@@ -12,9 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what ZooKeeper writes into its files: big-endian numbers, and texts, arrays and lists with their length before them. */
+/** Reads ZooKeeper's Jute encoding: big-endian numbers, and length-prefixed strings, arrays and lists. */
 final class RecordReader {
-    /** Of one array. More is no length, but something else. */
+    /** The maximum length of an array; a larger one indicates corruption. */
     static final int BYTES_MAX = 256 << 20;
 
     private final DataInputStream in;
@@ -43,7 +43,7 @@ final class RecordReader {
         return in.readUnsignedByte();
     }
 
-    /** How many things follow. */
+    /** Reads the element count of a list. */
     int readCount() throws IOException {
         return Math.max(0, in.readInt());
     }
@@ -68,7 +68,7 @@ final class RecordReader {
         return bytes == null ? "" : new String(bytes, StandardCharsets.UTF_8);
     }
 
-    /** The list that a record may end with. Without one, nothing follows, or the digest of the tree, which is no such list. */
+    /** Reads the optional path list at the end of a record. Returns an empty list if nothing, or a digest, follows. */
     List<String> readPathsIfAny() throws IOException {
         List<String> paths = new ArrayList<>();
         try {
@@ -81,13 +81,13 @@ final class RecordReader {
         return paths.stream().allMatch(path -> path.startsWith("/")) ? paths : List.of();
     }
 
-    /** Null for a list that is open to all, or empty. */
+    /** Reads an ACL; null if it is open or empty. */
     @Nullable List<Acl> readAcl() throws IOException {
         List<Acl> acl = new ArrayList<>();
         for (int left = readCount(); left > 0; left--) {
             int permissions = readInt();
             Identity identity = new Identity(readText(), readText());
-            acl.add(new Acl(permissions & Acl.ALL, identity)); // other bits allow nothing
+            acl.add(new Acl(permissions & Acl.ALL, identity)); // other bits grant no permission
         }
         return acl.isEmpty() || acl.equals(List.of(Acl.OPEN)) ? null : List.copyOf(acl);
     }

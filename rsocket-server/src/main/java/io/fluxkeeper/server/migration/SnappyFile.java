@@ -10,23 +10,23 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
 
-/** What a file of snappy-java holds: a header, and blocks with their lengths before them. */
+/** Decompresses snappy-java's stream format: a header, followed by length-prefixed blocks. */
 final class SnappyFile extends InputStream {
     private static final byte[] MAGIC = {(byte) 0x82, 'S', 'N', 'A', 'P', 'P', 'Y', 0};
 
-    /** Its writer makes blocks of 32 KiB. */
+    /** A sanity limit; snappy-java writes blocks of 32 KiB. */
     private static final int BLOCK_BYTES_MAX = 16 << 20;
 
     private final DataInputStream in;
     private ByteBuf block = Unpooled.EMPTY_BUFFER;
 
-    /** @param in owned by this one from now on, unless this throws */
+    /** @param in closed with this stream; if the constructor throws, the caller must close it */
     SnappyFile(InputStream in) throws IOException {
         this.in = new DataInputStream(in);
         if (!Arrays.equals(this.in.readNBytes(MAGIC.length), MAGIC)) {
-            throw new IOException("it does not begin as a file of Snappy");
+            throw new IOException("the Snappy header is missing");
         }
-        this.in.readLong(); // its version, and the oldest that reads it
+        this.in.readLong(); // skip the version and the minimum compatible version
     }
 
     @Override
@@ -56,11 +56,11 @@ final class SnappyFile extends InputStream {
             }
             int length = first << 24 | in.readUnsignedByte() << 16 | in.readUnsignedShort();
             if (length < 1 || length > BLOCK_BYTES_MAX) {
-                throw new IOException("a block of " + length + " bytes is none of Snappy's");
+                throw new IOException("invalid Snappy block length: " + length);
             }
             byte[] packed = in.readNBytes(length);
             if (packed.length < length) {
-                throw new EOFException("it ends within a block");
+                throw new EOFException("the file ends inside a Snappy block");
             }
             block = unpacked(packed);
         }
@@ -72,7 +72,7 @@ final class SnappyFile extends InputStream {
         try {
             new Snappy().decode(Unpooled.wrappedBuffer(packed), whole);
         } catch (DecompressionException | IndexOutOfBoundsException damaged) {
-            throw new IOException("a block of Snappy is damaged", damaged);
+            throw new IOException("a Snappy block is damaged", damaged);
         }
         return whole;
     }

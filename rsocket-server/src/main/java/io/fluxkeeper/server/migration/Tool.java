@@ -4,7 +4,7 @@ import io.fluxkeeper.core.TerminalOutput;
 import java.io.IOException;
 import picocli.CommandLine.Option;
 
-/** A command that runs no peer. Its options are picocli's. */
+/** Base class of the subcommands that do not run a peer. Options are declared with picocli annotations. */
 public abstract class Tool {
     @Option(
             names = {"-h", "--help"},
@@ -14,6 +14,6 @@ public abstract class Tool {
     @SuppressWarnings("UnusedVariable") // read by the parser
     private boolean help;
 
-    /** @throws IOException that says in one line why it cannot be done */
+    /** @throws IOException with a one-line message for the user, if the command fails */
     public abstract void run(TerminalOutput out) throws IOException, InterruptedException;
 }

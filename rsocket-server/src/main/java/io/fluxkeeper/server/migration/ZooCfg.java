@@ -16,7 +16,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** {@code zoo.cfg} as a configuration of this service, with a word on everything that has no counterpart. */
+/** Translates a {@code zoo.cfg} into a Fluxkeeper configuration, with a comment for each untranslated key. */
 final class ZooCfg {
     private static final Pattern SERVER = Pattern.compile(
             "\\s*(?<host>\\[[^]]+]|[^:;]+):(?<port>\\d+)(?::\\d+)?(?::(?<role>\\w+))?(?:;(?:(?<address>[^;]*):)?(?<clients>\\d+))?\\s*");
@@ -24,7 +24,7 @@ final class ZooCfg {
     private static final Pattern NUMERIC = Pattern.compile(
             "tickTime|(min|max)SessionTimeout|max(Client)?Cnxns|(secureClient|client|admin\\.server)Port");
 
-    /** Where clients of this service's own connect. */
+    /** The default port for native Fluxkeeper clients. */
     private static final int CLIENT_PORT = 7400;
 
     private static final int ID_MAX = 255;
@@ -32,7 +32,7 @@ final class ZooCfg {
     private static final int SESSION_TICKS_MIN = 2;
     private static final int SESSION_TICKS_MAX = 20;
 
-    /** What of the service takes their place, by the beginning of their names. */
+    /** Maps the prefix of a ZooKeeper key to a note on its Fluxkeeper equivalent. */
     private static final Map<String, String> INSTEAD = instead();
 
     private final TreeMap<String, String> given = new TreeMap<>();
@@ -41,20 +41,20 @@ final class ZooCfg {
 
     private static Map<String, String> instead() {
         Map<String, String> instead = new LinkedHashMap<>();
-        instead.put("autopurge.", "old files are deleted without it");
+        instead.put("autopurge.", "not needed; old files are deleted automatically");
         instead.put("snap", "the state is saved every ten seconds");
-        instead.put("preAllocSize", "the journal chooses it");
+        instead.put("preAllocSize", "not needed; the journal chooses the size");
         instead.put("initLimit", "timing.initTicks has its own default");
         instead.put("syncLimit", "timing.syncTicks has its own default");
         instead.put("globalOutstandingLimit", "mailbox.clientInputsMax");
-        instead.put("4lw.commands.whitelist", "zookeeper.words; without it, all that are supported are answered");
+        instead.put("4lw.commands.whitelist", "zookeeper.words; by default, all supported words are enabled");
         instead.put("metricsProvider.", "/metrics of the admin port, for Prometheus");
         instead.put("ssl.quorum.", "tls.peers, with PEM files");
         instead.put("sslQuorum", "tls.peers");
         instead.put("portUnification", "tls.clients: both");
         instead.put("ssl.", "tls.certificate, tls.key and tls.ca, with PEM files: see rsocket-server/docs/tls.md");
-        instead.put("quorum.auth.", "tls.peers: each peer proves who it is by its certificate");
-        instead.put("authProvider.", "access.jaas for SASL; digest, ip and x509 are always there");
+        instead.put("quorum.auth.", "tls.peers: peers authenticate with certificates");
+        instead.put("authProvider.", "access.jaas for SASL; digest, ip and x509 are always enabled");
         instead.put("jaas", "access.jaas");
         instead.put("kerberos.", "the same key");
         instead.put("DigestAuthenticationProvider.superDigest", "access.super");
@@ -75,7 +75,7 @@ final class ZooCfg {
             read(file.resolveSibling(dynamic)); // an absolute path stays as it is
         }
         if (given.keySet().stream().noneMatch(name -> name.matches("dataDir|clientPort|server\\.\\d+"))) {
-            throw new IOException(file + " is no zoo.cfg: it has no line dataDir=, clientPort= or server.1=");
+            throw new IOException(file + " is not a zoo.cfg: it has no line dataDir=, clientPort= or server.1=");
         }
         for (Map.Entry<String, String> each : given.entrySet()) {
             if (NUMERIC.matcher(each.getKey()).matches() && !each.getValue().matches("-1|\\d{1,9}")) {
@@ -85,7 +85,9 @@ final class ZooCfg {
         }
     }
 
-    /** As ZooKeeper does, but also with the marks that Windows writes. A comment may have any encoding. */
+    /**
+     * Parses a properties file as ZooKeeper does, but also accepts a byte order mark. Comments may use any encoding.
+     */
     private void read(Path file) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         boolean wide = bytes.length > 0 && (bytes[0] & 0xfe) == 0xfe;
@@ -98,7 +100,7 @@ final class ZooCfg {
                         given.put(name.trim(), properties.getProperty(name).trim()));
     }
 
-    /** The lines of a configuration file; what people have to look at is in its comments. */
+    /** Returns the lines of the new configuration file. Its comments list the steps that need manual attention. */
     List<String> lines() {
         List<String> lines = new ArrayList<>();
         List<String> ensemble = ensemble();
@@ -119,7 +121,7 @@ final class ZooCfg {
         }
         String data = given.remove("dataDir");
         lines.add("data: /var/lib/fluxkeeper   # empty; `fluxkeeper server import-zookeeper "
-                + (data == null ? "DIR" : data) + "` brings the old data");
+                + (data == null ? "DIR" : data) + "` imports the old data");
         lines.add("zookeeper:");
         lines.add("  clientPort: " + (clientPort == null ? "off" : clientPort));
         admin(lines);
@@ -142,16 +144,16 @@ final class ZooCfg {
         servers.forEach((id, place) -> {
             Matcher server = SERVER.matcher(place);
             if (!server.matches()) {
-                notes.add("server." + id + "=" + place + " is not understood: add the peer by hand");
+                notes.add("server." + id + "=" + place + " cannot be parsed: add the peer by hand");
                 return;
             }
             if (id < 1 || id > ID_MAX) {
-                notes.add("server." + id + ": ids are 1 to " + ID_MAX + " here, so give it another one above");
+                notes.add("server." + id + ": ids must be 1 to " + ID_MAX + "; change this id above");
             }
             members.add(
                     "  " + id + ": \"" + server.group("host") + ":" + server.group("port") + ":" + CLIENT_PORT + "\"");
             if ("observer".equals(server.group("role"))) {
-                notes.add("peer " + id + " was an observer: once all run, `fluxkeeper ensemble " + id + "="
+                notes.add("peer " + id + " was an observer: once all peers are up, run `fluxkeeper ensemble " + id + "="
                         + server.group("host") + ":" + server.group("port") + ":" + CLIENT_PORT + ":observer`");
             }
             clientPort = server.group("clients") == null ? clientPort : server.group("clients");
@@ -183,12 +185,12 @@ final class ZooCfg {
         }
     }
 
-    /** They belong to the ensemble here, and not to a peer. */
+    /** Emits a note, because session timeouts are ensemble settings here and not part of a peer's configuration. */
     private void sessions() {
         int tick = number(given.remove("tickTime"), TICK_DEFAULT);
         int least = number(given.remove("minSessionTimeout"), SESSION_TICKS_MIN * tick);
         int most = number(given.remove("maxSessionTimeout"), SESSION_TICKS_MAX * tick);
-        notes.add("sessions lasted " + least + " to " + most + " ms: once the ensemble runs, `fluxkeeper settings"
+        notes.add("session timeouts were " + least + " to " + most + " ms: once the ensemble is up, run `fluxkeeper settings"
                 + " sessionTimeoutMillisMin=" + least + " sessionTimeoutMillisMax=" + most + "`");
     }
 
@@ -200,9 +202,9 @@ final class ZooCfg {
         String port = given.remove("secureClientPort");
         if (port != null) {
             lines.add("tls:");
-            lines.add("  clients: both   # on the port above; there is none for TLS alone");
+            lines.add("  clients: both   # on the port above; there is no separate TLS port");
             lines.add("  certificate: /etc/fluxkeeper/peer.pem   # from the old key store, as PEM");
-            notes.add("secureClientPort " + port + ": clients find TLS at the port of all others now");
+            notes.add("secureClientPort " + port + ": TLS clients now use the regular client port");
         }
     }
 

@@ -19,7 +19,7 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 
-/** The data directory of a ZooKeeper server that does not run, or a copy of it: snapshots, and logs of transactions. */
+/** Reads the snapshots and transaction logs of a stopped ZooKeeper server, or a copy of them. */
 final class ZooKeeperData {
     private static final int SNAPSHOT_MAGIC = 0x5a4b534e; // ZKSN
     private static final int LOG_MAGIC = 0x5a4b4c47; // ZKLG
@@ -27,7 +27,7 @@ final class ZooKeeperData {
     private static final String SNAPSHOT = "snapshot.";
     private static final String LOG = "log.";
 
-    /** Where ZooKeeper puts its files, inside the directory that its configuration names. */
+    /** The subdirectory of dataDir and dataLogDir that holds the files. */
     private static final String INNER = "version-2";
 
     private static final int OPEN_ACL = -1;
@@ -37,9 +37,9 @@ final class ZooKeeperData {
     private final List<Path> logs;
 
     /**
-     * @param data with its snapshots
-     * @param logs with its logs; null if its configuration names no other
-     * @throws IOException that says what is missing
+     * @param data ZooKeeper's dataDir
+     * @param logs ZooKeeper's dataLogDir; null if it has none
+     * @throws IOException if the snapshots or the logs are missing
      */
     ZooKeeperData(Path data, @Nullable Path logs) throws IOException {
         this.snapshots = files(data, SNAPSHOT);
@@ -53,7 +53,7 @@ final class ZooKeeperData {
         }
     }
 
-    /** In the order of the transaction in their names. */
+    /** Lists the files with that prefix, sorted by the zxid in their names. */
     private static List<Path> files(Path directory, String prefix) throws IOException {
         Path inner = directory.resolve(INNER);
         try (Stream<Path> all = Files.list(Files.isDirectory(inner) ? inner : directory)) {
@@ -63,7 +63,7 @@ final class ZooKeeperData {
         }
     }
 
-    /** -1 for another file. */
+    /** Returns the zxid in the file's name, or -1 if the name does not match. */
     private static long zxidOf(Path file, String prefix) {
         String name = file.getFileName().toString();
         String number = name.startsWith(prefix) ? name.substring(prefix.length()) : "";
@@ -75,7 +75,11 @@ final class ZooKeeperData {
         }
     }
 
-    /** Reads the newest snapshot that is whole, and what came after it. @param notes gets a line for what was passed over */
+    /**
+     * Loads the newest intact snapshot and replays the logs after it.
+     *
+     * @param notes receives a line for each file or entry that was skipped
+     */
     OldTree read(List<String> notes) throws IOException {
         for (int i = snapshots.size() - 1; i >= 0; i--) {
             Path snapshot = snapshots.get(i);
@@ -83,17 +87,17 @@ final class ZooKeeperData {
             try {
                 tree = readSnapshot(snapshot);
             } catch (DamagedFileException | EOFException | ZipException damaged) {
-                notes.add(snapshot.getFileName() + " is not whole, as after a crash: an older one is used");
+                notes.add(snapshot.getFileName() + " is incomplete or damaged; using an older snapshot");
                 continue;
             }
             replay(tree, zxidOf(snapshot, SNAPSHOT), notes);
             long known = Math.max(tree.newestTrace(), zxidOf(snapshots.get(snapshots.size() - 1), SNAPSHOT));
-            if (known > tree.last && (int) known != 0) { // number 0 of an epoch is no transaction
+            if (known > tree.last && (int) known != 0) { // counter 0 of an epoch is not a transaction
                 throw missing(tree.last, known);
             }
             return tree;
         }
-        throw new IOException("no snapshot is whole; the last is " + snapshots.get(snapshots.size() - 1));
+        throw new IOException("no intact snapshot found; the newest is " + snapshots.get(snapshots.size() - 1));
     }
 
     private static OldTree readSnapshot(Path file) throws IOException {
@@ -139,7 +143,7 @@ final class ZooKeeperData {
         return znode;
     }
 
-    /** From the last log that begins at or before the snapshot. */
+    /** Replays the logs, starting with the last one that begins at or before the snapshot. */
     private void replay(OldTree tree, long snapshot, List<String> notes) throws IOException {
         int first = 0;
         for (int i = 0; i < logs.size(); i++) {
@@ -152,7 +156,7 @@ final class ZooKeeperData {
             }
             try (InputStream in = open(log)) {
                 if (!replay(tree, in, snapshot)) {
-                    notes.add(log.getFileName() + " ends in a transaction that was not written whole");
+                    notes.add(log.getFileName() + " ends with a partially written transaction");
                 }
             } catch (DamagedFileException damaged) {
                 throw new IOException(
@@ -160,17 +164,17 @@ final class ZooKeeperData {
             }
         }
         if (logs.isEmpty()) {
-            notes.add("there is no transaction log: writes after the snapshot do not come along");
+            notes.add("there is no transaction log: writes after the snapshot are not imported");
         }
     }
 
     private static IOException missing(long after, long upTo) {
         return new IOException(
                 "the transactions after 0x" + Long.toHexString(after) + " up to 0x" + Long.toHexString(upTo)
-                        + " are in no log: check --logs, copy the logs after the snapshots, or use another server's files");
+                        + " are missing from the logs: check --logs, copy the logs after the snapshots, or use another server's files");
     }
 
-    /** @return false if its last transaction was not written whole, as when a server dies */
+    /** @return false if the last transaction is torn, as after a crash */
     private static boolean replay(OldTree tree, InputStream log, long snapshot) throws IOException {
         RecordReader reader = new RecordReader(log);
         try {
@@ -196,13 +200,13 @@ final class ZooKeeperData {
         }
     }
 
-    /** ZooKeeper allocates zeros ahead. Anything else after the last whole transaction would be lost without a word. */
+    /** Checks that only preallocated zeros follow the last transaction; anything else would be silently lost. */
     private static void requireOnlyZeros(InputStream rest) throws IOException {
         byte[] zeros = new byte[BUFFER_BYTES];
         byte[] found = new byte[BUFFER_BYTES];
         for (int count = rest.read(found); count > 0; count = rest.read(found)) {
             if (!Arrays.equals(found, 0, count, zeros, 0, count)) {
-                throw new DamagedFileException("a transaction in its middle cannot be read");
+                throw new DamagedFileException("a transaction in the middle of the log is unreadable");
             }
         }
     }
@@ -218,13 +222,13 @@ final class ZooKeeperData {
                 tree.apply(zxid, timeMillis, session, type, entry);
             }
         } catch (EOFException unknown) {
-            throw new DamagedFileException("a transaction has an unknown form");
+            throw new DamagedFileException("a transaction has an unknown format");
         }
     }
 
     private static void requireHeader(RecordReader reader, int magic) throws IOException {
         if (reader.readInt() != magic || reader.readInt() != FORMAT) {
-            throw new DamagedFileException("it does not begin as such a file");
+            throw new DamagedFileException("its header is invalid");
         }
         reader.readLong();
     }

@@ -1,4 +1,4 @@
-/** Moves the data of a ZooKeeper ensemble over: its files are read, and become a backup that a new ensemble is made of. */
+/** Migration from ZooKeeper: converts its data files into a backup, from which a new ensemble is restored. */
 @NullMarked
 package io.fluxkeeper.server.migration;
 

@@ -53,11 +53,11 @@ class ZooCfgTest {
         assertThat(config.connectionsPerAddressMax()).isEqualTo(60);
         assertThat(lines)
                 .contains(
-                        "# peer 3 was an observer: once all run, `fluxkeeper ensemble 3=zoo3:2888:7400:observer`",
-                        "# sessions lasted 4000 to 40000 ms: once the ensemble runs, `fluxkeeper settings"
+                        "# peer 3 was an observer: once all peers are up, run `fluxkeeper ensemble 3=zoo3:2888:7400:observer`",
+                        "# session timeouts were 4000 to 40000 ms: once the ensemble is up, run `fluxkeeper settings"
                                 + " sessionTimeoutMillisMin=4000 sessionTimeoutMillisMax=40000`",
                         "# flux.capacitor: has no counterpart",
-                        "# autopurge.purgeInterval: old files are deleted without it");
+                        "# autopurge.purgeInterval: not needed; old files are deleted automatically");
     }
 
     /** A file saved on Windows, with the members in a separate dynamic configuration file as ZooKeeper writes it. */
@@ -82,7 +82,7 @@ class ZooCfgTest {
 
     @Test
     void whatZooKeeperWouldRefuseIsRefused() {
-        assertThatThrownBy(() -> converted("1\n")).hasMessageContaining("is no zoo.cfg");
+        assertThatThrownBy(() -> converted("1\n")).hasMessageContaining("is not a zoo.cfg");
         assertThatThrownBy(() -> converted("dataDir=/data\ntickTime=2,000\n"))
                 .hasMessageContaining("tickTime must be a whole number");
     }

@@ -205,9 +205,9 @@ class ImportTest {
         Files.move(files.resolve("log.1"), logs.resolve("log.3"));
         assertThatThrownBy(() -> importing(files, "--dry-run")).hasMessageContaining("name the dataLogDir");
         assertThatThrownBy(() -> importing(files, "--logs", logs, "--dry-run"))
-                .hasMessageContaining("after 0x0 up to 0x2 are in no log");
+                .hasMessageContaining("after 0x0 up to 0x2 are missing from the logs");
         Files.move(logs.resolve("log.3"), files.resolve("log.1"));
-        assertThatThrownBy(() -> importing(files, "--out", backup)).hasMessageContaining("2 znodes cannot come along");
+        assertThatThrownBy(() -> importing(files, "--out", backup)).hasMessageContaining("2 znodes cannot be imported");
         assertThat(importing(files, "--out", backup, "--skip"))
                 .contains(
                         "/long: the identities of an ACL",

@@ -178,7 +178,7 @@ class MovingOver {
                 try {
                     importing(alone, "--logs", alone, "--dry-run");
                 } catch (IOException aheadOfItsName) {
-                    assertThat(aheadOfItsName).hasMessageContaining("are in no log");
+                    assertThat(aheadOfItsName).hasMessageContaining("are missing from the logs");
                     fuzzy++;
                 }
             }
