@@ -25,10 +25,11 @@ import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
 /**
- * An ensemble for tests, in their own process: as a static field one for all tests of the class and of those nested in it, else a
- * new one for each test. Clients are closed after the test that made them, or after the class if {@code @BeforeAll} did; their znodes
- * stay as long as the ensemble. Peers that a test has killed run again in the next one. Tests may run at the same time, though those
- * that kill peers do so to all. Its methods block.
+ * A JUnit 5 extension that runs an ensemble in the test's JVM. In a static field it provides one ensemble for the class
+ * and its nested classes; otherwise each test gets a new one. Clients are closed after the test that created them, or
+ * after the class if {@code @BeforeAll} created them; their znodes remain until the ensemble stops. Peers that a test
+ * kills are restarted for the next test. Tests may run concurrently, but killing a peer affects all of them. All
+ * methods block.
  *
  * <pre>{@code
  * @RegisterExtension
@@ -44,7 +45,7 @@ import reactor.util.retry.Retry;
  */
 public final class FluxkeeperExtension
         implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
-    /** Nothing here is waited for longer: what hangs is a failure. */
+    /** The timeout of every blocking call; a hang fails the test. */
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private static final Duration SESSION_TIMEOUT = Duration.ofSeconds(2);
@@ -52,33 +53,33 @@ public final class FluxkeeperExtension
 
     private final int peers;
 
-    /** Each with the class or test that made it. */
+    /** The open clients, each with the test or class that created it. */
     private final Map<FluxkeeperClient, Owned> clients = new ConcurrentHashMap<>();
 
-    /** The innermost class or test that is executed on a thread, or on the one that has started it. */
+    /** The innermost test or class running on this thread, or on the thread that started it. */
     private static final InheritableThreadLocal<@Nullable Scope> CURRENT = new InheritableThreadLocal<>();
 
-    /** Classes and tests under way; the ensemble is there as long as any of them. */
+    /** The number of classes and tests in progress; the ensemble runs while it is positive. */
     private int scopes;
 
-    /** Who has killed which peer, and may want it dead until it is over. */
+    /** The test or class that killed each peer. The peer is not restarted automatically until that scope ends. */
     private final Map<PeerId, Scope> killers = new ConcurrentHashMap<>();
 
     private volatile @Nullable EmbeddedEnsemble ensemble;
 
     private record Owned(Route route, @Nullable Scope owner) {}
 
-    /** @param outer which goes on when this one is over; null for the outermost class, or for a test with an ensemble of its own */
+    /** @param outer the enclosing scope; null for the outermost class, or for a test with its own ensemble */
     private record Scope(String id, @Nullable Scope outer) {}
 
     private FluxkeeperExtension(int peers) {
         this.peers = peers;
     }
 
-    /** @param count 3 for an ensemble that survives the death of its leader, 1 for one that starts quickest */
+    /** @param count 3 for an ensemble that survives the loss of its leader, 1 for the fastest startup */
     public static FluxkeeperExtension peers(int count) {
         if (count < 1) {
-            throw new IllegalArgumentException("an ensemble has 1 peer or more, not " + count);
+            throw new IllegalArgumentException("an ensemble must have 1 peer or more, not " + count);
         }
         return new FluxkeeperExtension(count);
     }
@@ -103,7 +104,7 @@ public final class FluxkeeperExtension
         leave(context);
     }
 
-    /** Those that come at the same time wait for the one that starts the ensemble. */
+    /** Synchronized, so that concurrent tests wait for the one that starts the ensemble. */
     private synchronized void enter(ExtensionContext context) {
         if (scopes == 0) {
             start();
@@ -123,7 +124,7 @@ public final class FluxkeeperExtension
             CURRENT.set(over.outer());
         }
         synchronized (this) {
-            if (scopes > 0 && --scopes == 0) { // it is 0 before if the ensemble did not start
+            if (scopes > 0 && --scopes == 0) { // already 0 if the ensemble failed to start
                 closeAll(owner -> true);
                 stop();
             }
@@ -136,7 +137,7 @@ public final class FluxkeeperExtension
                 .map(Map.Entry::getKey)
                 .toList();
         if (!over.isEmpty() && !hasMajority()) {
-            restartKilled(); // or their sessions could not end, and each would wait for that in vain
+            restartKilled(); // without a quorum, closing each session would time out
         }
         over.forEach(this::close);
     }
@@ -156,7 +157,7 @@ public final class FluxkeeperExtension
         }
     }
 
-    /** For everything that has no method here. */
+    /** Returns the underlying ensemble, for operations that this extension does not offer. */
     public EmbeddedEnsemble ensemble() {
         EmbeddedEnsemble running = ensemble;
         if (running == null) {
@@ -166,12 +167,12 @@ public final class FluxkeeperExtension
         return running;
     }
 
-    /** A new lasting client, with a session that ends two seconds after it was last heard. */
+    /** Connects a new lasting client (one that renews expired sessions), with a session timeout of two seconds. */
     public FluxkeeperClient client() {
         return client(SESSION_TIMEOUT);
     }
 
-    /** A new lasting client, with a session timeout of 1 to 60 seconds. */
+    /** Like {@link #client()}, with a session timeout of 1 to 60 seconds. */
     public FluxkeeperClient client(Duration sessionTimeout) {
         requireMajority();
         Route route = new Route(ensemble()::addresses, PATIENCE);
@@ -193,7 +194,7 @@ public final class FluxkeeperExtension
         }
     }
 
-    /** Without it a client would wait in vain. */
+    /** Fails fast without a quorum, instead of letting a client time out. */
     private void requireMajority() {
         if (!hasMajority()) {
             int all = ensemble().peers().size();
@@ -221,7 +222,7 @@ public final class FluxkeeperExtension
         route.close();
     }
 
-    /** Kills the leader as a crash would, and returns when another peer leads, if enough are left. */
+    /** Kills the leader as if it had crashed. Waits for a new leader if a quorum remains. */
     public void killLeader() {
         PeerId leader = awaitLeader();
         Scope killer = CURRENT.get();
@@ -241,20 +242,20 @@ public final class FluxkeeperExtension
                 .orElseThrow();
     }
 
-    /** Adds a peer, which stays for the later tests of the class, and returns when it votes. */
+    /** Adds a peer and waits until it is a voter. The peer remains for the later tests of the class. */
     public PeerId addPeer() {
         requireMajority();
         return ensemble().add().blockOptional(PATIENCE).orElseThrow();
     }
 
-    /** Removes a peer for good, whether it runs or was killed, and returns when the others decide without it. */
+    /** Removes a peer, running or killed, from the ensemble, and waits until it is no longer a voter. */
     public void removePeer(PeerId peer) {
         requireMajority();
         ensemble().remove(peer).block(PATIENCE);
         killers.remove(peer);
     }
 
-    /** Starts the peers that were killed, with the data they had, and returns when they serve. */
+    /** Restarts the killed peers with their existing data, and waits until they serve. */
     public synchronized void restartKilled() {
         restart(peer -> true);
         killers.clear();
@@ -273,19 +274,19 @@ public final class FluxkeeperExtension
         }
     }
 
-    /** Breaks the client's connection; until {@link #reconnect} it reaches no peer. */
+    /** Partitions the client from all peers until {@link #reconnect}. */
     public void cutOff(FluxkeeperClient client) {
         route(client).cut();
     }
 
-    /** Lets a client that was cut off through again. */
+    /** Ends the partition that {@link #cutOff} started. */
     public void reconnect(FluxkeeperClient client) {
         route(client).heal();
     }
 
     /**
-     * Cuts the client off until the service has ended its session, and lets it through again. Returns when the client has its
-     * next session; takes as long as its session timeout. Meanwhile there is one more znode below the root.
+     * Partitions the client until its session expires, then reconnects it and waits for its new session. This takes as
+     * long as the session timeout, and temporarily creates one znode under the root.
      */
     public void expireSession(FluxkeeperClient client) {
         SessionId before = session(client, null);
@@ -301,7 +302,7 @@ public final class FluxkeeperExtension
         session(client, before);
     }
 
-    /** The client's session, as soon as it is another one than that. */
+    /** Waits until the client has a session other than {@code before}, and returns it. */
     private static SessionId session(FluxkeeperClient client, @Nullable SessionId before) {
         return client.sessionEvents()
                 .ofType(SessionEvent.Opened.class)

@@ -19,8 +19,8 @@ import reactor.netty.tcp.TcpClient;
 import reactor.netty.tcp.TcpServer;
 
 /**
- * The way of one client to the peers: a port of 127.0.0.1 for each of them, which forwards until it is cut. When peers come
- * and go, the ports lead to those that are there.
+ * A TCP proxy between one client and the peers, which can simulate a partition. It listens on one port of 127.0.0.1 per
+ * initial peer, and forwards to the current members after a membership change.
  */
 final class Route {
     private static final String HERE = "127.0.0.1";
@@ -42,7 +42,7 @@ final class Route {
                 .toList();
     }
 
-    /** With more peers than doors, each door leads to several of them in turn. */
+    /** Chooses the peer for a proxy port. With more peers than ports, connections are distributed round-robin. */
     private HostPort behind(int door, int doorCount, List<HostPort> peers) {
         boolean hasOwn = peers.size() <= doorCount;
         return peers.get((hasOwn ? door : turns.getAndIncrement() & Integer.MAX_VALUE) % peers.size());
@@ -60,7 +60,7 @@ final class Route {
         }
     }
 
-    /** Whoever comes while it is cut must not be heard by the peer: a single request would keep the session alive. */
+    /** Forwards nothing during a partition: a single request would keep the session alive. */
     private Publisher<Void> forward(HostPort peer, NettyInbound in, NettyOutbound out) {
         if (cut) {
             return Mono.empty();
@@ -78,7 +78,7 @@ final class Route {
                 });
     }
 
-    /** Breaks what is open, and takes nothing new. */
+    /** Closes the open connections and rejects new ones. */
     void cut() {
         cut = true;
         open.forEach(Connection::dispose);

@@ -1,6 +1,6 @@
 /**
- * For applications' tests: {@link io.fluxkeeper.testing.FluxkeeperExtension} starts an ensemble and breaks things. Needs JUnit 5 on
- * the class path, which every other package here does without.
+ * Test support for applications: {@link io.fluxkeeper.testing.FluxkeeperExtension} starts an ensemble and injects
+ * faults. This is the only package that needs JUnit 5 on the class path.
  */
 @NullMarked
 package io.fluxkeeper.testing;

@@ -13,11 +13,11 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
-/** A {@link WireChannel} as RSocket wants it. */
+/** Adapts a {@link WireChannel} to RSocket's {@code DuplexConnection}. */
 final class ChannelFrames extends ChannelInboundHandlerAdapter implements DuplexConnection {
     private final WireChannel channel;
 
-    /** RSocket asks for all of them; they wait only until it subscribes. */
+    /** Buffers frames only until RSocket subscribes, since its demand is unbounded. */
     private final Sinks.Many<ByteBuf> received = Sinks.unsafe().many().unicast().onBackpressureBuffer();
 
     private final Sinks.Empty<Void> closed = Sinks.unsafe().empty();

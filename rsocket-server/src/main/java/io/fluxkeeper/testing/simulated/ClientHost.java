@@ -16,16 +16,16 @@ import java.util.concurrent.TimeUnit;
 import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 
-/** Gives the clients of one process its loop, the virtual clock, and connections to the simulated peers. */
+/** Provides the clients of one process with its event loop, the virtual clock, and simulated connections. */
 final class ClientHost extends SimulatedHost {
-    /** After which TCP repeats an unanswered attempt; the client's {@code connectTimeout} ends that. */
+    /** The SYN retransmission interval. The client's {@code connectTimeout} ends the retries. */
     private static final Duration DIAL_AGAIN = Duration.ofSeconds(1);
 
     private final World world;
     private final Peers peers;
     private final VirtualLoop process;
 
-    /** Of the process that is running. */
+    /** Creates the host for the process whose code is currently running. */
     ClientHost(World world, Peers peers) {
         this.world = world;
         this.peers = peers;

@@ -1,21 +1,21 @@
 package io.fluxkeeper.testing.simulated;
 
-/** What {@link SimulatedEnsemble#troubleFor} may do. Each lasts for a while and is then undone. */
+/** The faults that {@link SimulatedEnsemble#troubleFor} can inject. Each is undone after a random time. */
 public enum Fault {
-    /** A peer loses power and starts again. Faults of peers strike the leader more often than the others. */
+    /** A peer loses power and restarts. Peer faults hit the leader more often than the followers. */
     KILL_PEER,
-    /** A peer stands still. */
+    /** A peer is paused. */
     PAUSE_PEER,
-    /** A peer reaches neither peers nor clients. */
+    /** A peer is partitioned from all peers and clients. */
     CUT_OFF_PEER,
-    /** Two peers do not reach each other. */
+    /** Two peers are partitioned from each other. */
     CUT_LINK,
-    /** A process of the application is killed and starts again. */
+    /** An application process is killed and restarts. */
     KILL_PROCESS,
-    /** A process stands still, as in a garbage collection; its session may expire. */
+    /** A process is paused, as by garbage collection; its session may expire. */
     PAUSE_PROCESS,
-    /** A process reaches no peer; its session may expire. */
+    /** A process is partitioned from all peers; its session may expire. */
     CUT_OFF_PROCESS,
-    /** The connections of a process break, with requests or answers on their way. */
+    /** A process's connections are reset, possibly with requests or responses in flight. */
     BREAK_CONNECTIONS
 }

@@ -5,7 +5,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.UnpooledHeapByteBuf;
 
-/** Buffers that are left to the garbage collector and not watched for leaks: a killed process releases nothing. */
+/** Allocates unpooled heap buffers without leak detection, because a killed process never releases its buffers. */
 final class HeapBuffers extends AbstractByteBufAllocator {
     @Override
     protected ByteBuf newHeapBuffer(int capacity, int capacityMax) {

@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The links between peers: one for each pair of processes, dialled again when it has ended. */
+/** The links between peers: one per pair of processes, redialled after it closes. */
 final class Mesh {
     private static final long REDIAL_NANOS_MAX = Duration.ofMillis(200).toNanos();
 
-    /** A link that is found silent twice in a row, so far apart, is closed, as its keep-alive would do. */
+    /** The keep-alive interval. A link is closed after two consecutive failed checks. */
     private static final long KEEP_ALIVE_NANOS = Duration.ofSeconds(3).toNanos();
 
     private final World world;
@@ -25,7 +25,7 @@ final class Mesh {
         this.world = world;
     }
 
-    /** Until one of them is killed. */
+    /** Connects the two peers, retrying until it succeeds or one of them is killed. */
     void keepLinked(ReplicaHost one, ReplicaHost other) {
         if (one.process().isTerminated() || other.process().isTerminated()) {
             return;
@@ -60,7 +60,7 @@ final class Mesh {
         }
     }
 
-    /** Who answers at the other end of that link; null if nobody does. */
+    /** Returns the peer at the other end of the link, or null if it is unreachable. */
     @Nullable ReplicaHost partner(ReplicaHost of, long number) {
         PeerConnection link = links.get(number);
         return link != null && link.isHeard() ? link.endAt(of).partner : null;

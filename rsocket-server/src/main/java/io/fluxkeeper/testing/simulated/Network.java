@@ -7,17 +7,17 @@ import java.util.Map;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/** Which machines reach each other, how long that takes, and the connections between their processes. */
+/** The simulated network: partitions, latencies, and the connections between processes. */
 final class Network {
     private static final long LATENCY_NANOS_MIN = 100_000;
     private static final long LATENCY_NANOS_MAX = 5_000_000;
 
-    /** One message in so many is late, by up to so many times the usual. */
+    /** One message in {@code LATE_ONE_IN} is delayed by up to {@code LATE_TIMES} the usual latency. */
     private static final int LATE_ONE_IN = 50;
 
     private static final int LATE_TIMES = 10;
 
-    /** To a follower, twice to the leader and back, and to the client. */
+    /** The network hops of a write: client to follower, two round trips to the leader, and back to the client. */
     private static final int WRITE_HOPS = 6;
 
     private final Timeline timeline;
@@ -52,14 +52,18 @@ final class Network {
                 && (cutLinks.isEmpty() || !cutLinks.contains(Set.of(one, other)));
     }
 
-    /** One direction of a connection. @param ended runs at the receiver, after all that it gets */
+    /**
+     * Creates one direction of a connection.
+     *
+     * @param ended runs at the receiver on close, after all delivered messages
+     */
     Wire wire(VirtualLoop from, VirtualLoop to, Runnable ended) {
         Wire wire = new Wire(timeline, this, from, to, ended);
         wires.add(wire);
         return wire;
     }
 
-    /** Runs the fault when the next message of that process, or the answer to it, is likely to be on its way. */
+    /** Schedules the fault for when the process's next request, or the response to it, is likely to be in flight. */
     void ambush(VirtualLoop process, Runnable fault) {
         ambushes.put(process, fault);
     }
@@ -105,12 +109,12 @@ final class Network {
         wires.forEach(Wire::carry);
     }
 
-    /** Breaks all connections of the process. */
+    /** Resets all connections of the process. */
     void reset(VirtualLoop process) {
         wires.stream().filter(wire -> wire.touches(process)).forEach(wire -> wire.reset(random));
     }
 
-    /** Ends the process, and with it its connections. */
+    /** Kills the process and resets its connections. */
     void kill(VirtualLoop process) {
         if (!process.isTerminated()) {
             timeline.note(process.machine() + " is killed");

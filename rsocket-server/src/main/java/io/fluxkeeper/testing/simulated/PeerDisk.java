@@ -25,14 +25,14 @@ import java.io.UncheckedIOException;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
-/** A peer's data directory in memory, which outlives its processes, and the replica that starts on it. */
+/** A peer's in-memory data directory, which survives restarts. Also creates the replica that starts from it. */
 final class PeerDisk {
     static final int TICK_MILLIS = (int) EnsembleTiming.DEFAULT.tickTime().toMillis();
 
     /** Far smaller than a server's, so that a run takes little memory. */
     private static final JournalSettings JOURNAL = new JournalSettings(64 << 10, 1 << 10, 4 << 10);
 
-    /** Likewise; a peer that has missed more transactions copies the leader's state. */
+    /** Also far smaller than a server's. A peer that has missed more entries receives a snapshot. */
     private static final int HISTORY_ENTRIES = 500;
 
     private static final long HISTORY_BYTES = 4L << 20;
@@ -57,7 +57,7 @@ final class PeerDisk {
         return states;
     }
 
-    /** After a loss of power: of what was not synced, chance keeps some. */
+    /** Recovers as after a power loss: a random part of the unsynced data survives. */
     PeerRecovery.Recovered recover(RandomGenerator random) {
         files.crash(random);
         states.crash(random);

@@ -30,11 +30,13 @@ import java.util.function.LongFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** What a server's threads for journal and store do, in the virtual time of one process. */
+/** Does the work of a server's journal and store threads, in the virtual time of one process. */
 final class PeerStorage {
     private static final long SYNC_NANOS_MAX = Duration.ofMillis(4).toNanos();
 
-    /** Sooner than a server's, so that short scenarios meet trimmed journals too. */
+    /**
+     * The checkpoint interval. It is shorter than a server's, so that short scenarios also exercise journal trimming.
+     */
     private static final long COMMIT_NANOS = Duration.ofSeconds(1).toNanos();
 
     private static final int CHUNK_BYTES = 256 << 10;
@@ -48,13 +50,13 @@ final class PeerStorage {
     private final ValueFiles values;
     private final List<JournalBatch> unsynced = new ArrayList<>();
 
-    /** States that other peers may fetch, by transfer. */
+    /** The snapshots that other peers may fetch, by transfer id. */
     private final Map<Long, StateStore.Pin> offered = new HashMap<>();
 
     private StateStore store;
     private boolean commitDue;
 
-    /** Files in memory fail only by a defect. */
+    /** An I/O task. In-memory files throw only if there is a bug. */
     private interface DiskWork {
         void run() throws IOException;
     }
@@ -132,7 +134,7 @@ final class PeerStorage {
         values.holds().entriesForgotten(upTo);
     }
 
-    /** @param partners the storage at the other end of a link; null if that does not answer */
+    /** @param partners returns the storage at the other end of a link, or null if that peer is unreachable */
     void transfer(ReplicaEffect.StateTransfer transfer, LongFunction<@Nullable PeerStorage> partners) {
         Effect.Transfer step = transfer.step();
         if (step instanceof Effect.OfferState offer) {

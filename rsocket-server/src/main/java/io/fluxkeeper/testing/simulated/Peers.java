@@ -15,7 +15,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** The peers of a run: their disks, and the last process that was started on each. */
+/** The peers of a run: their disks, and the most recent process on each. */
 final class Peers {
     private static final String HOST = "127.0.0.1";
 
@@ -24,7 +24,7 @@ final class Peers {
     private final SortedMap<PeerId, ReplicaHost> hosts = new TreeMap<>();
     private final Mesh mesh;
 
-    /** Starts them. */
+    /** Starts all peers. */
     Peers(World world, int count, Algorithm consensus) {
         this.world = world;
         this.mesh = new Mesh(world);
@@ -62,7 +62,7 @@ final class Peers {
         return host;
     }
 
-    /** Of several that believe it, the latest. */
+    /** Returns the leader. If several peers claim to lead, the highest epoch wins. */
     Optional<ReplicaHost> leader() {
         return hosts.values().stream().filter(ReplicaHost::leads).max(Comparator.comparingLong(ReplicaHost::epoch));
     }
@@ -82,7 +82,7 @@ final class Peers {
         world.network().kill(host(peer).process());
     }
 
-    /** Has no effect on one that lives. */
+    /** Restarts a killed peer; has no effect on a live one. */
     void restart(PeerId peer) {
         if (host(peer).process().isTerminated()) {
             world.timeline().note(machine(peer) + " starts again");

@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
-/** One process of a peer: a server's replica, loop and client port, whose effects go to simulated links and files. */
+/** One process of a simulated peer: the real replica, loop and client port, with simulated links and files. */
 final class ReplicaHost implements ReplicaEffect.Handler {
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(PeerDisk.TICK_MILLIS);
 
@@ -38,7 +38,7 @@ final class ReplicaHost implements ReplicaEffect.Handler {
     private final ClientListener listener;
     private Effect.Status status;
 
-    /** Starts it. */
+    /** Recovers the peer from its disk and starts it. */
     ReplicaHost(World world, Mesh mesh, PeerDisk disk) {
         this.timeline = world.timeline();
         this.mesh = mesh;
@@ -89,7 +89,7 @@ final class ReplicaHost implements ReplicaEffect.Handler {
         mailbox.internal(new ReplicaInput.Consensus(input));
     }
 
-    /** A client's connection. If that ends before its SETUP, there is nobody to tell. */
+    /** Accepts a client connection. If it fails before the SETUP frame, the channel is simply closed. */
     void accept(WireChannel channel) {
         listener.accept(channel, channel.begin()).subscribe(null, ended -> channel.hangUp());
     }
@@ -153,7 +153,7 @@ final class ReplicaHost implements ReplicaEffect.Handler {
     @Override
     public void onStateTransfer(ReplicaEffect.StateTransfer effect) {
         if (effect.step() instanceof Effect.InstallState) {
-            timeline.note(process.machine() + " has copied the state");
+            timeline.note(process.machine() + " has installed a snapshot");
         }
         storage.transfer(effect, link -> {
             ReplicaHost partner = mesh.partner(this, link);
@@ -220,7 +220,8 @@ final class ReplicaHost implements ReplicaEffect.Handler {
         failed(new IllegalStateException(effect.toString()));
     }
 
-    // The rest is for logs, ZooKeeper's clients, other versions, other members and an orderly stop.
+    // The remaining effects concern logging, ZooKeeper clients, upgrades, membership changes and graceful shutdown,
+    // none of which is simulated.
 
     @Override
     public void onAppliedUpTo(ReplicaEffect.AppliedUpTo effect) {}

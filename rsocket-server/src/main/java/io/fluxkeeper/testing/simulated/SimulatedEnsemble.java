@@ -25,9 +25,9 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Signal;
 
 /**
- * One run of a {@link Simulation}: peers that serve, and the processes that the scenario starts. Time stands still
- * except while the scenario waits here; a wait fails after ten minutes of virtual time, unless it has its own limit.
- * Faults take effect at once. For the scenario's thread only.
+ * One run of a {@link Simulation}: the serving peers, and the processes that the scenario starts. Virtual time advances
+ * only while the scenario waits in one of these methods. A wait times out after ten minutes of virtual time, unless it
+ * is given another limit. Faults take effect immediately. Use it only on the scenario's thread.
  */
 public final class SimulatedEnsemble {
     static final Duration SESSION_TIMEOUT = Duration.ofSeconds(2);
@@ -49,21 +49,21 @@ public final class SimulatedEnsemble {
     }
 
     /**
-     * Starts a process that connects a lasting client, with a session timeout of two seconds, and subscribes to the
-     * program. If the program fails, so does the run.
+     * Starts a process that connects a lasting client (one that renews expired sessions), with a session timeout of two
+     * seconds, and subscribes to the program. If the program fails, the run fails.
      */
     public SimulatedProcess start(String name, Function<FluxkeeperClient, ? extends Publisher<?>> program) {
         return start(name, UnaryOperator.identity(), program);
     }
 
-    /** Like {@link #start(String, Function)}, with other options for the client. */
+    /** Like {@link #start(String, Function)}, with custom client options. */
     public SimulatedProcess start(
             String name,
             UnaryOperator<FluxkeeperClientBuilder> options,
             Function<FluxkeeperClient, ? extends Publisher<?>> program) {
         Mono<FluxkeeperClient> connect = options.apply(builder()).connect();
         if (!machines.add(name)) {
-            throw new IllegalArgumentException("the name \"" + name + "\" is taken: give each process its own");
+            throw new IllegalArgumentException("the name \"" + name + "\" is already in use; process names must be unique");
         }
         SimulatedProcess process = new SimulatedProcess(world, peers, name, connect, program);
         processes.put(name, process);
@@ -82,12 +82,15 @@ public final class SimulatedEnsemble {
                 .lasting();
     }
 
-    /** For code that builds its own client. They are valid inside this run only; no socket is opened. */
+    /**
+     * Returns the peers' addresses, for code that builds a client itself. They are valid only inside this run; no
+     * socket is opened.
+     */
     public String addresses() {
         return peers.addresses();
     }
 
-    /** In place of {@code block()}: lets time pass until it ends, and returns its value or throws its error. */
+    /** Replaces {@code block()}: advances time until the Mono completes, and returns its value or throws its error. */
     public <T> @Nullable T await(Mono<T> result) {
         return await(result, World.PATIENCE);
     }
@@ -107,12 +110,12 @@ public final class SimulatedEnsemble {
         return end.join().get();
     }
 
-    /** Lets that much time pass. */
+    /** Advances virtual time by the given duration. */
     public void runFor(Duration length) {
         world.timeline().runUntil(() -> false, Timeline.nanosOf(length));
     }
 
-    /** Lets time pass until the condition holds, which is asked after every event. */
+    /** Advances time until the condition holds. The condition is checked after every event. */
     public void runUntil(BooleanSupplier condition) {
         runUntil(condition, World.PATIENCE);
     }
@@ -123,10 +126,10 @@ public final class SimulatedEnsemble {
     }
 
     /**
-     * Lets that much time pass, with a fault every 1.5 seconds on average, chosen by the seed. All are undone at the
-     * end, though peers and processes may still be recovering.
+     * Advances time while injecting a random fault every 1.5 seconds on average. All faults are undone at the end, but
+     * peers and processes may still be recovering.
      *
-     * @param faults to choose from; none for all
+     * @param faults the faults to choose from; all of them if empty
      */
     public void troubleFor(Duration length, Fault... faults) {
         new Trouble(world, peers, processes.values(), List.of(faults.length == 0 ? Fault.values() : faults), length)
@@ -139,47 +142,47 @@ public final class SimulatedEnsemble {
         return peers.ids();
     }
 
-    /** The peer that leads, as soon as one does. One that is cut off leads until it notices. */
+    /** Waits for a leader and returns it. A partitioned leader counts until it steps down. */
     public PeerId leader() {
         return peers.awaitLeader().id();
     }
 
-    /** Kills the {@link #leader} and returns it, without waiting for the next. */
+    /** Kills the {@link #leader} and returns its id, without waiting for a new one. */
     public PeerId killLeader() {
         PeerId leader = leader();
         kill(leader);
         return leader;
     }
 
-    /** The peer crashes, and loses what it has not synced. */
+    /** Crashes the peer; it may lose any data that it has not synced. */
     public void kill(PeerId peer) {
         peers.kill(peer);
     }
 
-    /** Starts a killed peer on its data. */
+    /** Restarts a killed peer with its existing data. */
     public void restart(PeerId peer) {
         peers.restart(peer);
     }
 
-    /** Starts all killed peers on their data. */
+    /** Restarts all killed peers with their existing data. */
     public void restartKilled() {
         peers().forEach(peers::restart);
     }
 
-    /** The peer stands still from now on for that long. */
+    /** Pauses the peer for the given duration, starting now. */
     public void pause(PeerId peer, Duration length) {
         peers.host(peer).process().pause(length);
     }
 
-    /** The peer reaches neither peers nor clients until {@link #heal}. Nobody is told: there is only silence. */
+    /** Partitions the peer from all peers and clients until {@link #heal}. Connections hang instead of closing. */
     public void cutOff(PeerId peer) {
         world.network().cutOff(machine(peer));
     }
 
-    /** The two do not reach each other until {@link #heal}. Clients reach both. */
+    /** Partitions two peers from each other until {@link #heal}. Clients can still reach both. */
     public void cutLink(PeerId one, PeerId other) {
         if (one.equals(other)) {
-            throw new IllegalArgumentException("a link is between two peers, not from peer " + one + " to itself");
+            throw new IllegalArgumentException("a link must connect two peers, not peer " + one + " to itself");
         }
         world.network().cutLink(machine(one), machine(other));
     }
@@ -188,7 +191,7 @@ public final class SimulatedEnsemble {
         return peers.host(peer).process().machine();
     }
 
-    /** All peers and processes reach each other again. */
+    /** Ends all network partitions. */
     public void heal() {
         world.network().heal();
     }
@@ -197,24 +200,27 @@ public final class SimulatedEnsemble {
         return seed;
     }
 
-    /** For whatever your scenario and programs leave to chance. */
+    /** Returns the seeded generator to use for all randomness in your scenario and programs. */
     public RandomGenerator random() {
         return random;
     }
 
-    /** The virtual time of day, in UTC. Every run begins on 1 January 2030. */
+    /** Returns the virtual wall clock, in UTC. Every run begins on 1 January 2030. */
     public Clock clock() {
         InstantSource virtual =
                 () -> Timeline.BEGINNING.plusNanos(world.timeline().nanos());
         return virtual.withZone(ZoneOffset.UTC);
     }
 
-    /** Adds a line to the {@link #history}, with the name of the process that calls this. */
+    /** Adds a line to the {@link #history}, labelled with the calling process. */
     public void note(String text) {
         world.timeline().note(world.timeline().current().machine() + ": " + text);
     }
 
-    /** The last 200 faults, leaders, sessions and notes, with their times. A failure's message shows them. */
+    /**
+     * Returns the last 200 faults, leader changes, session events and notes, with their times. They are also included
+     * in the failure message.
+     */
     public List<String> history() {
         return world.timeline().history();
     }

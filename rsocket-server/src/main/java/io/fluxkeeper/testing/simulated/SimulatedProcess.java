@@ -13,11 +13,11 @@ import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
 /**
- * An instance of your application: a program with its client, on a machine of its own. Its timers, and any other
- * clients that it creates, pause and die with it. Only {@link #client} and {@link #expireSession} let time pass.
+ * An instance of your application: a program and its client, on a separate simulated machine. Its timers, and any other
+ * clients that it creates, are paused and killed with it. Only {@link #client} and {@link #expireSession} advance time.
  */
 public final class SimulatedProcess {
-    /** More than a leader needs to notice that it has lost its majority, or that a session's time is up. */
+    /** Longer than a leader needs to detect that it has lost its quorum, or that a session has expired. */
     private static final Duration EXPIRY_MARGIN = Duration.ofSeconds(2);
 
     private final World world;
@@ -65,7 +65,7 @@ public final class SimulatedProcess {
         return loop.machine();
     }
 
-    /** The program's client, as soon as it is connected. After a restart it is another one. */
+    /** Waits until the program's client is connected, and returns it. Each restart creates a new client. */
     public FluxkeeperClient client() {
         if (loop.isTerminated()) {
             throw new IllegalStateException(name() + " is killed: call restart() first");
@@ -81,12 +81,12 @@ public final class SimulatedProcess {
         return done;
     }
 
-    /** Like {@code kill -9}: none of its code runs any more, not even {@code doFinally}, and its session expires. */
+    /** Like {@code kill -9}: no more of its code runs, not even {@code doFinally}, and its session expires. */
     public void kill() {
         world.network().kill(loop);
     }
 
-    /** Kills it, if it lives, and runs its program anew with a new client. */
+    /** Kills the process if it is alive, and runs its program again with a new client. */
     public void restart() {
         kill();
         world.timeline().note(name() + " starts again");
@@ -97,28 +97,28 @@ public final class SimulatedProcess {
         loop.execute(this::run);
     }
 
-    /** It stands still from now on for that long, as in a garbage collection, while its clock goes on. */
+    /** Pauses the process for the given duration, like a garbage collection. Its clock keeps running. */
     public void pause(Duration length) {
         loop.pause(length);
     }
 
-    /** It reaches no peer until {@link #reconnect}. Nobody is told: there is only silence. */
+    /** Partitions the process from all peers until {@link #reconnect}. Connections hang instead of closing. */
     public void cutOff() {
         world.network().cutOff(name());
     }
 
-    /** Ends {@link #cutOff}. */
+    /** Ends the partition that {@link #cutOff} started. */
     public void reconnect() {
         world.network().reconnect(name());
     }
 
-    /** Breaks its connections; requests and answers on their way may be lost. It can connect again at once. */
+    /** Resets the process's connections; messages in flight may be lost. It can reconnect immediately. */
     public void breakConnections() {
         world.timeline().note("the connections of " + name() + " break");
         world.network().reset(loop);
     }
 
-    /** Cuts it off until its session has expired, and reconnects it. Returns when its client has the next session. */
+    /** Partitions the process until its session expires, then reconnects it and waits for its new session. */
     public void expireSession() {
         if (client().sessionTimeout().isZero()) {
             throw new IllegalStateException("the client of " + name() + " has no session");
@@ -131,7 +131,7 @@ public final class SimulatedProcess {
         world.runUntil("the next session of " + name(), () -> session != null && !session.equals(doomed));
     }
 
-    /** Each new leader gives all sessions their whole timeout again. */
+    /** Waits until one leader has led for the whole duration, because each new leader resets all session timeouts. */
     private void runUnderOneLeader(Duration length) {
         long giveUpNanos = world.timeline().nanos() + World.PATIENCE.toNanos();
         while (world.timeline().nanos() < giveUpNanos) {
@@ -140,7 +140,7 @@ public final class SimulatedProcess {
                 return;
             }
         }
-        throw new AssertionError("no peer has led for long enough to end the session of " + name());
+        throw new AssertionError("no leader lasted long enough to expire the session of " + name());
     }
 
     VirtualLoop loop() {

@@ -22,7 +22,7 @@ import reactor.core.Disposables;
  * }</pre>
  */
 public final class Simulation {
-    /** The system property that makes every simulation run that seed alone. */
+    /** The system property that restricts every simulation to a single seed. */
     public static final String SEED_PROPERTY = "fluxkeeper.seed";
 
     private static final int PEERS_MAX = 9;
@@ -33,13 +33,13 @@ public final class Simulation {
     private final long firstSeed;
     private final int seedCount;
 
-    /** A test. It runs many times, so it creates all its state itself. */
+    /** A test. It runs once per seed, so it must create all of its state itself. */
     @FunctionalInterface
     public interface Scenario {
         void run(SimulatedEnsemble ensemble) throws Exception;
     }
 
-    /** @param failure null if it has passed */
+    /** @param failure null if the run passed */
     record Outcome(Timeline timeline, @Nullable Throwable failure) {}
 
     private Simulation(int peerCount, Algorithm consensus, long firstSeed, int seedCount) {
@@ -49,10 +49,14 @@ public final class Simulation {
         this.seedCount = seedCount;
     }
 
-    /** With Zab and the seeds 1 to 100. @param count 3 for an ensemble that survives the death of its leader */
+    /**
+     * Creates a simulation that uses Zab and the seeds 1 to 100.
+     *
+     * @param count 3 for an ensemble that survives the loss of its leader
+     */
     public static Simulation peers(int count) {
         if (count < 1 || count > PEERS_MAX) {
-            throw new IllegalArgumentException("a simulation has 1 to " + PEERS_MAX + " peers, not " + count);
+            throw new IllegalArgumentException("a simulation must have 1 to " + PEERS_MAX + " peers, not " + count);
         }
         return new Simulation(count, Algorithm.ZAB, 1, SEEDS_DEFAULT);
     }
@@ -61,29 +65,29 @@ public final class Simulation {
         return new Simulation(peerCount, algorithm, firstSeed, seedCount);
     }
 
-    /** With the seeds 1 to {@code count}. */
+    /** Uses the seeds 1 to {@code count}. */
     public Simulation seeds(int count) {
         return seeds(1, count);
     }
 
-    /** With so many seeds, from that one on. */
+    /** Uses {@code count} consecutive seeds, starting at {@code first}. */
     public Simulation seeds(long first, int count) {
         if (count < 1) {
-            throw new IllegalArgumentException("a simulation has 1 seed or more, not " + count);
+            throw new IllegalArgumentException("a simulation must have 1 seed or more, not " + count);
         }
         return new Simulation(peerCount, consensus, first, count);
     }
 
-    /** With that seed alone. */
+    /** Uses only this seed. */
     public Simulation seed(long seed) {
         return seeds(seed, 1);
     }
 
     /**
-     * Runs the scenario with a new ensemble for each seed. The first seed that fails runs a second time, to see whether
-     * it can be replayed.
+     * Runs the scenario with a new ensemble for each seed. The first failing seed is run a second time, to check that
+     * it is reproducible.
      *
-     * @throws AssertionError with that seed, the history of its run, and the failure as its cause
+     * @throws AssertionError with the failing seed and its history, and the failure as its cause
      */
     public void run(Scenario scenario) {
         if (SimulatedHost.isInUse()) {
@@ -104,7 +108,7 @@ public final class Simulation {
             return property == null ? this : seed(Long.parseLong(property.strip()));
         } catch (NumberFormatException wrong) {
             throw new IllegalArgumentException(
-                    "-D" + SEED_PROPERTY + " is a whole number, not \"" + property + "\"", wrong);
+                    "-D" + SEED_PROPERTY + " must be a whole number, not \"" + property + "\"", wrong);
         }
     }
 

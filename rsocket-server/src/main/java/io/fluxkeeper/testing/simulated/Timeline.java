@@ -11,12 +11,12 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 
-/** Virtual time and all that will happen in it: by time, then in the order in which it was planned. */
+/** The virtual clock and event queue. Events run in time order; ties run in the order in which they were scheduled. */
 final class Timeline {
-    /** The time of day at which every run begins. */
+    /** The wall-clock time at which every run begins. */
     static final Instant BEGINNING = Instant.parse("2030-01-01T00:00:00Z");
 
-    /** With more tasks at one instant, something is spinning, and time would never pass. */
+    /** More tasks than this at one instant indicate a busy loop, in which time would never advance. */
     private static final int TASKS_AT_ONCE_MAX = 500_000;
 
     private static final int NOTES_MAX = 200;
@@ -26,7 +26,7 @@ final class Timeline {
     private final ArrayDeque<Runnable> atOnce = new ArrayDeque<>();
     private final ArrayDeque<Note> notes = new ArrayDeque<>();
 
-    /** The first one. Other threads set it when they intrude. */
+    /** The first failure. Atomic because another thread sets it if it wrongly calls into the simulation. */
     private final AtomicReference<@Nullable AssertionError> failure = new AtomicReference<>();
 
     private VirtualLoop current = new VirtualLoop(this, "the test");
@@ -39,7 +39,7 @@ final class Timeline {
 
     private record Note(long nanos, String text) {}
 
-    /** Something planned; disposing of it calls it off. */
+    /** A scheduled task; disposing of it cancels it. */
     private static final class Event implements Comparable<Event>, Disposable {
         private final long nanos;
         private final long order;
@@ -62,20 +62,20 @@ final class Timeline {
         }
     }
 
-    /** A time that a user has given. */
+    /** Validates a duration given by the user, and converts it to nanoseconds. */
     static long nanosOf(Duration time) {
         if (time.isNegative() || time.toDays() > 365) {
-            throw new IllegalArgumentException("a simulated time is zero to 365 days, not " + time);
+            throw new IllegalArgumentException("a simulated duration must be zero to 365 days, not " + time);
         }
         return time.toNanos();
     }
 
-    /** Since the beginning. */
+    /** Returns the virtual time since the start of the run. */
     long nanos() {
         return nanos;
     }
 
-    /** The time of day. */
+    /** Returns the virtual wall-clock time. */
     long millis() {
         return BEGINNING.toEpochMilli() + nanos / 1_000_000;
     }
@@ -85,7 +85,7 @@ final class Timeline {
         return current;
     }
 
-    /** Runs the task now, as code of that process. */
+    /** Runs the task immediately, in the context of the given process. */
     void runIn(VirtualLoop process, Runnable task) {
         VirtualLoop before = current;
         current = process;
@@ -96,7 +96,7 @@ final class Timeline {
         }
     }
 
-    /** Before time passes. */
+    /** Queues a task to run before time advances. */
     void soon(Runnable task) {
         requireOwnThread();
         atOnce.add(task);
@@ -109,7 +109,11 @@ final class Timeline {
         return event;
     }
 
-    /** Lets things happen until the condition holds, for that long at most. @return whether it holds */
+    /**
+     * Runs events until the condition holds or the timeout elapses.
+     *
+     * @return whether the condition holds
+     */
     boolean runUntil(BooleanSupplier condition, long nanosMax) {
         requireOwnThread();
         if (running) {
@@ -157,7 +161,7 @@ final class Timeline {
         requireNoFailure();
     }
 
-    /** Fails the run, from where an exception would be swallowed. */
+    /** Fails the run; for use in callbacks where an exception would be swallowed. */
     void fail(String what, Throwable why) {
         failure.compareAndSet(null, new AssertionError(what + ": " + why, why));
     }
@@ -200,7 +204,7 @@ final class Timeline {
                 .toList();
     }
 
-    /** Of the times of all events so far: it differs once two runs have gone different ways. */
+    /** Returns a hash of all event times so far, which detects when two runs diverge. */
     long fingerprint() {
         return fingerprint;
     }

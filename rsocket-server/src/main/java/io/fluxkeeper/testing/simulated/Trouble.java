@@ -8,12 +8,12 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/** A time of random faults. They overlap, and all are over at its end. */
+/** Injects random faults for a period. Faults may overlap, and all end by the end of the period. */
 final class Trouble {
-    /** Between two faults. */
+    /** The maximum time between two faults. */
     private static final long CALM_NANOS_MAX = Duration.ofSeconds(3).toNanos();
 
-    /** Twice the silence after which peers give up on each other. */
+    /** The maximum duration of a peer fault: twice the peers' failure detection timeout. */
     private static final Duration PEER_FAULT_MAX = Duration.ofSeconds(3);
 
     private final World world;
@@ -32,7 +32,7 @@ final class Trouble {
         this.endNanos = world.timeline().nanos() + Timeline.nanosOf(length);
     }
 
-    /** Plans the next fault, which plans the one after it. */
+    /** Schedules the next fault, which in turn schedules the one after it. */
     void plan() {
         long calm = random.nextLong(CALM_NANOS_MAX);
         if (calm < nanosLeft()) {
@@ -93,12 +93,12 @@ final class Trouble {
             if (random.nextBoolean()) {
                 strike.run();
             } else {
-                world.network().ambush(process.loop(), strike); // a random moment hardly ever meets a request
+                world.network().ambush(process.loop(), strike); // a random instant would rarely hit a request in flight
             }
         }
     }
 
-    /** What the scenario itself has killed or cut off stays so. */
+    /** Skips a victim that is already faulty, so that a fault injected by the scenario is not undone. */
     private void strikeIfWell(VirtualLoop victim, Duration longest, Consumer<Duration> fault) {
         if (nanosLeft() > 0 && victim.isRunning() && !world.network().isCutOff(victim.machine())) {
             fault.accept(Duration.ofNanos(Math.min(nanosLeft(), random.nextLong(longest.toNanos()))));

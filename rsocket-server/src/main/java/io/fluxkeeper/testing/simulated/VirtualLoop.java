@@ -20,7 +20,10 @@ final class VirtualLoop extends AbstractEventLoop {
     private final Timeline timeline;
     private final String machine;
 
-    /** What became due in a pause: a task for each timer, and what arrives until the others give up on it. */
+    /**
+     * The tasks that became due during a pause. Bounded by the number of timers, plus the messages that arrive before
+     * their senders time out.
+     */
     private final ArrayDeque<Runnable> overdue = new ArrayDeque<>();
 
     private int pauses;
@@ -31,7 +34,7 @@ final class VirtualLoop extends AbstractEventLoop {
         this.machine = machine;
     }
 
-    /** Its name in the network, which the next process there has too. */
+    /** Returns the machine's network name, which stays the same when the process restarts. */
     String machine() {
         return machine;
     }
@@ -40,7 +43,7 @@ final class VirtualLoop extends AbstractEventLoop {
         return !dead && pauses == 0;
     }
 
-    /** None of its code runs any more. */
+    /** Kills the process; none of its tasks runs after this. */
     void kill() {
         dead = true;
         overdue.clear();
@@ -59,7 +62,7 @@ final class VirtualLoop extends AbstractEventLoop {
         }
     }
 
-    /** Now, or after the pause, or never. */
+    /** Runs the task immediately; defers it if the process is paused, and drops it if the process is dead. */
     void run(Runnable task) {
         if (isRunning()) {
             timeline.runIn(this, task);
@@ -68,7 +71,7 @@ final class VirtualLoop extends AbstractEventLoop {
         }
     }
 
-    /** A timer that cannot be cancelled. */
+    /** Schedules a task that cannot be cancelled. */
     void after(long delayNanos, Runnable task) {
         timeline.after(delayNanos, () -> run(task));
     }
@@ -153,7 +156,7 @@ final class VirtualLoop extends AbstractEventLoop {
         }
 
         private void ring(Runnable task) {
-            if (setUncancellable()) { // it may have been cancelled while it was overdue
+            if (setUncancellable()) { // it may have been cancelled during a pause
                 task.run();
                 trySuccess(null);
             }

@@ -8,19 +8,19 @@ import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * Puts Reactor's schedulers on the timeline, for the threads that run a simulation. Reactor has one factory for the
- * whole JVM, so all other threads are passed on to the schedulers that they had before.
+ * Makes Reactor's schedulers use virtual time on the threads that run a simulation. Reactor has one factory per JVM, so
+ * all other threads are delegated to the original schedulers.
  */
 final class VirtualSchedulers implements Schedulers.Factory {
     private static final ThreadLocal<Timeline> OF_THREAD = new ThreadLocal<>();
 
-    /** Runs under way, on any thread. Guarded by the class, as is the next. */
+    /** The number of runs in progress on any thread. This field and {@link #before} are guarded by the class lock. */
     private static int runs;
 
     private static Schedulers.@Nullable Snapshot before;
 
     static {
-        // block() would wait for ever, for the very thread that it blocks: this makes it throw.
+        // Make block() throw: it would deadlock the simulation's only thread.
         Schedulers.registerNonBlockingThreadPredicate(
                 thread -> thread == Thread.currentThread() && OF_THREAD.get() != null);
     }
@@ -29,12 +29,12 @@ final class VirtualSchedulers implements Schedulers.Factory {
     private final Scheduler single = new Switch(Schedulers.single());
     private final Scheduler elastic = new Switch(Schedulers.boundedElastic());
 
-    /** Until Reactor has its shared schedulers from here, whichever thread asks first. */
+    /** True until Reactor has created its shared schedulers from this factory, which any thread may trigger. */
     private volatile boolean installing = true;
 
     private VirtualSchedulers() {}
 
-    /** For this thread, until the result is disposed of. */
+    /** Enables virtual time on the calling thread, until the result is disposed of. */
     static synchronized Disposable use(Timeline timeline) {
         if (runs == 0) {
             VirtualSchedulers factory = new VirtualSchedulers();
@@ -84,7 +84,7 @@ final class VirtualSchedulers implements Schedulers.Factory {
                 : Schedulers.Factory.super.newThreadPerTaskBoundedElastic(threadsMax, tasksMax, threads);
     }
 
-    /** Virtual on the thread of a simulation, real on any other. */
+    /** A scheduler that is virtual on a simulation's thread, and real on any other. */
     private record Switch(Scheduler real) implements Scheduler {
         @Override
         public Disposable schedule(Runnable task) {

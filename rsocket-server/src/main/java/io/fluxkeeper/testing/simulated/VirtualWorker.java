@@ -6,7 +6,7 @@ import reactor.core.Disposables;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
-/** Runs Reactor's tasks in the process that has created it, so they pause and die with that. */
+/** Runs Reactor tasks in the process that created this worker, so that they are paused and killed with it. */
 final class VirtualWorker implements Scheduler.Worker {
     private final Timeline timeline;
     private final VirtualLoop process;
@@ -40,7 +40,7 @@ final class VirtualWorker implements Scheduler.Worker {
         return next;
     }
 
-    /** At a fixed rate, as real schedulers do: what was missed in a pause comes in a burst. */
+    /** Repeats at a fixed rate, like real schedulers: runs missed during a pause follow in a burst. */
     private void repeat(Runnable task, long dueNanos, long periodNanos, Disposable.Swap next) {
         Runnable once = () -> {
             task.run();

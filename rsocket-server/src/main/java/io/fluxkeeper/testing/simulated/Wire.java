@@ -4,8 +4,8 @@ import java.util.ArrayDeque;
 import java.util.random.RandomGenerator;
 
 /**
- * One direction of a connection, like TCP: in order, with a delay. While the network is cut, what was sent waits in
- * silence, until the sender gives up by its own timeouts.
+ * One direction of a TCP-like connection: messages arrive in order, after a delay. During a partition they are held,
+ * and the sender notices only through its timeouts.
  */
 final class Wire {
     private final Timeline timeline;
@@ -38,13 +38,13 @@ final class Wire {
         }
     }
 
-    /** After what was sent. */
+    /** Closes the wire after the messages already sent. */
     void close() {
         send(ended);
         closed = true;
     }
 
-    /** Closes it; chance decides how much of what is under way still arrives. */
+    /** Closes the wire, and drops a random number of the latest messages in flight. */
     void reset(RandomGenerator random) {
         if (!closed) {
             for (int lost = random.nextInt(underWay.size() + 1); lost > 0; lost--) {
@@ -54,7 +54,7 @@ final class Wire {
         }
     }
 
-    /** Sets off with what waits. */
+    /** Schedules the delivery of the queued messages. */
     void carry() {
         if (!carrying && !underWay.isEmpty()) {
             carrying = true;

@@ -19,13 +19,13 @@ import java.net.SocketAddress;
 import java.nio.channels.AlreadyConnectedException;
 import org.jspecify.annotations.Nullable;
 
-/** One end of a client's connection, as Netty's channel; each message is a whole frame. */
+/** One end of a client connection, as a Netty channel. Each message is a complete frame. */
 final class WireChannel extends AbstractChannel {
     static final ByteBufAllocator BUFFERS = new HeapBuffers();
 
     /**
-     * What both ends show; nothing is ever sent there (RFC 5737). Not the loopback address, from which a peer would
-     * accept passwords, and check them on a real thread.
+     * The address that both ends report, from the documentation range (RFC 5737). It is not loopback, because a peer
+     * would then accept passwords and verify them on a real thread.
      */
     private static final InetSocketAddress ADDRESS = new InetSocketAddress("192.0.2.1", 0);
 
@@ -37,7 +37,7 @@ final class WireChannel extends AbstractChannel {
     private final Wire out;
     private boolean open = true;
 
-    /** The end at {@code here} of a new connection. */
+    /** Creates a connection; this object is its end at {@code here}. */
     WireChannel(Network network, VirtualLoop here, VirtualLoop there) {
         this(network, here, there, null);
     }
@@ -49,7 +49,7 @@ final class WireChannel extends AbstractChannel {
         out = network.wire(here, there, other::hangUp);
     }
 
-    /** Netty's own ids look at the machine's network interfaces. */
+    /** A custom channel id, because Netty's default ids query the machine's network interfaces. */
     private record Name(String asShortText) implements ChannelId {
         @Override
         public String asLongText() {
@@ -66,7 +66,7 @@ final class WireChannel extends AbstractChannel {
         return other;
     }
 
-    /** In its process, before anything arrives. */
+    /** Registers the channel. Must be called in its process, before any frame arrives. */
     DuplexConnection begin() {
         ChannelFuture unused = process.register(this);
         return new ChannelFrames(this);
@@ -106,7 +106,7 @@ final class WireChannel extends AbstractChannel {
 
     @Override
     protected void doBeginRead() {
-        // the wire delivers unasked
+        // the wire pushes frames without a read request
     }
 
     @Override

@@ -4,9 +4,13 @@ import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 
-/** What all parts of one run share. @param random for peers and clients */
+/**
+ * The state shared by all components of one run.
+ *
+ * @param random the source of randomness for peers and clients
+ */
 record World(Timeline timeline, Network network, SplittableRandom random) {
-    /** No wait of a scenario is longer, in virtual time, unless it says so. */
+    /** The default timeout of a scenario's waits, in virtual time. */
     static final Duration PATIENCE = Duration.ofMinutes(10);
 
     static World of(long seed) {
@@ -22,7 +26,7 @@ record World(Timeline timeline, Network network, SplittableRandom random) {
     void runUntil(String awaited, BooleanSupplier condition, Duration patience) {
         if (!timeline.runUntil(condition, Timeline.nanosOf(patience))) {
             throw new AssertionError(
-                    "waited in vain for " + awaited + ", for " + patience.toMillis() + " ms of virtual time");
+                    "timed out waiting for " + awaited + ", after " + patience.toMillis() + " ms of virtual time");
         }
     }
 }

@@ -1,9 +1,9 @@
 /**
- * For applications' tests: real peers and clients in one thread, with virtual time and a seed. Begin with {@link
- * io.fluxkeeper.testing.simulated.Simulation}; it needs no test framework.
+ * Deterministic simulation for application tests: real peers and clients in one thread, with virtual time and a seed.
+ * Start with {@link io.fluxkeeper.testing.simulated.Simulation}; it needs no test framework.
  *
- * <p>Everything happens on a {@code Timeline}, in the {@code VirtualLoop} of some process. Processes talk over the
- * {@code Wire}s of a {@code Network}. {@code ReplicaHost} and {@code PeerDisk} do for a replica what a server does.
+ * <p>All events run on a {@code Timeline}, in the {@code VirtualLoop} of a process. Processes communicate over the
+ * {@code Wire}s of a {@code Network}. {@code ReplicaHost} and {@code PeerDisk} replace the server around a replica.
  */
 @NullMarked
 package io.fluxkeeper.testing.simulated;

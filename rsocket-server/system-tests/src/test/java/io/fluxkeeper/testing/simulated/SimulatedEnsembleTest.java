@@ -82,7 +82,7 @@ class SimulatedEnsembleTest {
                 assertThat(ensemble.await(there.get("/large")).data()).isEqualTo(value);
                 ensemble.kill(behind);
             }
-            assertThat(ensemble.history()).anyMatch(line -> line.endsWith(behind + " has copied the state"));
+            assertThat(ensemble.history()).anyMatch(line -> line.endsWith(behind + " has installed a snapshot"));
         });
     }
 
