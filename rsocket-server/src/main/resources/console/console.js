@@ -1,4 +1,4 @@
-// Lets an operator in, switches between views, and passes on what changes.
+// Signs the operator in, switches between views, and dispatches change events.
 
 import { follow, get, signedIn, signIn } from "./peer.js";
 import * as lists from "./lists.js";
@@ -39,7 +39,7 @@ async function enter(event) {
   listen();
 }
 
-/** A peer's note is what its operator should know, such as an unprotected peer port. */
+/** Shows the peer's id and its warning, if any, such as an unprotected peer port. */
 function showStatus({ peer, note }) {
   $("self").textContent = peer;
   $("warning").hidden = !note;
@@ -70,12 +70,12 @@ function link(state, words) {
   $("link").textContent = shown(words);
 }
 
-/** For as long as the page is open. After a gap, everything that is shown is read again. */
+/** Follows the change stream while the page is open. After a reconnect, all displayed data is reloaded. */
 async function listen() {
   for (;;) {
     try {
       await follow("changes", { path: "/" }, here.signal, hear);
-      link("broken", "The stream of changes ended; trying again");
+      link("broken", "The change stream ended; reconnecting");
     } catch (failed) {
       link("broken", failed.message + " Trying again");
       if (failed.isForStranger) {

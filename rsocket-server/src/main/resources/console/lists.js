@@ -1,12 +1,12 @@
-// Peers and clients, read again while they are looked at, and what has changed since the page was opened.
+// The Peers and Clients views, which are polled while visible, and the log of changes since sign-in.
 
 import { get, text } from "./peer.js";
 import { $, describe, head, made, row, shown, time } from "./text.js";
 
 const LOG_MAX = 500;
 const CLIENTS_MAX = 1000;
-const OF_PEERS = ["Peer", "Address", "Role", "Behind", "Disk free", "Disk write", "Znodes", "Sessions", "Clients", "Version"];
-const OF_CLIENTS = ["Address", "Protocol", "Since", "Who"];
+const OF_PEERS = ["Peer", "Address", "Role", "Lag", "Disk free", "Disk write", "Znodes", "Sessions", "Clients", "Version"];
+const OF_CLIENTS = ["Address", "Protocol", "Since", "Identities"];
 
 export async function peers() {
   await shownOrSaid("peers-said", async () => {
@@ -19,14 +19,14 @@ export async function peers() {
   });
 }
 
-/** Its figures, and below them what is to be said of it. */
+/** Returns a row with the peer's figures, and a second row if there is a note or an error. */
 function peerRows(peer, disk) {
-  const role = peer.failure ? "does not answer" : peer.serving ? peer.role.toLowerCase() : "does not serve";
+  const role = peer.failure ? "unreachable" : peer.serving ? peer.role.toLowerCase() : "not serving";
   const free = typeof disk.freeBytes === "number" ? `${(disk.freeBytes / 2 ** 30).toFixed(1)} GiB` : null;
   const write = typeof disk.appendMicros === "number" ? `${(disk.appendMicros / 1000).toFixed(1)} ms` : null;
   const figures = row(OF_PEERS,
     [peer.peer, peer.address, role, peer.lag, free, write, peer.znodes, peer.sessions, peer.connections, peer.version]);
-  const note = peer.failure ?? peer.note ?? (disk.failure && "Its disk: " + disk.failure);
+  const note = peer.failure ?? peer.note ?? (disk.failure && "Disk: " + disk.failure);
   if (!note) {
     return [figures];
   }
@@ -42,9 +42,9 @@ function thisPeer(metrics) {
   };
   const expiry = file => `certificate_expiry_timestamp_seconds\\S*file="${file}"`;
   return {
-    "Last backup": moment("backup_timestamp_seconds", "none since its start"),
-    "Certificate expires": moment(expiry("certificate"), "there is none"),
-    "Authority expires": moment(expiry("ca"), "there is none"),
+    "Last backup": moment("backup_timestamp_seconds", "none since startup"),
+    "Certificate expires": moment(expiry("certificate"), "no certificate"),
+    "CA expires": moment(expiry("ca"), "no certificate"),
   };
 }
 
@@ -55,7 +55,7 @@ export async function clients() {
       head(OF_CLIENTS),
       ...page.items.map(client =>
         row(OF_CLIENTS, [client.address, client.protocol, time(client.since), client.identities])));
-    $("clients-said").textContent = page.next === null ? "" : `These are the ${page.items.length} oldest.`;
+    $("clients-said").textContent = page.next === null ? "" : `Showing the ${page.items.length} oldest connections.`;
   });
 }
 

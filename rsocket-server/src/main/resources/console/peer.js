@@ -1,4 +1,4 @@
-// Speaks to the peer that this page comes from. The token is in no cookie, so no other page can use it.
+// The HTTP client for the peer that served this page. The token is not stored in a cookie, so other pages cannot use it.
 
 let token = "";
 
@@ -6,7 +6,7 @@ export function signIn(typed) {
   token = typed.trim();
 }
 
-/** Whom the token is of. */
+/** Returns the name of the signed-in user. */
 export const signedIn = () => (token.includes(":") ? token.slice(0, token.indexOf(":")) : "this peer's operator");
 
 export class Refusal extends Error {
@@ -30,7 +30,7 @@ async function send(method, page, parameters, body, signal) {
   }
   if (!answer.ok) {
     const refusal = await answer.json().catch(() => ({}));
-    throw new Refusal(answer.status, refusal.error ?? "The peer answered " + answer.status + ".");
+    throw new Refusal(answer.status, refusal.error ?? "The peer returned HTTP " + answer.status + ".");
   }
   return answer;
 }
@@ -47,7 +47,7 @@ export async function text(page) {
   return (await send("GET", page, {})).text();
 }
 
-/** Calls back for each event, and returns when there are no more. */
+/** Calls back for each server-sent event, and returns when the stream ends. */
 export async function follow(page, parameters, signal, heard) {
   const answer = await send("GET", page, parameters, undefined, signal);
   const reader = answer.body.pipeThrough(new TextDecoderStream()).getReader();

@@ -1,5 +1,5 @@
-// What others have written is only ever set as text, with signs that would change the order or the look of what stands beside it
-// spelled out.
+// Untrusted strings are only ever inserted as text. Control and format characters are escaped, because they could
+// reorder or disguise the surrounding text.
 
 const UNSEEN = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
 const DEPTH_MAX = 40;
@@ -11,10 +11,10 @@ export function shown(text) {
   return String(text).replace(UNSEEN, sign => sign.split("").map(escaped).join(""));
 }
 
-/** Likewise, but line ends and tabs stay what they are. */
+/** Like shown(), but keeps line breaks and tabs. */
 export const shownInLines = text => text.split(/(\r?\n|\t)/).map((part, place) => (place % 2 ? part : shown(part))).join("");
 
-/** JSON with a line for each member. Numbers and names stay as they were written, which they would not if it were parsed. */
+/** Pretty-prints JSON without parsing it, so that numbers and keys stay exactly as written. */
 export function laidOut(json) {
   let depth = 0;
   const newLine = () => "\n" + "  ".repeat(Math.min(depth, DEPTH_MAX));
@@ -38,7 +38,7 @@ export function laidOut(json) {
   });
 }
 
-/** A value that is an array becomes one entry per element. Nothing in a text can begin another entry. */
+/** Fills a description list. An array becomes one entry per element, so a string cannot fake a second entry. */
 export function describe(list, lines) {
   list.replaceChildren(...Object.entries(lines).flatMap(([name, value]) => [
     made("dt", name),
@@ -67,7 +67,7 @@ export function head(names) {
   return line;
 }
 
-/** Each cell knows the name of its column, for where there is no room for columns. */
+/** Each cell carries its column name, for the list layout on narrow screens. */
 export function row(names, cells) {
   const line = document.createElement("tr");
   line.append(...cells.map((value, place) => {
@@ -80,7 +80,7 @@ export function row(names, cells) {
 
 export const time = millis => new Date(millis).toLocaleString();
 
-/** Resolves to whether the question was agreed to. */
+/** Shows a confirmation dialog, and resolves to whether the user confirmed. */
 export function ask(question, agree, content) {
   const dialog = $("question");
   $("asked").textContent = shown(question);

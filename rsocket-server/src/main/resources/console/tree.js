@@ -1,5 +1,5 @@
-// The tree as far as it was opened. A change makes it read the listing again that it belongs to, a few moments later, so that many
-// changes cost one request.
+// The tree view. A change reloads its parent's listing after a short delay, so that a burst of changes costs only one
+// request.
 
 import { get } from "./peer.js";
 import { $, made } from "./text.js";
@@ -7,7 +7,7 @@ import { $, made } from "./text.js";
 const PAGE = 100;
 const SOON_MILLIS = 300;
 
-const branches = new Map(); // by path: all that are shown
+const branches = new Map(); // the displayed znodes, by path
 const stale = new Set();
 let timer = null;
 let chosen = null;
@@ -33,7 +33,7 @@ export function changed(path, type) {
   }
 }
 
-/** Marks a znode as the one that is looked at. */
+/** Highlights the selected znode. */
 export function mark(path) {
   chosen = path;
   branches.forEach((branch, its) => branch.name.setAttribute("aria-current", its === path));
@@ -107,7 +107,7 @@ async function read(branch) {
       after = page.next;
     } while (after !== null && items.length < branch.wanted);
   } catch (failed) {
-    if (failed.status !== 404) { // gone: whoever lists its parent takes it away
+    if (failed.status !== 404) { // a deleted znode is removed when its parent is reloaded
       branch.children.replaceChildren(made("li", failed.message, { class: "said" }));
     }
     return;
@@ -148,7 +148,7 @@ function show(branch, items, more) {
   }
 }
 
-/** Arrow keys, as in every tree. */
+/** Handles navigation with the arrow keys. */
 function move(event) {
   const branch = [...branches.values()].find(each => each.name === event.target);
   if (!branch || !["ArrowUp", "ArrowDown", "ArrowLeft", "ArrowRight"].includes(event.key)) {

@@ -1,4 +1,5 @@
-// One znode. It is changed by the version that was read: if there is a newer one, whoever saves sees it, and decides.
+// The znode editor. Writes are conditional on the version that was read; on a conflict, the user sees the newer value
+// and decides.
 
 import { change, get } from "./peer.js";
 import { $, ask, describe, isPlain, laidOut, made, shown, shownInLines, time } from "./text.js";
@@ -9,10 +10,10 @@ const GONE = 404;
 const SOON_MILLIS = 300;
 
 let timer = null;
-let lines = 0; // how often a line was asked for: the last answer counts
-let chosen = null; // the path that was asked for last
+let lines = 0; // counts requests for lock holders, so that stale responses are ignored
+let chosen = null; // the selected path
 let seen = null; // the chosen path, once its znode has been shown
-let at = null; // the znode as it was read; null for none
+let at = null; // the znode as last read, or null
 
 export function start() {
   $("edit").addEventListener("submit", event => act(event, $("said"), save));
@@ -34,10 +35,10 @@ async function act(event, said, action) {
 
 const isEdited = () => at !== null && at.text !== null && $("value").value !== forField(at.text);
 
-/** As a field gives it back, which knows one kind of line end. */
+/** Normalizes line endings as a textarea does. */
 const forField = text => text.replace(/\r\n?/g, "\n");
 
-/** With the line ends that the znode has. */
+/** Restores the znode's original line endings. */
 const fromField = (typed, text) => (text.includes("\r\n") ? typed.replaceAll("\n", "\r\n") : typed);
 
 const hasMixedLineEnds = text => fromField(forField(text), text) !== text;
@@ -52,7 +53,7 @@ export async function show(path) {
   await read(path);
 }
 
-/** Shows what is there now, unless another znode is chosen before the answer comes. */
+/** Loads and shows the znode, unless another one is selected before the response arrives. */
 async function read(path) {
   try {
     const now = await get("znode", { path });
@@ -75,17 +76,17 @@ function empty(path, why) {
 
 function undo() {
   fill(at);
-  again(); // it may have changed while somebody was writing
+  again(); // it may have changed during editing
 }
 
-/** Curator's semaphore has its line two levels below. */
+/** Reloads if the change affects the selected znode. Curator's semaphore keeps its queue two levels down. */
 export function changed(path) {
   if (path === chosen || parentOf(path) === chosen || !$("line").hidden && parentOf(parentOf(path)) === chosen) {
     again();
   }
 }
 
-/** Reads it again, in a moment, unless somebody is writing. */
+/** Reloads the znode after a short delay, without overwriting unsaved edits. */
 export function again() {
   timer ??= setTimeout(() => {
     timer = null;
@@ -103,7 +104,7 @@ async function readAgain() {
   try {
     const now = await get("znode", { path });
     if (!isStillShown()) {
-      again(); // what was shown meanwhile may be older than this
+      again(); // the view changed during the request, and may be stale
     } else if (!isEdited() || at.path !== path) {
       fill(now);
     } else {
@@ -117,7 +118,7 @@ async function readAgain() {
   }
 }
 
-/** Only a znode that was seen here is known to have been deleted. */
+/** Reports a missing znode as deleted only if it was displayed before. */
 function missing(path, why) {
   if (seen !== path) {
     empty(path, why);
@@ -161,15 +162,15 @@ function fill(znode) {
 
 function hint(znode, isText) {
   if (!znode.whole) {
-    return "These are its first bytes. It is too long to be changed here.";
+    return "Only the first bytes are shown. The value is too large to edit here.";
   }
   if (!isText) {
-    return "This is no text, so it is shown as bytes, and cannot be changed here.";
+    return "The value is binary. It is shown in hex and cannot be edited here.";
   }
   if (hasMixedLineEnds(at.text)) {
-    return "This has line ends that a field cannot keep, so it cannot be changed here.";
+    return "The value has line endings that the editor cannot preserve, so it cannot be edited here.";
   }
-  return isPlain(at.text) ? "" : "This has characters that are not seen. As JSON, they are spelled out.";
+  return isPlain(at.text) ? "" : "The value has invisible characters. The JSON view shows them escaped.";
 }
 
 const hex = data => [...atob(data).slice(0, 4096)]
@@ -186,7 +187,7 @@ function layOut(text) {
     const value = JSON.parse(text);
     json = typeof value === "object" && value !== null ? laidOut(text) : null;
   } catch (noJson) {
-    // it is shown as a text, if there is more to it than is seen
+    // not JSON: shown below as a JSON string if it has invisible characters
   }
   json ??= text !== null && !isPlain(text) ? JSON.stringify(text) : null;
   $("json").hidden = json === null;
@@ -197,14 +198,14 @@ function stat({ stat, acl }) {
   describe($("stat"), {
     "Created": `${time(stat.ctime)}, by ${stat.czxid}`,
     "Changed": `${time(stat.mtime)}, by ${stat.mzxid}`,
-    "Versions": `data ${stat.version}, children ${stat.cversion}, access ${stat.aversion}`,
+    "Versions": `data ${stat.version}, children ${stat.cversion}, ACL ${stat.aversion}`,
     "Children": stat.numChildren,
-    "Session": stat.ephemeralOwner ?? "none: it stays",
-    "Access": acl,
+    "Owner session": stat.ephemeralOwner ?? "none (persistent)",
+    "ACL": acl,
   });
 }
 
-/** Who has a lock, or leads, and who waits. */
+/** Shows the holders and waiters of a lock or election. */
 async function line({ path, stat }) {
   const asked = ++lines;
   const { items = [], more = 0, failure } = stat.numChildren === 0
@@ -218,14 +219,14 @@ async function line({ path, stat }) {
   $("waiting").replaceChildren(...items.map(place => {
     const item = made("li", null, place.holds ? { class: "holds" } : {});
     item.append(
-      made("span", `${place.name || "Somebody"} ${place.holds ? "holds" : "waits"}`),
+      made("span", `${place.name || "(unnamed)"} ${place.holds ? "holds" : "waits"}`),
       " ",
-      made("span", `session ${place.session}, in line since ${time(place.since)}`, { class: "hint" }));
+      made("span", `session ${place.session}, queued since ${time(place.since)}`, { class: "hint" }));
     return item;
   }));
 }
 
-/** Versions begin anew when a znode is created again. */
+/** Includes the czxid in the write's condition, because versions restart when a znode is recreated. */
 const exactly = ({ path, stat }) => ({ path, version: stat.version, czxid: stat.czxid });
 
 async function save() {
@@ -241,7 +242,7 @@ async function save() {
       }
     }
     const now = await get("znode", { path });
-    if (!await ask(`${path} has ${whatBecameOf(known, now)}. Overwrite this?`, "Overwrite", now.text ?? "(no text)")) {
+    if (!await ask(`${path} has ${whatBecameOf(known, now)}. Overwrite this?`, "Overwrite", now.text ?? "(binary data)")) {
       return;
     }
     known = now;
@@ -251,7 +252,7 @@ async function save() {
 
 async function remove() {
   const known = at;
-  if (await ask(`Delete ${known.path} for good?`, "Delete")) {
+  if (await ask(`Permanently delete ${known.path}?`, "Delete")) {
     await change("DELETE", "znode", exactly(known));
     at = null;
     await show(parentOf(known.path));

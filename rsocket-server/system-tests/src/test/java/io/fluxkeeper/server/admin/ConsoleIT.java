@@ -354,7 +354,7 @@ class ConsoleIT {
         choose("/<b>bold<b>");
 
         awaitTyped(written);
-        browser.awaitText("#value-hint", "characters that are not seen");
+        browser.awaitText("#value-hint", "invisible characters");
         unfold("#json");
         browser.awaitText("#laid-out", "\\u202egnp.exe");
         assertThat(browser.run("return document.querySelectorAll('main b, main img').length")
@@ -405,7 +405,7 @@ class ConsoleIT {
         PeerId leader = ensemble.leader().orElseThrow();
         ensemble.kill(leader).block(SOON);
         browser.click("[data-view=peers]");
-        browser.awaitText("#peer-table", "does not answer");
+        browser.awaitText("#peer-table", "unreachable");
         browser.awaitText("#peer-table", "leading");
         browser.photograph(PICTURES.resolve("peers.png"));
         browser.click("[data-view=znodes]");
