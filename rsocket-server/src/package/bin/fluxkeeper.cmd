@@ -7,7 +7,7 @@ set "LIB=%~dp0..\lib"
 set "JAVA=java"
 if defined JAVA_HOME set "JAVA=%JAVA_HOME%\bin\java"
 
-rem Since Java 24 the JVM warns of a queue in RSocket that uses sun.misc.Unsafe; others do not know the property.
+rem Since Java 24 the JVM warns that RSocket uses sun.misc.Unsafe. Older JVMs ignore this property.
 set "QUIET=-Dsun.misc.unsafe.memory.access=allow"
 
 if /i "%~1"=="server" goto server

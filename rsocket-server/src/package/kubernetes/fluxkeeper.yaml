@@ -1,4 +1,4 @@
-# An ensemble of three. Put your image in, then: kubectl apply -f fluxkeeper.yaml
+# A three-peer ensemble. Set your image, then run: kubectl apply -f fluxkeeper.yaml
 # Clients in the cluster connect to fluxkeeper:7400, or to the three names below.
 apiVersion: v1
 kind: ConfigMap
@@ -18,7 +18,7 @@ data:
     log:
       format: json
 ---
-# For clients: only peers that serve.
+# The service for clients, which includes only ready peers.
 apiVersion: v1
 kind: Service
 metadata:
@@ -29,7 +29,7 @@ spec:
   ports:
     - {name: clients, port: 7400}
 ---
-# For peers: they have to find each other before any of them serves.
+# The service for peers, which must resolve each other before any of them is ready.
 apiVersion: v1
 kind: Service
 metadata:
@@ -64,7 +64,7 @@ spec:
   serviceName: fluxkeeper-peers
   replicas: 3
   ordinals: {start: 1}
-  # One after the other, the first would wait for a majority for ever.
+  # With ordered startup, the first pod would wait for a quorum forever.
   podManagementPolicy: Parallel
   selector:
     matchLabels: {app: fluxkeeper}
@@ -75,7 +75,7 @@ spec:
         prometheus.io/scrape: "true"
         prometheus.io/port: "7600"
     spec:
-      # Longer than shutdownTimeout: a leader hands over when it is told to stop.
+      # Longer than shutdownTimeout: a stopping leader first transfers leadership.
       terminationGracePeriodSeconds: 30
       securityContext:
         runAsNonRoot: true

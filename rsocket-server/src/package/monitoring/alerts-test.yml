@@ -1,4 +1,4 @@
-# Each rule at its threshold, once on either side. Run: promtool test rules alerts-test.yml
+# Tests each rule just above and just below its threshold. Run: promtool test rules alerts-test.yml
 rule_files: [alerts.yml]
 evaluation_interval: 30s
 tests:
@@ -13,7 +13,7 @@ tests:
         alertname: FluxkeeperNoLeader
         exp_alerts:
           - exp_labels: {job: a, severity: critical}
-            exp_annotations: {summary: "No peer of a leads, so nothing can be written."}
+            exp_annotations: {summary: "No leader in a. Writes are unavailable."}
   - interval: 30s
     input_series:
       - {series: 'fluxkeeper_serving{job="a", instance="1"}', values: '1x4 0x40'}
@@ -27,9 +27,9 @@ tests:
         alertname: FluxkeeperPeerDown
         exp_alerts:
           - exp_labels: {job: a, instance: "1", severity: warning}
-            exp_annotations: {summary: "Peer 1 does not serve. The next loss may stop writes."}
+            exp_annotations: {summary: "Peer 1 is not serving. Another failure may stop writes."}
           - exp_labels: {job: a, instance: "2", severity: warning}
-            exp_annotations: {summary: "Peer 2 does not serve. The next loss may stop writes."}
+            exp_annotations: {summary: "Peer 2 is not serving. Another failure may stop writes."}
   - interval: 1m
     input_series:
       - {series: 'fluxkeeper_epoch{job="a", instance="1"}', values: '1 2 3 4 4x10 5x20'}
@@ -82,7 +82,7 @@ tests:
         alertname: FluxkeeperTreeAlmostFull
         exp_alerts:
           - exp_labels: {job: a, instance: full, severity: warning}
-            exp_annotations: {summary: "The tree takes 800MiB of the heap of full, over 80 % of what it may."}
+            exp_annotations: {summary: "The tree takes 800MiB of the heap of full, over 80 % of its limit."}
       - eval_time: 17m
         alertname: FluxkeeperQuotaExceeded
         exp_alerts:
@@ -92,7 +92,7 @@ tests:
         alertname: FluxkeeperClientsRefused
         exp_alerts:
           - exp_labels: {job: a, instance: full, severity: warning}
-            exp_annotations: {summary: "full refuses 2 requests a second because too many wait."}
+            exp_annotations: {summary: "full refuses 2 requests a second because its queue is full."}
       - eval_time: 17m
         alertname: FluxkeeperStatesDiffer
         exp_alerts:
@@ -147,13 +147,13 @@ tests:
         alertname: FluxkeeperNoLeader
         exp_alerts: &leaderless
           - exp_labels: {job: a, severity: critical}
-            exp_annotations: {summary: "No peer of a leads, so nothing can be written."}
+            exp_annotations: {summary: "No leader in a. Writes are unavailable."}
       - {eval_time: 26h, alertname: FluxkeeperNoLeader, exp_alerts: *leaderless}
       - eval_time: 26h
         alertname: FluxkeeperPeerDown
         exp_alerts:
           - exp_labels: {job: a, instance: "1", severity: warning}
-            exp_annotations: {summary: "Peer 1 does not serve. The next loss may stop writes."}
+            exp_annotations: {summary: "Peer 1 is not serving. Another failure may stop writes."}
   - name: a peer that has never answered
     interval: 1m
     input_series:
@@ -163,7 +163,7 @@ tests:
         alertname: FluxkeeperPeerDown
         exp_alerts:
           - exp_labels: {job: fluxkeeper, instance: "1", severity: warning}
-            exp_annotations: {summary: "Peer 1 does not serve. The next loss may stop writes."}
+            exp_annotations: {summary: "Peer 1 is not serving. Another failure may stop writes."}
   - name: the peer that gave the last backup restarts, and another ensemble never gets one
     interval: 2m
     input_series:

@@ -1,23 +1,23 @@
-# Alert rules for Prometheus; "Alerts" in docs/operations.md says what to do about each. They expect each peer as a target of
-# its own, scraped at least every 30 s, and a job for each ensemble. Test: promtool test rules alerts-test.yml
+# Alert rules for Prometheus; "Alerts" in docs/operations.md says what to do about each. They expect one target
+# per peer, scraped at least every 30 s, and one job per ensemble. Test: promtool test rules alerts-test.yml
 groups:
   - name: fluxkeeper
     rules:
-      # "up" of the targets that are peers. One that is down tells nothing, so this remembers it for as long as it is a target.
+      # "up" for the targets that are peers. A peer that is down exports no metrics, so the rule remembers it.
       - record: fluxkeeper:up
         expr: up and on (job, instance) (up{job="fluxkeeper"} or fluxkeeper_serving or last_over_time(fluxkeeper:up[1d]))
-      # When an ensemble's last backup was, 0 for never. A peer forgets that when it restarts.
+      # The time of an ensemble's last backup, or 0. Recorded here because the peer's gauge resets on restart.
       - record: fluxkeeper:last_backup
         expr: >
           max by (job) (fluxkeeper_backup_timestamp_seconds or last_over_time(fluxkeeper:last_backup[1d]))
           and on (job) fluxkeeper:up
-      # The role of the last day counts too: pods that are gone are no longer targets.
+      # Also counts peers seen in the last day, because deleted pods are no longer targets.
       - alert: FluxkeeperNoLeader
         expr: count by (job) (fluxkeeper:up or last_over_time(fluxkeeper_role[1d])) unless count by (job) (fluxkeeper_role == 2)
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: No peer of {{ $labels.job }} leads, so nothing can be written.
+          summary: No leader in {{ $labels.job }}. Writes are unavailable.
       - alert: FluxkeeperTwoLeaders
         expr: count by (job) (fluxkeeper_role == 2 and fluxkeeper_serving == 1) > 1
         for: 1m
@@ -35,7 +35,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Peer {{ $labels.instance }} does not serve. The next loss may stop writes.
+          summary: Peer {{ $labels.instance }} is not serving. Another failure may stop writes.
       - alert: FluxkeeperLeaderChangesOften
         expr: max by (job) (changes(fluxkeeper_epoch[15m])) >= 4
         labels: {severity: warning}
@@ -58,7 +58,7 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: The tree takes {{ $value | humanize1024 }}B of the heap of {{ $labels.instance }}, over 80 % of what it may.
+          summary: The tree takes {{ $value | humanize1024 }}B of the heap of {{ $labels.instance }}, over 80 % of its limit.
       - alert: FluxkeeperQuotaExceeded
         expr: max by (job) (fluxkeeper_quotas_exceeded) > 0
         for: 15m
@@ -70,7 +70,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} refuses {{ $value | humanize }} requests a second because too many wait."
+          summary: "{{ $labels.instance }} refuses {{ $value | humanize }} requests a second because its queue is full."
       - alert: FluxkeeperCertificateExpires
         expr: fluxkeeper_certificate_expiry_timestamp_seconds - time() < 14 * 86400
         labels: {severity: warning}
