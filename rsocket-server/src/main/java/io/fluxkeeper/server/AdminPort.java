@@ -40,7 +40,7 @@ import reactor.core.scheduler.Schedulers;
 import reactor.netty.DisposableServer;
 import reactor.netty.resources.LoopResources;
 
-/** The port for whoever looks after a peer: probes from the start, and everything else once there is something to show. */
+/** The admin HTTP port. Serves probes from the start, and the other endpoints once the peer's data is open. */
 final class AdminPort {
     private final ServerConfig config;
     private final PortTls tls;
@@ -48,7 +48,7 @@ final class AdminPort {
     private final AdminListener listener;
     private final DisposableServer server;
 
-    /** Blocks until it listens. */
+    /** Blocks until the port is bound. */
     AdminPort(ServerConfig config, HostPort address, Vitals vitals, Exposition metrics) {
         this.config = config;
         this.tls = TlsPorts.ofClients(config, true);
@@ -66,10 +66,10 @@ final class AdminPort {
     }
 
     /**
-     * Shows the peer's state from now on.
+     * Enables the endpoints that need the peer's state.
      *
-     * @param clients where this peer's clients find it
-     * @param commands null without a port for clients of ZooKeeper
+     * @param clients this peer's client address
+     * @param commands null if the ZooKeeper port is disabled
      */
     void open(PeerParts.Host host, FrontServices front, HostPort clients, @Nullable HttpCommands commands) {
         Map<String, Page> pages = pages(front, clients, commands);
@@ -77,12 +77,12 @@ final class AdminPort {
         host.meters()
                 .gauge(
                         "fluxkeeper.backup.timestamp.seconds",
-                        "Of which time the last complete backup is that this process gave; 0 for none",
+                        "Time of the last complete backup served by this process, since 1970; 0 if none",
                         () -> last.get() / 1_000);
         host.meters()
                 .gauge(
                         "fluxkeeper.clock.seconds",
-                        "What this machine's clock shows, since 1970",
+                        "This machine's wall-clock time, since 1970",
                         () -> System.currentTimeMillis() / 1_000.0);
         pages.put("/backup", new BackupPage(inquiry(front), host.store(), host.ensembleId(), last::set));
         listener.open(front, pages);
@@ -121,7 +121,11 @@ final class AdminPort {
         return pages;
     }
 
-    /** Where the peers' clients find them. @param own of this peer, with the actual port */
+    /**
+     * Returns the client addresses of all peers.
+     *
+     * @param own this peer's address, with the bound port
+     */
     private List<String> clientAddresses(HostPort own) {
         List<String> addresses = new ArrayList<>();
         config.ensemble()

@@ -6,29 +6,33 @@ import io.fluxkeeper.server.config.ConfigException;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Where the executable's own configuration of the log finds what to do with the audit log: in system properties. */
+/** Passes the audit log settings to the bundled Logback configuration, through system properties. */
 final class AuditFile {
-    /** Names the file that the logging's own one includes. */
+    /** The property that selects which file the Logback configuration includes for the audit log. */
     private static final String AUDIT = "fluxkeeper.audit";
 
     private static final String FILE = "fluxkeeper.audit.file";
 
     private AuditFile() {}
 
-    /** Takes effect with {@link ProcessLogging#reload}, which opens the file. @param data the peer's directory */
+    /**
+     * Sets the properties. They take effect with {@link ProcessLogging#reload}, which opens the file.
+     *
+     * @param data the peer's data directory
+     */
     static void announce(AuditTarget target, Path data) {
         if (!target.on()) {
             return;
         }
         if (target.in(data).toString().contains("%")) {
-            throw new ConfigException("audit: the log takes % in " + data + " for a pattern; name another file");
+            throw new ConfigException("audit: the path " + data + " must not contain %; choose another file");
         }
         System.setProperty(AUDIT, "on");
         System.setProperty(FILE, target.in(data).toString());
         try {
-            DiskFiles unused = new DiskFiles(data); // else the log would make it, for everybody to read
+            DiskFiles unused = new DiskFiles(data); // create it now; Logback would make it world-readable
         } catch (IOException cannot) {
-            System.clearProperty(AUDIT); // the peer cannot start either, and says why
+            System.clearProperty(AUDIT); // startup will fail too, and report the cause
         }
     }
 }

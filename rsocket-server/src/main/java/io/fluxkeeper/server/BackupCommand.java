@@ -26,31 +26,31 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code fluxkeeper backup FILE}: takes the whole state of a running ensemble from one of its peers, and checks it. */
+/** {@code fluxkeeper backup FILE}: downloads the state of a running ensemble from one peer, and verifies it. */
 @Command(
         name = "fluxkeeper backup",
         sortOptions = false,
         usageHelpWidth = 120,
         description = {
-            "Writes the whole state of a running ensemble into a file, while it goes on.",
-            "`fluxkeeper server restore FILE` makes another ensemble of it.",
+            "Writes the whole state of a running ensemble to a file, without downtime.",
+            "`fluxkeeper server restore FILE` creates a new ensemble from it.",
             ""
         },
-        footer = {"", "Exit codes: 0 done, 1 refused or damaged, 2 wrong usage, 3 the peer is not reached."})
+        footer = {"", "Exit codes: 0 done, 1 refused or damaged, 2 wrong usage, 3 peer unreachable."})
 final class BackupCommand extends Tool {
     static final String NAME = "backup";
 
     private static final int CONNECT_MILLIS_MAX = 10_000;
     private static final int SILENCE_MILLIS_MAX = 60_000;
 
-    @Parameters(index = "0", paramLabel = "FILE", description = "Where to write it; there must be no such file yet.")
+    @Parameters(index = "0", paramLabel = "FILE", description = "The backup file, which must not exist yet.")
     private Path file = Path.of("");
 
     @Option(
             names = "--admin",
             required = true,
             paramLabel = "HOST:PORT",
-            description = "The admin port of a peer, best of one that does not lead.")
+            description = "The admin port of a peer, preferably a follower.")
     private String admin = "";
 
     @Option(
@@ -63,13 +63,13 @@ final class BackupCommand extends Tool {
     @Option(
             names = "--ca",
             paramLabel = "FILE",
-            description = "Connect by TLS, to a peer whose certificate comes from these" + " authorities (PEM).")
+            description = "Connect by TLS, trusting these CA certificates (PEM).")
     private @Nullable Path ca;
 
-    @Option(names = "--cert", paramLabel = "FILE", description = "Your own certificate, and its key (PEM).")
+    @Option(names = "--cert", paramLabel = "FILE", description = "The client certificate and its key (PEM).")
     private @Nullable Path certificate;
 
-    /** The peer is not there, or has gone. */
+    /** The peer is unreachable, or the connection was lost. */
     static final class NotReachedException extends IOException {
         private static final long serialVersionUID = 1L;
 
@@ -78,7 +78,7 @@ final class BackupCommand extends Tool {
         }
     }
 
-    /** Blocks until it is written, checked and on the disk. Until then, the file has another name. */
+    /** Blocks until the backup is written, verified and durable. The file has a temporary name until then. */
     @Override
     public void run(TerminalOutput out) throws IOException, InterruptedException {
         NewFile.requireNone(file);
@@ -95,7 +95,7 @@ final class BackupCommand extends Tool {
         HttpURLConnection connection = connection();
         try {
             if (connection.getResponseCode() != HttpURLConnection.HTTP_OK) {
-                throw new IOException(admin + " refuses: " + refusal(connection));
+                throw new IOException(admin + " rejected the request: " + refusal(connection));
             }
             try (InputStream body = connection.getInputStream();
                     OutputStream written = Files.newOutputStream(to)) {
@@ -103,7 +103,7 @@ final class BackupCommand extends Tool {
             }
         } catch (SocketException | SocketTimeoutException | UnknownHostException notThere) {
             throw new NotReachedException(
-                    "nobody answers at " + admin + " (" + notThere.getMessage()
+                    "no response from " + admin + " (" + notThere.getMessage()
                             + "); is it the admin port, and does it need --ca?",
                     notThere);
         } finally {
@@ -111,12 +111,12 @@ final class BackupCommand extends Tool {
         }
     }
 
-    /** Java's newer HTTP client cannot limit how long a peer is silent in the middle of an answer. */
+    /** Uses HttpURLConnection because {@code java.net.http} has no read timeout for a response body. */
     private HttpURLConnection connection() throws IOException {
         boolean secure = ca != null || certificate != null;
         URI page = URI.create((secure ? "https://" : "http://") + admin + "/backup");
         if (page.getPort() < 0) {
-            throw new IOException("--admin takes HOST:PORT, not " + admin);
+            throw new IOException("--admin must be HOST:PORT, not " + admin);
         }
         HttpURLConnection connection = (HttpURLConnection) page.toURL().openConnection();
         connection.setConnectTimeout(CONNECT_MILLIS_MAX);

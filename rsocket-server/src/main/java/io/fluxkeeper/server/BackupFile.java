@@ -9,7 +9,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A backup on the disk. */
+/** A backup file. */
 record BackupFile(Path path) implements Restoration.Source {
     private static final int BUFFER_BYTES = 1 << 20;
 
@@ -23,7 +23,7 @@ record BackupFile(Path path) implements Restoration.Source {
         }
     }
 
-    /** Reads all of it, and says which state it is. */
+    /** Verifies the whole file and returns the metadata of its state. */
     StateMeta check() throws IOException {
         return read(chunk -> {});
     }

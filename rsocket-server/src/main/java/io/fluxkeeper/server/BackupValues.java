@@ -17,7 +17,10 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The large values of some znodes, in a temporary file: a backup has them after all znodes, and in another order. */
+/**
+ * Spools the blobs of selected znodes to a temporary file, because a backup stores blobs after all znodes and in a
+ * different order.
+ */
 final class BackupValues implements Closeable {
     private final Set<ValueName> wanted = new HashSet<>();
     private final Map<ValueName, Long> positions = new HashMap<>();
@@ -36,7 +39,7 @@ final class BackupValues implements Closeable {
         }
     }
 
-    /** Keeps the wanted ones of a chunk of values. */
+    /** Stores the selected blobs of a chunk. */
     void take(StateChunk chunk) throws IOException {
         for (int row = 0; row < chunk.keys().size(); row++) {
             ValueName name = ValueName.ofKey(chunk.keys().get(row));
@@ -48,7 +51,7 @@ final class BackupValues implements Closeable {
         }
     }
 
-    /** Once all chunks are taken. */
+    /** Returns a znode's data. Call this only after all chunks have been read. */
     byte @Nullable [] dataOf(ZnodePath path, Znode znode) throws IOException {
         ValueName name = znode.valueName();
         if (name == null) {
@@ -56,7 +59,7 @@ final class BackupValues implements Closeable {
         }
         Long position = positions.get(name);
         if (position == null) {
-            throw new IOException("the output ends before " + path + ", whose data was lost before the backup");
+            throw new IOException("extraction stopped at " + path + ": its data was lost before the backup was taken");
         }
         return Channels.newInputStream(file.position(position)).readNBytes(name.length());
     }

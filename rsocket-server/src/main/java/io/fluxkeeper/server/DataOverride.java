@@ -15,14 +15,14 @@ import org.slf4j.LoggerFactory;
  * data and edits only the file would otherwise start a peer with an empty tree.
  */
 final class DataOverride {
-    /** Every directory that a peer has used has this file, wherever its journal is. */
+    /** Every data directory that has been used contains this file, even if the journal is elsewhere. */
     private static final String MARKER = "journal.state";
 
     private DataOverride() {}
 
     /**
-     * @param inFile the directory that the file names
-     * @throws ConfigException if this peer's data is there, and the flag's directory has none
+     * @param inFile the data directory named in the configuration file
+     * @throws ConfigException if that directory has this peer's data and the flag's directory has none
      */
     static void check(ServerConfig config, Path inFile) {
         if (!hasData(inFile) || isSame(config.data(), inFile) || belongsToAnotherPeer(config, inFile)) {

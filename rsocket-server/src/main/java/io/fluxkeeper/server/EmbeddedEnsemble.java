@@ -44,7 +44,7 @@ import reactor.util.retry.Retry;
 public final class EmbeddedEnsemble {
     private static final int START_TRIES = 5;
 
-    /** While members change. */
+    /** The poll interval during a membership change. */
     private static final Duration LOOK = Duration.ofMillis(20);
 
     private static final int CHANGE_LOOKS_MAX = 3_000;
@@ -53,7 +53,7 @@ public final class EmbeddedEnsemble {
     private final Queue<Integer> ports = new ConcurrentLinkedQueue<>();
     private final TemporaryDirectory directory;
     private final Consumer<FluxkeeperServer.Builder> settings;
-    /** Peers that run. Changed when a start or stop completes, on whichever thread that is; read by anyone. */
+    /** The running peers. Updated and read on any thread. */
     private final ConcurrentSkipListMap<PeerId, FluxkeeperServer> running = new ConcurrentSkipListMap<>();
 
     private EmbeddedEnsemble(int count, Consumer<FluxkeeperServer.Builder> settings) throws IOException {
@@ -80,13 +80,13 @@ public final class EmbeddedEnsemble {
             try {
                 address = enter(peer);
             } catch (IOException cannot) {
-                return Mono.error(new StartException("no port for another peer: " + cannot.getMessage(), cannot));
+                return Mono.error(new StartException("no free port for another peer: " + cannot.getMessage(), cannot));
             }
             return start(peer).then(change(peer, address.toString(), true)).thenReturn(peer);
         });
     }
 
-    /** Removes a peer from the running ensemble, and then stops it; its data directory is deleted with the ensemble. */
+    /** Removes a peer from the running ensemble, then stops it. Its data directory is kept until {@link #close}. */
     public Mono<Void> remove(PeerId peer) {
         return Mono.defer(() -> members.containsKey(peer)
                         ? change(peer, EnsembleMembers.NONE, false)
@@ -95,7 +95,7 @@ public final class EmbeddedEnsemble {
                 .then(Mono.fromRunnable(() -> members.remove(peer)));
     }
 
-    /** @param votes whether it does in the end */
+    /** @param votes whether the peer is a voter once the change is complete */
     private Mono<Void> change(PeerId peer, String wanted, boolean votes) {
         return Mono.usingWhen(
                 Mono.fromCallable(() -> operatorOfAnotherPeer(peer))
@@ -111,7 +111,10 @@ public final class EmbeddedEnsemble {
                 FluxkeeperClient::close);
     }
 
-    /** A token is valid at one peer only, so this picks one: preferably a peer that serves and is not the one that changes. */
+    /**
+     * An operator token is valid at one peer only, so this picks one: preferably a serving peer other than the one
+     * being added or removed.
+     */
     private FluxkeeperClientBuilder operatorOfAnotherPeer(PeerId changing) throws IOException {
         Map.Entry<PeerId, FluxkeeperServer> chosen = running.entrySet().stream()
                 .min(Comparator.comparing((Map.Entry<PeerId, FluxkeeperServer> peer) ->
@@ -129,7 +132,9 @@ public final class EmbeddedEnsemble {
         return list.members().stream().anyMatch(member -> member.peer().equals(peer) && member.votes());
     }
 
-    /** Starts this many peers when subscribed to. Completes when all listen; {@link #ready} says when they serve. */
+    /**
+     * Starts this many peers on subscription. Completes when all listen; use {@link #ready} to wait until they serve.
+     */
     public static Mono<EmbeddedEnsemble> start(int count) {
         return start(count, builder -> {});
     }
@@ -146,11 +151,11 @@ public final class EmbeddedEnsemble {
                         EmbeddedEnsemble ensemble = new EmbeddedEnsemble(count, settings);
                         return ensemble.startAll();
                     } catch (IOException cannot) {
-                        return Mono.error(new StartException("no embedded ensemble: " + cannot.getMessage(), cannot));
+                        return Mono.error(new StartException("cannot start the embedded ensemble: " + cannot.getMessage(), cannot));
                     }
                 })
                 .retryWhen(Retry.max(START_TRIES - 1)
-                        .filter(StartException.class::isInstance) // another process was faster to take a port
+                        .filter(StartException.class::isInstance) // another process took a port first
                         .onRetryExhaustedThrow((spec, signal) -> signal.failure()));
     }
 
@@ -169,7 +174,7 @@ public final class EmbeddedEnsemble {
                 return Mono.error(new IllegalArgumentException("no peer " + peer + " among " + members.keySet()));
             }
             if (running.containsKey(peer)) {
-                return Mono.error(new IllegalStateException("peer " + peer + " runs"));
+                return Mono.error(new IllegalStateException("peer " + peer + " is already running"));
             }
             FluxkeeperServer.Builder builder = FluxkeeperServer.builder()
                     .set(ConfigKey.ID, peer.toString())
@@ -182,17 +187,17 @@ public final class EmbeddedEnsemble {
         });
     }
 
-    /** Stops the peer orderly; has no effect if it is not running. */
+    /** Stops the peer gracefully; has no effect if it is not running. */
     public Mono<Void> stop(PeerId peer) {
         return Mono.defer(() -> end(running.remove(peer), false));
     }
 
-    /** Stops the peer like a crash; has no effect if it is not running. */
+    /** Stops the peer as if it had crashed; has no effect if it is not running. */
     public Mono<Void> kill(PeerId peer) {
         return Mono.defer(() -> end(running.remove(peer), true));
     }
 
-    /** Stops the peer orderly, if it is running, and starts it again with its data. */
+    /** Stops the peer gracefully, if it is running, and starts it again with its data. */
     public Mono<FluxkeeperServer> restart(PeerId peer) {
         return stop(peer).then(start(peer));
     }
@@ -219,7 +224,7 @@ public final class EmbeddedEnsemble {
                 .then();
     }
 
-    /** The peers' addresses for clients, in the order of their ids, whether they are running or not. */
+    /** The client addresses of all peers, running or not, in id order. */
     public List<HostPort> addresses() {
         List<HostPort> addresses = new ArrayList<>();
         members.values().forEach(address -> addresses.add(address.forClients()));
@@ -236,7 +241,7 @@ public final class EmbeddedEnsemble {
         return Optional.ofNullable(running.get(peer));
     }
 
-    /** The running leader; if two believe to be it, the one with the higher epoch; empty if there is none. */
+    /** The current leader, or empty if there is none. If two peers claim to lead, the higher epoch wins. */
     public Optional<PeerId> leader() {
         return running.values().stream()
                 .map(FluxkeeperServer::status)

@@ -23,13 +23,13 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code fluxkeeper server extract FILE PATH}: one subtree of a backup, in the form that {@code fluxkeeper import} reads. */
+/** {@code fluxkeeper server extract FILE PATH}: prints a subtree of a backup for {@code fluxkeeper import}. */
 @Command(
         name = "fluxkeeper server extract",
         usageHelpWidth = 120,
         description = {
             "Prints a znode of a backup and everything below it, with their ACLs, for `fluxkeeper import`.",
-            "Ephemeral znodes and /zookeeper are left out.",
+            "Ephemeral znodes and /zookeeper are skipped.",
             ""
         })
 final class ExtractCommand extends Tool {
@@ -41,7 +41,7 @@ final class ExtractCommand extends Tool {
     @Parameters(index = "0", paramLabel = "FILE", description = "The backup.")
     private Path file = Path.of("");
 
-    @Parameters(index = "1", paramLabel = "PATH", description = "The top of the subtree.")
+    @Parameters(index = "1", paramLabel = "PATH", description = "The root of the subtree.")
     private String top = "/";
 
     private boolean found;
@@ -52,7 +52,7 @@ final class ExtractCommand extends Tool {
         BackupFile backup = new BackupFile(file);
         try (BackupValues values = new BackupValues()) {
             backup.read(
-                    chunk -> { // checks all of it, before anything is printed
+                    chunk -> { // the first pass verifies the whole file before any output
                         znodesOf(chunk, subtree).values().forEach(values::want);
                         if (chunk.table() == StateTable.VALUES) {
                             values.take(chunk);
@@ -87,7 +87,7 @@ final class ExtractCommand extends Tool {
             found = true;
         }
         if (out.checkError()) {
-            throw new IOException("the output is incomplete: its disk is full, or its reader has gone");
+            throw new IOException("the output is incomplete: the disk is full, or the pipe was closed");
         }
     }
 

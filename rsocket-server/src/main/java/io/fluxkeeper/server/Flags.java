@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Option;
 
-/** The command line of a peer. Values are kept as text: flags and file are read by the same {@link ConfigKey}s. */
+/** The server's flags. Values are kept as text, so that the same {@link ConfigKey}s parse flags and the file. */
 @Command(
         name = "fluxkeeper-server",
         sortOptions = false,
@@ -17,14 +17,14 @@ import picocli.CommandLine.Option;
         versionProvider = Flags.Version.class,
         description = {
             "Runs one peer of a Fluxkeeper ensemble.",
-            "Without options, it is a single peer to play with: clients at 127.0.0.1:7400, data in ./fluxkeeper-data.",
+            "Without options, runs a single peer for development: clients at 127.0.0.1:7400, data in ./fluxkeeper-data.",
             "`restore FILE` before the options fills the data directory from a backup instead.",
             "Other commands, each with its own --help: extract, import-zookeeper, inspect, verify.",
             ""
         },
         footer = {
             "",
-            "All other settings are in the file; flags win. Exit codes: 0 stopped as asked, 1 could not start,",
+            "All other settings are in the --config file; flags override it. Exit codes: 0 stopped, 1 could not start,",
             "2 wrong configuration, 70 failed while running."
         })
 final class Flags {
@@ -51,7 +51,7 @@ final class Flags {
     @Option(names = "--websocket-port", paramLabel = "PORT", description = "Port for WebSocket clients; default off.")
     @Nullable String webSocketPort;
 
-    @Option(names = "--zookeeper-port", paramLabel = "PORT", description = "Port for ZooKeeper's clients; default off.")
+    @Option(names = "--zookeeper-port", paramLabel = "PORT", description = "Port for ZooKeeper clients; default off.")
     @Nullable String zooKeeperPort;
 
     @Option(
@@ -69,13 +69,13 @@ final class Flags {
     @Option(
             names = "--websocket-origins",
             paramLabel = "ORIGINS",
-            description = "Web pages that may use WebSocket, for example http://localhost:3000; default none.")
+            description = "Origins allowed to connect by WebSocket, for example http://localhost:3000; default none.")
     @Nullable String webSocketOrigins;
 
     @Option(
             names = "--consensus",
             paramLabel = "NAME",
-            description = "zab or multi-paxos, the same for all peers and for ever; default zab.")
+            description = "zab or multi-paxos, the same on all peers; cannot be changed later; default zab.")
     @Nullable String consensus;
 
     @Option(names = "--config", paramLabel = "FILE", description = "Read settings from this YAML file.")
@@ -83,13 +83,13 @@ final class Flags {
 
     @Option(
             names = "--accept-loss",
-            description = "Continue although acknowledged writes have been lost. Only if no quorum is sound.")
+            description = "Unsafe recovery: continue despite lost writes. Use only if no quorum is intact.")
     boolean acceptLoss;
 
     @Option(
             names = "--found",
             paramLabel = "IDS",
-            description = "Peers that found a new ensemble, a majority of it, for example 1,2; default all.")
+            description = "Peers that bootstrap a new ensemble, at least a majority, for example 1,2; default all.")
     @Nullable String found;
 
     @Option(names = "--help", usageHelp = true, description = "Print this help.")
@@ -115,7 +115,7 @@ final class Flags {
                 && !acceptLoss;
     }
 
-    /** @throws io.fluxkeeper.server.config.ConfigException for a file that cannot be used */
+    /** @throws io.fluxkeeper.server.config.ConfigException if the configuration file is unreadable or invalid */
     ConfigText toText() {
         ConfigText text = new ConfigText();
         set(text, ConfigKey.ID, id);
@@ -133,7 +133,7 @@ final class Flags {
         return config == null ? text : ConfigText.ofFile(config).overlaidBy(text);
     }
 
-    /** The directory that the file names, if {@code --data} overrides it; else null. */
+    /** Returns the configuration file's data directory if {@code --data} overrides it; otherwise null. */
     @Nullable Path overriddenData() {
         if (config == null || data == null) {
             return null;
@@ -142,7 +142,7 @@ final class Flags {
         try {
             return file.has(ConfigKey.DATA) ? file.get(ConfigKey.DATA) : null;
         } catch (ConfigException noDirectory) {
-            return null; // the flag makes up for it
+            return null; // the invalid value is overridden anyway
         }
     }
 
@@ -152,7 +152,7 @@ final class Flags {
         }
     }
 
-    /** The version of the jar; classes run from a build have none. */
+    /** The version of the jar; there is none when running from class files. */
     static String version() {
         String version = Flags.class.getPackage().getImplementationVersion();
         return version == null ? "(built from source)" : version;

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
- * A peer in this process: the same code as in a process of its own, with its data on disk.
+ * An embedded peer. It runs the same code as a standalone server, and keeps its data on disk.
  *
  * <pre>{@code
  * FluxkeeperServer server = FluxkeeperServer.builder().start().block();
@@ -24,7 +24,7 @@ import reactor.core.publisher.Mono;
  * server.stop().block();
  * }</pre>
  *
- * <p>Thread-safe. The {@code Mono}s complete on threads of the peer: do not block there.
+ * <p>Thread-safe. The {@code Mono}s complete on the peer's threads, which must not be blocked.
  */
 public final class FluxkeeperServer {
     private final PeerSupervisor supervisor;
@@ -41,7 +41,7 @@ public final class FluxkeeperServer {
                 true);
     }
 
-    /** A single peer, by default with a free port and a temporary data directory. */
+    /** Returns a builder for a single peer, by default with a free port and a temporary data directory. */
     public static Builder builder() {
         return new Builder();
     }
@@ -65,7 +65,7 @@ public final class FluxkeeperServer {
         return Optional.ofNullable(supervisor.current().addresses().webSocket());
     }
 
-    /** The address for other peers; empty if it is alone. */
+    /** The address for other peers; empty if this peer has no peer port. */
     public Optional<HostPort> peerAddress() {
         return Optional.ofNullable(supervisor.current().addresses().peers());
     }
@@ -84,16 +84,16 @@ public final class FluxkeeperServer {
     }
 
     /**
-     * Completes when the peer serves for the first time, or at once if it has. Fails like {@link #terminated} if it
-     * stops before.
+     * Completes when the peer first serves requests, or immediately if it already has. Fails like {@link #terminated}
+     * if the peer stops before that.
      */
     public Mono<Void> ready() {
         return Mono.fromFuture(supervisor.serving(), true);
     }
 
     /**
-     * Stops orderly: new requests are refused with {@code SHUTTING_DOWN}, a leader hands over, and files are closed.
-     * Begins when first subscribed to, and completes when everything is closed.
+     * Stops gracefully: new requests are rejected with {@code SHUTTING_DOWN}, a leader transfers leadership, and files
+     * are closed. Starts on the first subscription, and completes when everything is closed.
      */
     public Mono<Void> stop() {
         return Mono.defer(() -> {
@@ -103,8 +103,8 @@ public final class FluxkeeperServer {
     }
 
     /**
-     * Stops like a crash: nothing is handed over, answered or committed, and only what was durable remains. Begins when
-     * subscribed to, and completes when the data directory can be opened again.
+     * Simulates a crash: there is no leader transfer, pending requests get no response, and only durable data remains.
+     * Starts on subscription, and completes when the data directory can be opened again.
      */
     public Mono<Void> kill() {
         return Mono.defer(() -> {
@@ -132,13 +132,13 @@ public final class FluxkeeperServer {
 
         private Builder() {}
 
-        /** A complete configuration, instead of single settings. */
+        /** Uses a complete configuration instead of individual settings. */
         public Builder config(ServerConfig wholeConfig) {
             config = wholeConfig;
             return this;
         }
 
-        /** One setting, written as in the configuration file: {@code set(ConfigKey.TICK_TIME, "20ms")}. */
+        /** Sets one key, in the syntax of the configuration file: {@code set(ConfigKey.TICK_TIME, "20ms")}. */
         public Builder set(ConfigKey<?> key, String value) {
             text.set(key, value);
             return this;
@@ -154,13 +154,13 @@ public final class FluxkeeperServer {
             return set(ConfigKey.DATA, directory.toString());
         }
 
-        /** The registry for the peer's meters; by default one of its own. */
+        /** The registry for the peer's meters; by default a private one. */
         public Builder meterRegistry(MeterRegistry registry) {
             meters = registry;
             return this;
         }
 
-        /** Makes an observation of each request, in the trace of the client that has asked; by default there are none. */
+        /** Records an observation for each request, as part of the client's trace. Off by default. */
         public Builder observationRegistry(ObservationRegistry registry) {
             observations = registry;
             return this;
@@ -171,16 +171,19 @@ public final class FluxkeeperServer {
             return this;
         }
 
-        /** The process is the caller's: by default the peer tries to stop, as when another part of it fails. */
+        /**
+         * Sets the action on heap exhaustion. By default an embedded peer only tries to stop, and leaves the JVM
+         * running.
+         */
         Builder onHeapExhausted(Runnable action) {
             onHeapExhausted = action;
             return this;
         }
 
         /**
-         * Starts a new peer for each subscription. Completes when it listens; {@link FluxkeeperServer#ready} says when
-         * it serves. Fails with {@link io.fluxkeeper.server.config.ConfigException} or {@link StartException}. If
-         * cancelled, the peer is stopped once it has started.
+         * Starts a new peer for each subscription. Completes when the peer listens; use {@link FluxkeeperServer#ready}
+         * to wait until it serves. Fails with {@link io.fluxkeeper.server.config.ConfigException} or
+         * {@link StartException}. If cancelled, the peer is stopped once it has started.
          */
         public Mono<FluxkeeperServer> start() {
             return Mono.create(sink -> {
@@ -188,7 +191,7 @@ public final class FluxkeeperServer {
                 Mono<FluxkeeperServer> answer = Mono.fromFuture(started, true);
                 answer.subscribe(sink::success, sink::error);
                 sink.onCancel(() -> answer.flatMap(FluxkeeperServer::stop).subscribe(done -> {}, notStarted -> {}));
-                // A thread of its own: starting blocks on disks, and a Reactor worker may be interrupted meanwhile.
+                // Use a dedicated thread: startup blocks on disk I/O, and a Reactor worker could be interrupted.
                 Thread starter = new Thread(() -> startInto(started), "fluxkeeper-start");
                 starter.setDaemon(true);
                 starter.start();
@@ -218,7 +221,7 @@ public final class FluxkeeperServer {
             }
         }
 
-        /** Later changes to this builder must not reach a restart. */
+        /** Copies the settings, so that later changes to this builder do not affect a restart. */
         private Supplier<RunningPeer> peersOf(ServerConfig whole) {
             Supplier<PeerParts> partsNow = parts;
             MeterRegistry metersNow = meters;
@@ -227,7 +230,9 @@ public final class FluxkeeperServer {
             return () -> new RunningPeer(whole, partsNow.get(), metersNow, observationsNow, onHeapExhaustedNow);
         }
 
-        /** Reactor throws what is no exception where it stands, and the caller would wait for ever. */
+        /**
+         * Wraps the error, because Reactor rethrows a LinkageError instead of signalling it, and the caller would hang.
+         */
         private static StartException misfitting(LinkageError misfit) {
             return new StartException("the libraries on the class path do not match: " + misfit, misfit);
         }

@@ -14,10 +14,10 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds ports for peers that must know each other's before they start, and keep them across restarts. They are below
- * the range that systems use for outgoing connections (32768 and up on Linux, 49152 and up elsewhere), where any
- * connection could take a port while its peer is down. So could another process that looks for ports this way, as in
- * a build with several test JVMs: each claims a block of its own, as long as there are any.
+ * Finds ports for peers that must know each other's addresses before they start, and keep them across restarts. The
+ * ports are below the ephemeral range (32768 and up on Linux, 49152 and up elsewhere), so that an outgoing connection
+ * cannot take one while its peer is down. To avoid collisions between test JVMs, each process claims a separate block
+ * of ports, as long as a block is free.
  */
 final class FreePorts {
     private static final int LOWEST = 15_000;
@@ -27,12 +27,12 @@ final class FreePorts {
     /** Ports in use by this process; guarded by itself. */
     private static final Set<Integer> IN_USE = new HashSet<>();
 
-    /** Bound to the first port of this process's block, for as long as it lives; guarded by {@link #IN_USE}. */
+    /** Claims this process's block by staying bound to its first port; guarded by {@link #IN_USE}. */
     private static @Nullable Socket claim;
 
     private FreePorts() {}
 
-    /** @throws IOException if there are none */
+    /** @throws IOException if there are not enough free ports */
     static List<Integer> take(int count) throws IOException {
         List<Integer> ports = new ArrayList<>();
         RandomGenerator random = RandomGenerator.getDefault();
@@ -56,7 +56,7 @@ final class FreePorts {
         }
     }
 
-    /** Its first port; -1 while all belong to others. */
+    /** Returns the first port of this process's block, or -1 while other processes hold all blocks. */
     private static int ownBlock() throws IOException {
         synchronized (IN_USE) {
             for (int first = LOWEST; claim == null && first < HIGHEST; first += BLOCK) {

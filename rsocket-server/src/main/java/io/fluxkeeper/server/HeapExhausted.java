@@ -6,21 +6,21 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Ends the process when its heap is exhausted. The peer could neither serve nor stop orderly, which takes memory too,
- * and its open sockets would keep others from taking its place. Needs no memory itself.
+ * Halts the process when the heap is exhausted. The peer could neither serve nor stop gracefully, and its open sockets
+ * would delay failover. This class does not allocate when it halts.
  */
 final class HeapExhausted {
     private static final byte[] LINE =
-            "fluxkeeper: the peer has stopped: the heap is exhausted; start it with a larger one (-Xmx), or keep less in the tree\n"
+            "fluxkeeper: the peer has stopped: the heap is exhausted; increase -Xmx, or store less data\n"
                     .getBytes(StandardCharsets.UTF_8);
     private static final FileOutputStream STANDARD_ERROR = new FileOutputStream(FileDescriptor.err);
 
-    /** Causes may be circular. */
+    /** Bounds the search, because a cause chain can be circular. */
     private static final int CAUSES_MAX = 20;
 
     private HeapExhausted() {}
 
-    /** From now on, if a thread ends because memory has run out, so does the process. */
+    /** Installs a handler that halts the process when any thread dies of an OutOfMemoryError. */
     static void endsTheProcess() {
         Thread.UncaughtExceptionHandler others = Thread.getDefaultUncaughtExceptionHandler();
         Thread.setDefaultUncaughtExceptionHandler((thread, error) -> {
@@ -34,7 +34,7 @@ final class HeapExhausted {
         });
     }
 
-    /** MVStore and Reactor wrap it. */
+    /** Searches the cause chain for an OutOfMemoryError, because MVStore and Reactor wrap it. */
     static boolean isCauseOf(Throwable error) {
         Throwable cause = error;
         for (int depth = 0; cause != null && depth < CAUSES_MAX; depth++) {
@@ -50,7 +50,7 @@ final class HeapExhausted {
         try {
             STANDARD_ERROR.write(LINE);
         } catch (IOException | OutOfMemoryError nobodyReadsIt) {
-            // the exit code says that it failed
+            // the exit code still reports the failure
         } finally {
             Runtime.getRuntime().halt(Main.FAILED);
         }

@@ -31,14 +31,14 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code fluxkeeper server inspect DIR}: who wrote what and when, as the journal of a stopped peer has it. Changes nothing. */
+/** {@code fluxkeeper server inspect DIR}: lists the transactions in a stopped peer's journal. Read-only. */
 @Command(
         name = "fluxkeeper server inspect",
         sortOptions = false,
         usageHelpWidth = 120,
         description = {
-            "Prints what the data directory of a stopped peer, or a copy of one, says of its ensemble,",
-            "and the last transactions in its journal: zxid, time, peer, who asked for what, and the outcome; never the data.",
+            "Reads the data directory of a stopped peer, or a copy. Prints its membership and the last transactions",
+            "in its journal: zxid, time, peer, identities, operations and outcome, but never znode data.",
             ""
         })
 final class InspectCommand extends StoppedPeerTool {
@@ -50,7 +50,7 @@ final class InspectCommand extends StoppedPeerTool {
     @Option(names = "--last", paramLabel = "N", description = "How many transactions. Default: ${DEFAULT-VALUE}")
     private int last = 100;
 
-    @Option(names = "--path", paramLabel = "PATH", description = "Only those that write there, or below it.")
+    @Option(names = "--path", paramLabel = "PATH", description = "Only transactions that write at or below this path.")
     private @Nullable String path;
 
     @Override
@@ -59,14 +59,14 @@ final class InspectCommand extends StoppedPeerTool {
         out.println("peer " + peer + " of ensemble " + Long.toHexString(journal.ensembleId()) + ", "
                 + journal.membership());
         out.println("members: " + members(files));
-        out.println("journal: " + (journal.entries().size() + journal.accepted().size()) + " transactions behind "
+        out.println("journal: " + (journal.entries().size() + journal.accepted().size()) + " transactions after "
                 + journal.base() + ", committed up to " + journal.committed());
         List<String> lines = lines(journal, outcomes(new MvStateStores(files, peer), journal, out));
         lines.subList(Math.max(0, lines.size() - Math.max(0, last)), lines.size())
                 .forEach(out::println);
     }
 
-    /** Null if the state is of no use, which is said. */
+    /** Returns null, and prints the reason, if the stored state cannot be used to determine outcomes. */
     private static @Nullable Outcomes outcomes(MvStateStores stores, JournalRecovery journal, TerminalOutput out) {
         if (journal.base().equals(Zxid.ZERO)) {
             return Outcomes.fromTheBeginning();
@@ -113,7 +113,7 @@ final class InspectCommand extends StoppedPeerTool {
         }
     }
 
-    /** Null for one that is not asked for. */
+    /** Formats a transaction; null if {@code --path} filters it out. */
     private @Nullable String line(Zxid zxid, byte[] payload, @Nullable Outcome outcome) {
         if (payload.length == 0) {
             return path == null ? zxid + " nothing" : null;

@@ -10,9 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The address on which a socket listens: the configured one, with one exception. Debian and others map the machine's
- * own name to 127.0.1.1 in {@code /etc/hosts}, which other machines cannot reach. A peer with such a name listens on
- * all addresses.
+ * Chooses the bind address for a configured address. Debian and others map the machine's hostname to 127.0.1.1 in
+ * {@code /etc/hosts}, which other machines cannot reach, so a peer configured with such a name binds to all addresses.
+ * Any other address is used as configured.
  */
 final class ListenAddress {
     private static final Logger LOG = LoggerFactory.getLogger(ListenAddress.class);
@@ -25,14 +25,14 @@ final class ListenAddress {
         this.names = names;
     }
 
-    /** How this machine resolves names. */
+    /** Resolves host names. */
     interface Names {
         Names OF_THIS_MACHINE = InetAddress::getByName;
 
         InetAddress find(String host) throws UnknownHostException;
     }
 
-    /** @param who is meant to connect there, for the log */
+    /** @param who who connects to this port, for the log message */
     InetSocketAddress of(HostPort configured, String who) {
         String host = configured.host();
         if (!isLoopbackByName(host) || !isForOthers(host)) {
@@ -40,7 +40,7 @@ final class ListenAddress {
         }
         LOG.warn(
                 "{} is a loopback address here (see /etc/hosts), which other machines cannot reach: listening for {}"
-                        + " at all addresses",
+                        + " on all addresses",
                 host,
                 who);
         return new InetSocketAddress(configured.port());
@@ -52,7 +52,7 @@ final class ListenAddress {
         return !isLoopback(host) || (isLoopbackByName(host) && isForOthers(host));
     }
 
-    /** 127.0.0.1 and localhost are taken literally. */
+    /** Whether this is a host name that resolves to loopback. IP literals and localhost do not count. */
     private boolean isLoopbackByName(String host) {
         boolean isAddress = host.indexOf(':') >= 0 || host.matches("[0-9.]+");
         String name = host.toLowerCase(Locale.ROOT);
@@ -60,8 +60,8 @@ final class ListenAddress {
     }
 
     /**
-     * If all peers are on this machine, no other needs to connect. For a single peer, 127.0.1.1 was chosen by the
-     * system, not by the user.
+     * Whether other machines are expected to connect. That is so if any peer is remote, or if a single peer's name
+     * resolves to 127.0.1.1, which the OS chose rather than the user.
      */
     private boolean isForOthers(String host) {
         return config.isAlone()

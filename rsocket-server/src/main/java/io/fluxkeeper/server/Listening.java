@@ -13,16 +13,16 @@ import reactor.core.publisher.Mono;
 import reactor.netty.ChannelBindException;
 import reactor.netty.DisposableServer;
 
-/** How a peer's parts come to listen at their ports, and what is said if they cannot. */
+/** Helpers for binding a peer's ports and reporting bind failures. */
 final class Listening {
     private static final Duration LISTEN_TIME = Duration.ofSeconds(30);
 
     private Listening() {}
 
-    /** @param who is meant to connect there */
+    /** @param who who connects to this port, for error messages */
     record Port(String who, HostPort address) {}
 
-    /** Waits for a listener on one or more ports; reports where and why it cannot listen. */
+    /** Waits for a listener to bind its ports. On failure, throws an exception that names the port and the cause. */
     static <T> T listen(List<Port> ports, Mono<T> start) {
         try {
             return Objects.requireNonNull(start.block(LISTEN_TIME), "a listener that listens");
@@ -47,10 +47,10 @@ final class Listening {
                 .orElse(ports.get(0));
     }
 
-    /** The system's message, without the transport's prefix ({@code bind(..) failed with error(-98): …}). */
+    /** Returns the OS error without the transport's prefix ({@code bind(..) failed with error(-98): …}). */
     private static String reason(Throwable cause) {
         if (cause instanceof UnresolvedAddressException) {
-            return "this name is not known here";
+            return "the host name cannot be resolved";
         }
         String message = cause.getMessage();
         return message == null
@@ -62,7 +62,7 @@ final class Listening {
         return new ListenAddress(config, ListenAddress.Names.OF_THIS_MACHINE).of(configured, who);
     }
 
-    /** Existing connections continue. */
+    /** Closes the listening socket. Existing connections stay open. */
     static Mono<Void> stopAccepting(DisposableServer server) {
         return Mono.defer(() -> {
             server.dispose();
@@ -70,7 +70,7 @@ final class Listening {
         });
     }
 
-    /** An address as it was configured, with the actual port. */
+    /** Combines the configured host with the bound port. */
     static HostPort at(String host, SocketAddress bound) {
         return new HostPort(host, ((InetSocketAddress) bound).getPort());
     }

@@ -4,14 +4,17 @@ import ch.qos.logback.core.status.Status;
 import ch.qos.logback.core.status.StatusListener;
 import org.slf4j.LoggerFactory;
 
-/** Says in the peer's log when its other log cannot be written, which Logback keeps to itself. Named in the configuration of the log. */
+/**
+ * Reports audit log write errors, which Logback would swallow, in the main log. The Logback configuration refers to
+ * this class by name.
+ */
 public final class LogTrouble implements StatusListener {
     @Override
     public void addStatusEvent(Status status) {
         if (status.getEffectiveLevel() >= Status.ERROR) {
             Throwable why = status.getThrowable();
             LoggerFactory.getLogger(LogTrouble.class)
-                    .error("the audit log: {}", why == null ? status.getMessage() : why.getMessage());
+                    .error("cannot write the audit log: {}", why == null ? status.getMessage() : why.getMessage());
         }
     }
 }

@@ -17,24 +17,24 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
-/** A peer as a process: reads flags and file, starts, runs until it is stopped, and ends with a code that says why. */
+/** The server's entry point: reads the flags and the configuration file, and runs a peer until it stops. */
 public final class Main {
-    /** Stopped as asked. */
+    /** The peer stopped on request. */
     static final int OK = 0;
-    /** Could not start: a port is taken, the data directory is in use, not this peer's, or of another ensemble. */
+    /** Startup failed: a port is in use, or the data directory is locked or belongs to another peer or ensemble. */
     static final int CANNOT_START = 1;
-    /** The configuration is wrong. */
+    /** The configuration is invalid. */
     static final int WRONG_CONFIGURATION = 2;
-    /** Of a backup: there is no such peer, or it has gone. */
+    /** The backup command could not reach the peer, or lost the connection. */
     static final int NOT_REACHED = 3;
-    /** Was running, and a part of it failed; EX_SOFTWARE of sysexits.h. */
+    /** A component failed while the peer was running; EX_SOFTWARE in sysexits.h. */
     static final int FAILED = 70;
 
-    /** Names the file that the logging's own one includes. */
+    /** The property that selects which file the Logback configuration includes for the log format. */
     private static final String LOG_FORMAT = "fluxkeeper.log.format";
     /**
-     * Netty tracks every 128th buffer for leaks, which takes a fiftieth of all processor time; the tests track every
-     * one.
+     * Netty's leak detection samples every 128th buffer by default, which costs 2% of CPU time. The server disables it;
+     * the tests track every buffer.
      */
     private static final String LEAK_DETECTION = "io.netty.leakDetection.level";
 
@@ -47,7 +47,7 @@ public final class Main {
     private final HostProcess process;
     private final Consumer<ServerConfig> rehearsal;
 
-    /** @param rehearsal runs once the peer listens */
+    /** @param rehearsal the failover warm-up, run once the peer listens */
     Main(
             PrintStream out,
             PrintStream err,
@@ -68,7 +68,11 @@ public final class Main {
         System.exit(execute(args));
     }
 
-    /** As {@link #main}, without ending the process. @return the exit code */
+    /**
+     * Like {@link #main}, but does not exit the JVM.
+     *
+     * @return the exit code
+     */
     public static int execute(String... args) {
         return new Main(System.out, System.err, PeerAssembly::new, new ThisProcess(), PeerAssembly::rehearse).run(args);
     }
@@ -79,7 +83,11 @@ public final class Main {
         }
     }
 
-    /** Runs until the peer has stopped. @return the exit code */
+    /**
+     * Runs until the peer has stopped.
+     *
+     * @return the exit code
+     */
     int run(String... args) {
         if (args.length > 0 && Tools.has(args[0])) {
             try {
@@ -92,14 +100,13 @@ public final class Main {
         boolean restores = args.length > 0 && args[0].equals(RestoreCommand.NAME);
         if (restores && (args.length == 1 || args[1].startsWith("-"))) {
             return say(
-                    "restore needs a file: fluxkeeper server restore FILE, and behind it the flags with which the peer will"
-                            + " be started",
+                    "restore needs a file: fluxkeeper server restore FILE, followed by the peer's usual flags",
                     WRONG_CONFIGURATION);
         }
         return restores ? run(Path.of(args[1]), Arrays.copyOfRange(args, 2, args.length)) : run((Path) null, args);
     }
 
-    /** @param backup to fill the data directory from; null to run the peer */
+    /** @param backup the backup to restore into the data directory; null to run the peer */
     private int run(@Nullable Path backup, String... args) {
         Flags flags = new Flags();
         CommandLine commandLine = new CommandLine(flags).setCaseInsensitiveEnumValuesAllowed(true);
@@ -114,7 +121,7 @@ public final class Main {
                 return OK;
             }
             ConfigText text = flags.toText();
-            setUnlessGiven(LOG_FORMAT, text.get(ConfigKey.LOG_FORMAT)); // also for warnings about the configuration
+            setUnlessGiven(LOG_FORMAT, text.get(ConfigKey.LOG_FORMAT)); // config warnings use it too
             ServerConfig config = ServerConfig.of(text);
             if (backup == null) {
                 AuditFile.announce(text.get(ConfigKey.AUDIT), config.data());
@@ -155,7 +162,7 @@ public final class Main {
             return say("cannot start: " + oneLine(unexpected), CANNOT_START);
         }
         if (server == null) {
-            throw new IllegalStateException("a start gives a server or an error");
+            throw new IllegalStateException("start() completed without a server");
         }
         CompletableFuture<Integer> code = new CompletableFuture<>();
         process.onStopRequest(server, config.shutdownTimeout().plus(CLOSING_TIME), code);
@@ -194,7 +201,7 @@ public final class Main {
                 .ifPresent(address -> line.append(", administration at ").append(address));
         line.append(", data in ").append(server.dataDirectory());
         if (bare) {
-            line.append(" (a single peer to play with; --help says how to start an ensemble)");
+            line.append(" (a single peer for development; --help says how to start an ensemble)");
         }
         return line.toString();
     }
@@ -214,7 +221,7 @@ public final class Main {
                 .strip();
     }
 
-    /** The process around a running peer, which reports when it is asked to stop. */
+    /** The process that hosts a peer and forwards stop requests to it. */
     interface HostProcess {
         /**
          * @param timeout after which the process ends even if the peer has not stopped
@@ -222,11 +229,11 @@ public final class Main {
          */
         void onStopRequest(FluxkeeperServer server, Duration timeout, CompletableFuture<Integer> code);
 
-        /** A part of the peer ran out of memory, and stopping orderly would need more. */
+        /** Called when a component runs out of memory. A graceful stop is impossible then, since it allocates. */
         default void onHeapExhausted() {}
     }
 
-    /** SIGTERM and SIGINT, by a shutdown hook. */
+    /** Handles SIGTERM and SIGINT with a shutdown hook. */
     private static final class ThisProcess implements HostProcess {
         @Override
         public void onStopRequest(FluxkeeperServer server, Duration timeout, CompletableFuture<Integer> code) {
@@ -240,11 +247,10 @@ public final class Main {
 
         private static void stop(FluxkeeperServer server, Duration timeout, CompletableFuture<Integer> code) {
             if (code.isDone()) {
-                return; // the process ends because the peer did, with the code that says why
+                return; // the peer stopped first, and main() is exiting with its code
             }
             server.stop().subscribe();
-            // A process that a signal ends has exit code 128 + signal, even after an orderly stop; halting says how it
-            // was.
+            // After a signal the JVM would exit with 128 + signal, even if the stop was graceful. Halt to set the code.
             Runtime.getRuntime()
                     .halt(code.completeOnTimeout(FAILED, timeout.toNanos(), TimeUnit.NANOSECONDS)
                             .join());

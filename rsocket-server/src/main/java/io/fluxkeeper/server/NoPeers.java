@@ -4,7 +4,7 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.server.loop.PeerPort;
 
-/** For a peer that is alone in its ensemble: there is nobody to listen or talk to. */
+/** A no-op peer port, for a single-peer ensemble. */
 final class NoPeers implements PeerPort {
     @Override
     public void send(ReplicaEffect.SendFrame frame) {}

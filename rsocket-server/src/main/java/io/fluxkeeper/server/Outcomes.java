@@ -17,21 +17,21 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What became of the transactions in a journal, which has requests, the refused ones too. Those behind the stored state are executed
- * again, in memory; of earlier ones the state's change log tells, as far as it goes back.
+ * Determines the outcome of each journal entry; the journal stores requests, including rejected ones. Entries after the
+ * checkpoint are re-executed in memory. Earlier ones are looked up in the change log, as far back as it goes.
  */
 final class Outcomes {
-    /** One thing that happened to a znode. */
+    /** One change to a znode. */
     record Changed(ChangeType type, String path) {}
 
-    /** @param refusal null if there was none, or if only the change log is left to tell */
+    /** @param refusal null if the transaction succeeded, or if the outcome comes from the change log */
     record Outcome(List<Changed> changes, @Nullable ErrorCode refusal) {}
 
     private final StateMachine state;
     private final Zxid stored;
     private final Map<Zxid, List<Changed>> logged;
 
-    /** The change log has everything behind this transaction. */
+    /** The change log is complete for all transactions after this zxid. */
     private final Zxid oldest;
 
     private Outcomes(StateMachine state, Map<Zxid, List<Changed>> logged, Zxid oldest) {
@@ -46,7 +46,7 @@ final class Outcomes {
         return new Outcomes(new StateMachine(), Map.of(), Zxid.ZERO);
     }
 
-    /** For a journal that begins behind {@code base}, which is in that state. */
+    /** For a journal that starts after {@code base}. The store must have applied {@code base}. */
     static Outcomes around(StateStore store, Zxid base) throws IOException {
         StateMachine.Loader loader = StateMachine.loader();
         Map<Zxid, List<Changed>> logged = new HashMap<>();
@@ -66,13 +66,13 @@ final class Outcomes {
         return new Outcomes(state, logged, beforeBlocks.isEmpty() ? state.applied() : beforeBlocks.get(0));
     }
 
-    /** To be asked of every transaction of the journal, in order. Null if the files do not tell. */
+    /** Must be called for every journal entry, in order. Returns null if the outcome cannot be determined. */
     @Nullable Outcome of(Zxid zxid, byte[] payload) {
         if (!zxid.isAfter(stored)) {
             return zxid.isAfter(oldest) ? new Outcome(logged.getOrDefault(zxid, List.of()), null) : null;
         }
         Applied applied = state.apply(zxid, payload);
-        state.takeChanges(); // no store takes them, and they would pile up
+        state.takeChanges(); // discard the dirty rows, since no store flushes them
         state.committed(zxid, 0);
         return new Outcome(
                 applied.changes().stream()

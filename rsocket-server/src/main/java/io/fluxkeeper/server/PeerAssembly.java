@@ -96,22 +96,25 @@ import reactor.core.publisher.Mono;
 import reactor.netty.DisposableServer;
 import reactor.netty.resources.LoopResources;
 
-/** Assembles the real parts of a peer; the only class that knows the implementations. */
+/** Creates the production components of a peer; the only class that depends on their implementations. */
 final class PeerAssembly implements PeerParts {
     private static final Logger LOG = LoggerFactory.getLogger(PeerAssembly.class);
 
     private static final int INCARNATION_CHANCE_BITS = 20;
-    /** With up to so many processors, a thread of its own costs the replica more context switches than it gains. */
+    /** With this many processors or fewer, a dedicated replica thread costs more in context switches than it gains. */
     private static final int FEW_PROCESSORS = 2;
 
-    /** How long a new single peer waits for calls from an existing ensemble: a connect timeout, and the pause after it. */
+    /**
+     * How long a new single peer waits for an existing ensemble to connect before it bootstraps: one connect timeout
+     * plus the longest retry delay.
+     */
     private static final Duration BOOTSTRAP_DELAY =
             PeerLinksConfig.Timing.DEFAULT.connectTimeout().plus(PeerLinksConfig.Timing.DEFAULT.retryMax());
 
-    /** The loops of both ports; disposed of last, when the data directory is released. */
+    /** The event loops of the peer and client ports; disposed of last, when the data directory is released. */
     private final LoopResources loops = Loops.create("fluxkeeper-io", eventLoops());
 
-    /** Set before the other parts are opened; null if there is no such port. */
+    /** Set before the other components are opened; null if the admin port is disabled. */
     private @Nullable AdminPort admin;
 
     /** Shared by the replica and the client port; set when the replica is opened. */
@@ -132,7 +135,7 @@ final class PeerAssembly implements PeerParts {
         this.delaysBootstrap = delaysBootstrap;
     }
 
-    /** For a peer on ports that were just chosen, where no existing ensemble can expect a member. */
+    /** Skips the bootstrap delay: no existing ensemble can expect a member on ports that were just chosen. */
     static PeerAssembly onFreshPorts() {
         return new PeerAssembly(false);
     }
@@ -175,7 +178,7 @@ final class PeerAssembly implements PeerParts {
                 recovered.versionNeeded(),
                 watchBudget);
         StateSize stateSize = new StateSize();
-        Closeable lock = recovered.lock(); // and not all that was recovered: the entries alone are many
+        Closeable lock = recovered.lock(); // capture only the lock, so the recovered entries can be collected
         return new Opened(
                 ReplicaSteps.of(replica, stateSize),
                 stateSize,
@@ -209,7 +212,7 @@ final class PeerAssembly implements PeerParts {
             throw new StartException(
                     "The data directory " + config.data() + " belongs to an ensemble of several peers, and"
                             + " --ensemble is missing. Start this peer with --ensemble, and keep the directory. If the others are"
-                            + " lost for good, start it once with --accept-loss.");
+                            + " permanently lost, start it once with --accept-loss.");
         }
     }
 
@@ -222,12 +225,12 @@ final class PeerAssembly implements PeerParts {
                         .isReachableFromOtherMachines(config.peers());
     }
 
-    /** A single peer listens only if its configuration says where others would reach it. */
+    /** A single peer opens a peer port only if one is configured. */
     private static boolean hasPeerPort(ServerConfig config) {
         return config.peers().port() != 0 || !config.isAlone();
     }
 
-    /** From the clock and a random number, not from the disk: wiping it must not bring an incarnation back. */
+    /** Uses the clock and a random number instead of the disk, so that a wiped peer never reuses an incarnation. */
     private static long incarnation() {
         return System.currentTimeMillis() << INCARNATION_CHANCE_BITS
                 | new SecureRandom().nextInt(1 << INCARNATION_CHANCE_BITS);
@@ -265,7 +268,7 @@ final class PeerAssembly implements PeerParts {
         }
     }
 
-    /** Only when the journal falls idle, so a thread for each costs less than one that has to be stopped. */
+    /** Runs only when the journal goes idle, so a thread per fsync is cheaper than a long-lived one. */
     private static void inBackground(Runnable fsync) {
         Thread thread = new Thread(fsync, "fluxkeeper-sidecar");
         thread.setDaemon(true);
@@ -273,10 +276,10 @@ final class PeerAssembly implements PeerParts {
     }
 
     private static String directories(ServerConfig config) {
-        return config.data() + (config.journalDirectory() == null ? "" : ", or that of the journal,");
+        return config.data() + (config.journalDirectory() == null ? "" : ", or the journal directory,");
     }
 
-    /** The system's message; some failures only have the exception's class. */
+    /** Describes the failure. Some exception types carry no reason, only the file name. */
     private static String reason(FileSystemException refused) {
         if (refused instanceof FileAlreadyExistsException) {
             return "it is not a directory";
@@ -291,8 +294,8 @@ final class PeerAssembly implements PeerParts {
     }
 
     /**
-     * Rehearses a fail-over of the configured algorithm in memory ({@link Rehearsal}), so that its code is loaded and
-     * compiled when a real one happens. Not for a single peer. Blocks for about a second.
+     * Runs an in-memory failover of the configured algorithm ({@link Rehearsal}), so that its code is loaded and
+     * compiled before a real failover. Skipped for a single peer. Blocks for about a second.
      */
     static void rehearse(ServerConfig config) {
         if (config.isAlone()) {
@@ -304,7 +307,7 @@ final class PeerAssembly implements PeerParts {
                             frames(config.consensus()))
                     .play();
         } catch (RuntimeException stuck) {
-            LOG.warn("the rehearsal of a fail-over failed, which does not affect this peer: {}", stuck.toString());
+            LOG.warn("the failover warm-up failed, which does not affect this peer: {}", stuck.toString());
         }
     }
 
@@ -374,7 +377,7 @@ final class PeerAssembly implements PeerParts {
                 : new ReplicaThread(failure);
     }
 
-    /** The threads of replica, journal and store, and the compiler, need cores too. */
+    /** Uses half the cores, leaving the rest for the replica, journal, store and JIT compiler threads. */
     private static int eventLoops() {
         return Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
     }
@@ -506,7 +509,7 @@ final class PeerAssembly implements PeerParts {
         if (member != null && (!alone || config.zooKeeperAdvertised().address() != null)) {
             listener.enter(config.zooKeeperAdvertised().or(Listening.at(member.host(), server.address())), server);
         } else if (hasMemberList) {
-            listener.enter(null, server); // in a copy, this removes the original's addresses
+            listener.enter(null, server); // in a copied data directory, this removes the original's addresses
         }
         return new ZooKeeperPort(listener, server);
     }

@@ -3,11 +3,11 @@ package io.fluxkeeper.server;
 import io.fluxkeeper.server.loop.StateDivergedException;
 import java.nio.file.FileSystemException;
 
-/** A running peer has stopped because an essential part of it failed. */
+/** A running peer stopped because an essential component failed. */
 public final class PeerFailedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** @param part its name, as operators know it */
+    /** @param part the component's name, as shown to operators */
     PeerFailedException(String part, Throwable cause) {
         super(cause instanceof StateDivergedException ? reason(cause) : part + " failed: " + reason(cause), cause);
     }

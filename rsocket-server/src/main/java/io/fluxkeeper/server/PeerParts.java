@@ -26,9 +26,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
-/** Creates the parts of a running peer: the real ones in {@link PeerAssembly}, others in tests. */
+/** Creates the components of a running peer: real ones in {@link PeerAssembly}, fakes in tests. */
 interface PeerParts {
-    /** What answers probes. */
+    /** Creates the health state that probes read. */
     default Vitals vitals() {
         return new Vitals();
     }
@@ -41,10 +41,10 @@ interface PeerParts {
         return false;
     }
 
-    /** Listens for whoever looks after the peer. Blocks until it listens; called first, if {@link ServerConfig#admin} says so. */
+    /** Opens the admin port, if {@link ServerConfig#admin} is set. Called first; blocks until the port is bound. */
     Admin admin(ServerConfig config, Vitals vitals, Exposition metrics) throws Exception;
 
-    /** Where its replica will run. */
+    /** Creates the executor that runs the replica. */
     ReplicaExecutor replicaExecutor(ServerConfig config, PeerFailure failure);
 
     /** Listens for other peers and dials them. Blocks until it listens; called after {@link #open}. */
@@ -59,8 +59,8 @@ interface PeerParts {
      * @param committed the last transaction known to be committed
      * @param applied the last transaction applied to the state
      * @param ensembleId 0 if this peer does not know it yet
-     * @param incarnation of this process, higher than that of any earlier process of this peer
-     * @param note what an operator should know about the recovery; empty for nothing
+     * @param incarnation identifies this run; higher than that of any earlier run of this peer
+     * @param note a warning for the operator about the recovery; empty if there is none
      * @param lock closed last; releases the data directory
      */
     record Opened(
@@ -78,11 +78,11 @@ interface PeerParts {
             AutoCloseable lock) {}
 
     /**
-     * What the ports need from their host.
+     * The running peer's services that the ports depend on.
      *
-     * @param ensembleId as currently known; 0 before that
-     * @param oversight what is told of clients' requests
-     * @param misplaced called on any thread if other peers show that this one cannot run here, with the reason
+     * @param ensembleId supplies the ensemble id, or 0 while it is unknown
+     * @param oversight the observers of client requests
+     * @param misplaced called on any thread if other peers reveal that the data directory belongs to another ensemble
      */
     record Host(
             ServerConfig config,
@@ -98,27 +98,27 @@ interface PeerParts {
             PeerFailure failure) {}
 
     /**
-     * The port for whoever looks after the peer.
+     * The admin port.
      *
-     * @param address with the actual port
-     * @param close closes it, when subscribed to
+     * @param address the bound address
+     * @param close closes the port on subscription
      */
     record Admin(HostPort address, Mono<Void> close) {}
 
     /**
-     * The connections to other peers, with their listener.
+     * The connections to other peers, and their listener.
      *
-     * @param address it listens on, with the actual port; null if there are no other peers
-     * @param close closes the listener and all links, when subscribed to
+     * @param address the bound address; null if there is no peer port
+     * @param close closes the listener and all links on subscription
      */
     record Peers(PeerPort port, @Nullable HostPort address, Mono<Void> close) {}
 
     /**
-     * The connections to clients, with their listeners, at addresses with the actual ports.
+     * The client connections and their listeners. The addresses have the bound ports.
      *
      * @param webSocketAddress null if WebSocket is disabled
-     * @param zooKeeperAddress null if ZooKeeper's protocol is disabled
-     * @param close closes the listeners, and all connections once everything written has been sent; when subscribed to
+     * @param zooKeeperAddress null if the ZooKeeper protocol is disabled
+     * @param close on subscription, closes the listeners, and then each connection once its output is flushed
      */
     record Clients(
             ClientPort port,

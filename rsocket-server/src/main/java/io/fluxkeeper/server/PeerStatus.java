@@ -8,13 +8,13 @@ import io.fluxkeeper.core.consensus.Role;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The current state of a peer, seen from outside.
+ * The current status of a peer.
  *
- * @param epoch the epoch it follows or leads
- * @param leader null if it knows none
- * @param serving whether it accepts requests
+ * @param epoch the epoch that the peer follows or leads
+ * @param leader null if no leader is known
+ * @param serving whether the peer accepts requests
  * @param applied the last transaction applied
- * @param note what an operator should know; null for nothing
+ * @param note a message for the operator; null if there is none
  */
 public record PeerStatus(
         PeerId peer,
@@ -45,14 +45,15 @@ public record PeerStatus(
         return new PeerStatus(peer, role, membership, epoch, leader, serving, nowApplied, note);
     }
 
-    /** Whether it goes on only after somebody has decided what may be lost: every such note names the flag for that. */
+    /** Whether the peer is blocked until an operator accepts data loss. Every such note mentions the flag. */
     boolean asksTheOperator() {
         return note != null && note.contains("--accept-loss");
     }
 
     /**
-     * For the log: {@code LEADING, epoch 3}; {@code FOLLOWING peer 2, epoch 3, not serving yet}. @param saidBefore a
-     * note that need not be repeated
+     * Formats the status for the log: {@code LEADING, epoch 3}; {@code FOLLOWING peer 2, epoch 3, not serving yet}.
+     *
+     * @param saidBefore the previously logged note, which is not repeated
      */
     String inWords(@Nullable String saidBefore) {
         StringBuilder words = new StringBuilder(role.name());
@@ -61,7 +62,7 @@ public record PeerStatus(
         }
         words.append(", epoch ").append(epoch);
         if (membership == Membership.LEARNER) {
-            words.append(", without a vote until a leader has confirmed it");
+            words.append(", without a vote until a leader confirms this peer");
         }
         if (!serving && role != Role.LOOKING) {
             words.append(", not serving yet");

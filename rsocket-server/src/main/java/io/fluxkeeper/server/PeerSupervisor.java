@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs a peer, and starts it again in this process when it has stopped in order to repair its data directory. */
+/** Runs a peer, and restarts it in the same process when it stops to repair its data directory. */
 final class PeerSupervisor {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerSupervisor.class);
 
-    /** A disk that keeps damaging data must stop the peer, for an operator to see. */
+    /** Limits the restarts, so that a disk that keeps corrupting data stops the peer and an operator notices. */
     static final int RESTARTS_MAX = 5;
 
     static final Duration RESTART_WINDOW = Duration.ofMinutes(10);
@@ -25,11 +25,11 @@ final class PeerSupervisor {
     private final Supplier<RunningPeer> peers;
     private final CompletableFuture<Void> serving = new CompletableFuture<>();
     private final CompletableFuture<Void> terminated = new CompletableFuture<>();
-    /** Used by one restart at a time. */
+    /** The times of recent restarts. Restarts never overlap, so this needs no lock. */
     private final ArrayDeque<Long> restartNanos = new ArrayDeque<>();
 
     private volatile RunningPeer current;
-    /** How the owner has asked the peer to end; null while it should run. */
+    /** The stop or kill action that the owner requested; null while the peer should run. */
     private volatile @Nullable Consumer<RunningPeer> ending;
 
     /** Blocks until the peer listens. */
@@ -52,7 +52,7 @@ final class PeerSupervisor {
         return terminated;
     }
 
-    /** @param how applied to the running peer, and to one that is starting just now */
+    /** @param how the stop or kill action; also applied to a peer that is being restarted concurrently */
     void end(Consumer<RunningPeer> how) {
         ending = how;
         how.accept(current);

@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 
-/** {@code fluxkeeper server restore FILE}: fills the data directory of a peer that does not run from a backup. */
+/** {@code fluxkeeper server restore FILE}: restores a backup into the data directory of a stopped peer. */
 final class RestoreCommand {
     static final String NAME = "restore";
 
@@ -22,10 +22,10 @@ final class RestoreCommand {
     }
 
     /**
-     * Blocks until everything is on the disk.
+     * Blocks until the restored data is durable.
      *
-     * @return what to tell the operator
-     * @throws StartException if it cannot be done, with the reason
+     * @return the message for the operator
+     * @throws StartException if the restore fails
      */
     String run(Path file) {
         Restoration.Options options = new Restoration.Options(

@@ -52,8 +52,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A peer from start to stop: opens its parts in order, connects them, and closes them in reverse order, orderly or as
- * in a crash. If an essential part fails, the whole peer stops.
+ * Manages a peer's lifecycle: opens its components in order, connects them, and closes them in reverse order, either
+ * gracefully or as in a crash. If an essential component fails, the whole peer stops.
  */
 final class RunningPeer implements ReplicaListener {
     private static final Logger LOG = LoggerFactory.getLogger(FluxkeeperServer.class);
@@ -66,40 +66,40 @@ final class RunningPeer implements ReplicaListener {
     private final @Nullable ObservationRegistry observations;
     /** Written by the starting thread before the replica runs. */
     private volatile Oversight oversight = Oversight.NONE;
-    /** Null if there is nobody to show them to. */
+    /** Null if the admin port is disabled. */
     private final @Nullable Exposition metrics;
 
     private final Runnable onHeapExhausted;
 
-    /** How to close what is open, newest first; each is told whether this is a crash. Guarded by itself. */
+    /** The close actions of the open components, newest first. Guarded by itself. */
     private final Deque<Closing> closings = new ArrayDeque<>();
-    /** Set by the first that stops, kills or fails the peer. */
+    /** Set by the first stop, kill or failure. */
     private final AtomicBoolean ending = new AtomicBoolean();
-    /** Why it stops by itself, if it does. Written before {@link #ending} by whoever notices. */
+    /** The failure that stopped the peer, if any. Written before {@link #ending}, by the thread that detects it. */
     private volatile @Nullable RuntimeException failure;
-    /** Set before {@link #ending}, if the peer stops in order to be started again. */
+    /** Set before {@link #ending} if the peer is stopping for a restart. */
     private volatile @Nullable Restart restart;
 
     private final CompletableFuture<Void> serving = new CompletableFuture<>();
     private final CompletableFuture<Void> readyToStop = new CompletableFuture<>();
     private final CompletableFuture<Void> terminated = new CompletableFuture<>();
-    /** Written by the replica's thread, read by anyone. */
+    /** Written by the replica thread, read by any thread. */
     private volatile PeerStatus status;
     /** Written by the starting thread before start() returns; null before. */
     private volatile @Nullable Addresses addresses;
     /** Written by the starting thread; null until the loop runs. */
     private volatile @Nullable ReplicaMailbox mailbox;
 
-    /** Counted by the replica's thread, read by any thread. */
+    /** Incremented by the replica thread, read by any thread. */
     private final Map<Effect.SyncMode, LongAdder> synchronisations = new EnumMap<>(Effect.SyncMode.class);
 
     private final LongAdder differences = new LongAdder();
     private final LongAdder accessRefusals = new LongAdder();
 
     /**
-     * @param registry of whoever embeds the peer; null for none
-     * @param observations likewise
-     * @param onHeapExhausted called first, perhaps by several threads, if a part runs out of memory
+     * @param registry the embedding application's meter registry, or null
+     * @param observations the embedding application's observation registry, or null
+     * @param onHeapExhausted called first if a component runs out of memory, possibly by several threads
      */
     RunningPeer(
             ServerConfig config,
@@ -122,7 +122,7 @@ final class RunningPeer implements ReplicaListener {
         }
     }
 
-    /** Blocks until the peer listens; call it on a plain thread. Closes everything again if it cannot. */
+    /** Blocks until the peer listens; call it on a plain thread. On failure, closes everything it has opened. */
     void start() throws Exception {
         try {
             open();
@@ -155,7 +155,7 @@ final class RunningPeer implements ReplicaListener {
             LOG.warn("peer {}: {}", config.id(), opened.note());
         }
 
-        DistributionSummary drains = meters.summary("fluxkeeper.replica.drain", "Inputs handled in one drain");
+        DistributionSummary drains = meters.summary("fluxkeeper.replica.drain", "Inputs handled in one batch");
         ReplicaExecutor replicaThread = parts.replicaExecutor(config, this::failed);
         ReplicaLoop loop = new ReplicaLoop(
                 opened.replica(),
@@ -243,8 +243,8 @@ final class RunningPeer implements ReplicaListener {
                 "fluxkeeper.role",
                 "0 looking, 1 following, 2 leading",
                 () -> status.role().ordinal());
-        meters.gauge("fluxkeeper.serving", "1 when the peer takes requests", () -> status.serving() ? 1 : 0);
-        meters.gauge("fluxkeeper.epoch", "The epoch it follows or leads", () -> status.epoch());
+        meters.gauge("fluxkeeper.serving", "1 when the peer accepts requests", () -> status.serving() ? 1 : 0);
+        meters.gauge("fluxkeeper.epoch", "The epoch that this peer follows or leads", () -> status.epoch());
         meters.gauge(
                 "fluxkeeper.zxid.epoch",
                 "Epoch of the last transaction applied",
@@ -253,29 +253,29 @@ final class RunningPeer implements ReplicaListener {
                 "fluxkeeper.zxid.counter",
                 "Counter of the last transaction applied",
                 () -> status.applied().counter());
-        meters.gauge("fluxkeeper.znodes", "Znodes of the tree", size::znodes);
-        meters.gauge("fluxkeeper.tree.bytes", "What the tree takes of the heap, about", size::treeBytes);
+        meters.gauge("fluxkeeper.znodes", "Znodes in the tree", size::znodes);
+        meters.gauge("fluxkeeper.tree.bytes", "Estimated heap used by the tree", size::treeBytes);
         meters.gauge(
                 "fluxkeeper.tree.bytes.max",
-                "From there on, writes that make the tree larger are refused; 0 for no limit",
+                "Size limit above which writes that grow the tree are rejected; 0 for no limit",
                 () -> config.replica().treeBytesMax());
         meters.gauge("fluxkeeper.sessions", "Live sessions of the ensemble", size::sessions);
         meters.counter("fluxkeeper.sessions.expired", "Sessions of the ensemble that expired", size::sessionsExpired);
         meters.gauge(
                 "fluxkeeper.peers.foreign",
-                "Peers of other ensembles that this one has met in the last 10 s",
+                "Peers of other ensembles seen in the last 10 s",
                 size::foreignPeers);
-        meters.gauge("fluxkeeper.quotas.exceeded", "Paths beyond a soft limit of their quota", size::quotasExceeded);
+        meters.gauge("fluxkeeper.quotas.exceeded", "Paths that exceed a soft quota limit", size::quotasExceeded);
         meters.counter(
                 "fluxkeeper.states.differ",
-                "Found as leader, with no quorum that says whose is right",
+                "State divergences that this leader detected and no quorum could resolve",
                 differences::sum);
         meters.counter(
                 "fluxkeeper.access.would.refuse",
-                "What access control lists would have refused to clients of this peer, were they enforced",
+                "Requests at this peer that ACLs would have denied if they were enforced",
                 accessRefusals::sum);
         synchronisations.forEach((mode, count) -> meters.counter(
-                "fluxkeeper.sync", "How often it was synchronised with a leader", count::sum, "mode", mode.name()));
+                "fluxkeeper.sync", "Synchronisations with a leader", count::sum, "mode", mode.name()));
         for (ReplicaMailbox.LaneName lane : ReplicaMailbox.LaneName.values()) {
             String name = lane.name().toLowerCase(Locale.ROOT);
             meters.gauge(
@@ -290,8 +290,8 @@ final class RunningPeer implements ReplicaListener {
     }
 
     /**
-     * Stops orderly: refuses new requests, hands over, answers, closes the listeners, and makes everything durable.
-     * Then {@link #terminated} completes.
+     * Stops gracefully: rejects new requests, transfers leadership, answers pending requests, closes the listeners, and
+     * makes everything durable. Then {@link #terminated} completes.
      */
     void stop() {
         ReplicaMailbox inputs = mailbox;
@@ -308,7 +308,7 @@ final class RunningPeer implements ReplicaListener {
                 .thenRun(() -> end(false));
     }
 
-    /** Stops like a crash: nothing is handed over, flushed or committed. */
+    /** Simulates a crash: no leader transfer, no flush and no checkpoint. */
     void kill() {
         end(true);
     }
@@ -329,7 +329,7 @@ final class RunningPeer implements ReplicaListener {
 
     private void failed(RuntimeException why) {
         LOG.error("peer {} stops: {}", config.id(), why.getMessage());
-        LOG.debug("the cause", why.getCause());
+        LOG.debug("stack trace of the failure", why.getCause());
         failure = why;
         serving.completeExceptionally(why);
         end(true);
@@ -341,7 +341,7 @@ final class RunningPeer implements ReplicaListener {
         }
     }
 
-    /** A part may have failed while the peer was stopping, which then did not stop as asked. */
+    /** Completes {@link #terminated}, exceptionally if a component failed before or during the stop. */
     private void closed() {
         RuntimeException why = failure;
         if (why == null) {
@@ -351,7 +351,7 @@ final class RunningPeer implements ReplicaListener {
         }
     }
 
-    /** Newest first, one after the other; a part that fails to close does not keep the others open. */
+    /** Closes the components sequentially, newest first. A failure to close one does not prevent closing the rest. */
     private CompletableFuture<Void> closeAll(boolean crash) {
         CompletableFuture<Void> closed = CompletableFuture.completedFuture(null);
         for (Closing next = nextToClose(); next != null; next = nextToClose()) {
@@ -415,8 +415,9 @@ final class RunningPeer implements ReplicaListener {
     }
 
     /**
-     * The first transaction of a new ensemble raises its version; before it, newer requests are refused and ACLs are ignored. There
-     * is no such transaction while a peer is missing or runs an older release, so the wait has a limit.
+     * Waits for the first transaction of a new ensemble, which raises the semantics version; until then, newer requests
+     * are rejected and ACLs are ignored. The wait has a timeout, because that transaction is not proposed while a peer
+     * is missing or runs an older release.
      */
     private void becomeReady() {
         if (status.applied().equals(Zxid.ZERO)) {
@@ -447,7 +448,7 @@ final class RunningPeer implements ReplicaListener {
 
     @Override
     public void membersChanged(Members members) {
-        LOG.info("peer {}: decisions take a majority of the peers {}", config.id(), members.inWords());
+        LOG.info("peer {}: a quorum now requires a majority of the peers {}", config.id(), members.inWords());
     }
 
     @Override
@@ -473,7 +474,7 @@ final class RunningPeer implements ReplicaListener {
     public void wouldRefuse(String who, String what, boolean first) {
         accessRefusals.increment();
         if (first) {
-            LOG.info("peer {}: once ACLs are enforced, {} will be refused to {}", config.id(), what, who);
+            LOG.info("peer {}: once ACLs are enforced, {} will be denied to {}", config.id(), what, who);
         }
     }
 
@@ -514,30 +515,30 @@ final class RunningPeer implements ReplicaListener {
         return status;
     }
 
-    /** Only after {@link #start}. */
+    /** Available only after {@link #start}. */
     Addresses addresses() {
         Addresses bound = addresses;
         if (bound == null) {
-            throw new IllegalStateException("the peer does not listen yet");
+            throw new IllegalStateException("the peer is not listening yet");
         }
         return bound;
     }
 
-    /** Completes when the peer serves for the first time; fails if it fails before. */
+    /** Completes when the peer first serves requests; fails if the peer fails before that. */
     CompletableFuture<Void> serving() {
         return serving;
     }
 
-    /** Completes when everything is closed; fails with the reason if the peer stopped by itself. */
+    /** Completes when everything is closed; fails with the cause if a failure stopped the peer. */
     CompletableFuture<Void> terminated() {
         return terminated;
     }
 
     /**
-     * @param webSocket null when it does not listen for WebSocket
-     * @param zooKeeper null when it does not listen for clients of ZooKeeper
-     * @param peers null when there are no others
-     * @param admin null when nobody looks after it by HTTP
+     * @param webSocket null if WebSocket is disabled
+     * @param zooKeeper null if the ZooKeeper port is disabled
+     * @param peers null if there is no peer port
+     * @param admin null if the admin port is disabled
      */
     record Addresses(
             HostPort clients,
@@ -550,12 +551,12 @@ final class RunningPeer implements ReplicaListener {
         CompletableFuture<Void> close(boolean crash);
     }
 
-    /** Null unless the peer has stopped in order to be started again. */
+    /** Null unless the peer stopped for a restart. */
     @Nullable Restart requestedRestart() {
         return restart;
     }
 
-    /** @param repaired to be installed before the start; null for nothing */
+    /** @param repaired the repair to install before the restart; null if there is none */
     record Restart(@Nullable Repaired repaired) {}
 
     private final class Repairs implements RepairThread.Peer {

@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** A command that reads the data directory of a stopped peer, and keeps a peer from starting on it meanwhile. */
+/** Base class of the commands that read a stopped peer's data directory. They lock it, so no peer can start on it. */
 abstract class StoppedPeerTool extends Tool {
     private static final String LOCK = "peer.lock";
 
     @Parameters(index = "0", paramLabel = "DIR", description = "The data directory.")
     private Path directory = Path.of("");
 
-    @Option(names = "--journal", paramLabel = "DIR", description = "Where journal.directory is, if it is elsewhere.")
+    @Option(names = "--journal", paramLabel = "DIR", description = "The peer's journal.directory, if it is set.")
     private @Nullable Path journalDirectory;
 
     abstract void run(FileSystemPort files, PeerId peer, TerminalOutput out) throws IOException;
@@ -39,13 +39,13 @@ abstract class StoppedPeerTool extends Tool {
         FileSystemPort files = JournalApart.of(data, journalDirectory);
         PeerId peer = JournalRecovery.writerOf(files);
         if (peer == null) {
-            throw new IOException(directory + " is no data directory of a peer: it has no journal."
-                    + " If that is elsewhere, name it with --journal");
+            throw new IOException(directory + " is not a peer's data directory: it has no journal."
+                    + " If the journal is elsewhere, pass --journal");
         }
         try (Closeable lock =
-                Files.exists(data.path(LOCK)) ? data.tryLock(LOCK) : () -> {}) { // a peer would have made it
+                Files.exists(data.path(LOCK)) ? data.tryLock(LOCK) : () -> {}) { // no file: no running peer
             if (lock == null) {
-                throw new IOException("a peer runs on " + directory + ": stop it, or copy the directory");
+                throw new IOException("a peer is running on " + directory + ": stop it, or copy the directory");
             }
             run(files, peer, out);
         }

@@ -15,7 +15,7 @@ record TemporaryDirectory(Path path) {
         return new TemporaryDirectory(Files.createTempDirectory("fluxkeeper-"));
     }
 
-    /** Deletes it with its contents. */
+    /** Deletes the directory recursively. */
     void delete() {
         try {
             Files.walkFileTree(path, new SimpleFileVisitor<>() {
@@ -33,7 +33,7 @@ record TemporaryDirectory(Path path) {
                 }
             });
         } catch (IOException cannot) {
-            throw new UncheckedIOException("the temporary directory " + path + " stays behind", cannot);
+            throw new UncheckedIOException("cannot delete the temporary directory " + path, cannot);
         }
     }
 }

@@ -7,7 +7,7 @@ import io.fluxkeeper.server.loop.PeerMeters;
 import io.fluxkeeper.server.tls.PeerTls;
 import io.fluxkeeper.server.tls.PortTls;
 
-/** TLS of a peer's ports, as its configuration has it. */
+/** Builds the TLS setup of a peer's ports from its configuration. */
 final class TlsPorts {
     private TlsPorts() {}
 
@@ -18,7 +18,7 @@ final class TlsPorts {
         }
         try {
             PeerTls tls = PeerTls.of(settings.files(), settings.peers() == TlsUse.BOTH);
-            if (settings.clients() == TlsUse.OFF) { // otherwise their port tells, which has the same files
+            if (settings.clients() == TlsUse.OFF) { // otherwise the client port reports these certificates
                 tls.tell(meters);
             }
             tls.tellPlain(meters);
@@ -28,7 +28,7 @@ final class TlsPorts {
         }
     }
 
-    /** @param forProbes whether they come there too, without certificates */
+    /** @param forProbes whether the port also serves probes, which have no client certificate */
     static PortTls ofClients(ServerConfig config, boolean forProbes) {
         TlsSettings settings = config.tls();
         try {

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
-/** Commands of this program that run no peer, and how they end. */
+/** Dispatches the subcommands that do not run a peer, and maps their failures to exit codes. */
 final class Tools {
     private static final Map<String, Supplier<Tool>> ALL = Map.of(
             BackupCommand.NAME,
@@ -37,7 +37,7 @@ final class Tools {
         return ALL.containsKey(name);
     }
 
-    /** For the most common troubles with a file, Java's own message is just its name. */
+    /** Describes a failure. For the most common file errors, Java's message is only the file name. */
     static String inWords(Exception failure) {
         if (failure instanceof NoSuchFileException) {
             return failure.getMessage() + ": no such file or directory";
@@ -48,7 +48,7 @@ final class Tools {
         return failure.getMessage() + (failure instanceof AccessDeniedException ? ": permission denied" : "");
     }
 
-    /** Why a tool did not do what it was asked to, in one line. */
+    /** A subcommand failed; carries a one-line message and the exit code. */
     static final class FailedException extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -63,7 +63,7 @@ final class Tools {
     void run(String name, String... args) throws FailedException {
         Supplier<Tool> made = ALL.get(name);
         if (made == null) {
-            throw new IllegalArgumentException("there is no " + name);
+            throw new IllegalArgumentException("unknown command " + name);
         }
         Tool tool = made.get();
         CommandLine commandLine = new CommandLine(tool);

@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;
 
-/** {@code fluxkeeper server verify DIR}: checks every checksum in the data directory of a stopped peer. Changes nothing. */
+/** {@code fluxkeeper server verify DIR}: verifies every checksum in a stopped peer's data directory. Read-only. */
 @Command(
         name = "fluxkeeper server verify",
         sortOptions = false,
@@ -30,7 +30,7 @@ final class VerifyCommand extends StoppedPeerTool {
         if (!results.stream().allMatch(DirectoryCheck.Result::intact)) {
             throw new IOException("The data of peer " + peer
                     + " is damaged. Start the peer while the others run: it repairs itself, or says what to do."
-                    + " A peer without others says at its start what can be saved");
+                    + " A single peer reports at startup what can be recovered");
         }
     }
 }

@@ -97,6 +97,6 @@ class AuditFileTest {
         assertThatThrownBy(() -> AuditFile.announce(new AuditTarget(true, null), directory.resolve("50%")))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("audit: ")
-                .hasMessageContaining("name another file");
+                .hasMessageContaining("choose another file");
     }
 }

@@ -58,7 +58,7 @@ class MainTest {
         run(() -> parts, (server, timeout, ended) -> server.kill().subscribe());
 
         assertThat(text(out))
-                .contains("data in fluxkeeper-data (a single peer to play with; --help says how to start an ensemble)");
+                .contains("data in fluxkeeper-data (a single peer for development; --help says how to start an ensemble)");
     }
 
     @Test
@@ -110,7 +110,7 @@ class MainTest {
             value = {
                 "--id 300 | id: \"300\" is not allowed; use a whole number from 1 to 255",
                 "--id 4 --ensemble 1=h:1:2,2=h:3:4 | id: \"4\" is not allowed; use an id of the ensemble, one of [1, 2]",
-                "--ensemble 1=h:1:2 | id: is missing; it says which peer of the ensemble this is, one of [1]",
+                "--ensemble 1=h:1:2 | id: is missing; set it to this peer's id in the ensemble, one of [1]",
                 "--id 1 --ensemble 1=h:1 | ensemble: \"1=h:1\" is not allowed; use ID=HOST:PEERPORT:CLIENTPORT for each peer, ids from 1 to 255, ports from 0 to 65535, each id once",
                 "--id 1 --ensemble 1=h:1:2,2=h:2:3 | ensemble: h:2 is used twice, by peer 1 and by peer 2; use a different address for each port",
                 "--client 7400 | client: \"7400\" is not allowed; use HOST:PORT, the port from 0 to 65535",

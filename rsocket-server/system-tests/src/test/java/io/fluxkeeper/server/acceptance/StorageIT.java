@@ -67,7 +67,7 @@ class StorageIT extends Installation {
         peer.set("scrub.bytesPerSecond", "1KiB").start();
         await().until(() -> peer.metric("fluxkeeper_scrub_bytes_total") > 0);
         await().during(QUIET.multipliedBy(2)).until(() -> peer.metric("fluxkeeper_scrub_bytes_total") < 600_000);
-        assertThat(fluxkeeper("server", "verify", peer.data).output()).contains("a peer runs on");
+        assertThat(fluxkeeper("server", "verify", peer.data).output()).contains("a peer is running on");
         peer.stop();
 
         Result intact = fluxkeeper("server", "verify", peer.data);

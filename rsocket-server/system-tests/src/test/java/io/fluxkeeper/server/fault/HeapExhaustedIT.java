@@ -172,8 +172,7 @@ class HeapExhaustedIT {
         assertThat(peer.exitValue()).isEqualTo(70);
         assertThat(Files.readString(output))
                 .contains(
-                        "fluxkeeper: the peer has stopped: the heap is exhausted; start it with a larger one (-Xmx), or"
-                                + " keep less in the tree\n");
+                        "fluxkeeper: the peer has stopped: the heap is exhausted; increase -Xmx, or store less data\n");
     }
 
     private Process start(int heapMib, String address, Path output, String... more) throws IOException {

@@ -91,7 +91,7 @@ class RecoveryIT {
 
         assertThat(wiped.outputSinceStart())
                 .contains("peer " + wiped.id + ": synchronised with leader ", " by SNAP of ")
-                .contains(", without a vote until a leader has confirmed it");
+                .contains(", without a vote until a leader confirms this peer");
         assertThat(writer.errors).isEmpty();
         assertSameTrees("/load");
         assertThat(text(client, writer.path)).isEqualTo(Long.toString(writer.acknowledged()));

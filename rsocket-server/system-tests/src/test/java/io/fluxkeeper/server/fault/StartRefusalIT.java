@@ -74,7 +74,7 @@ class StartRefusalIT {
         assertThat(run("--data", data(), "--client", "nobody.invalid:7400"))
                 .isEqualTo(new Ended(
                         1,
-                        "fluxkeeper: cannot listen for clients at nobody.invalid:7400: this name is not known here\n"));
+                        "fluxkeeper: cannot listen for clients at nobody.invalid:7400: the host name cannot be resolved\n"));
     }
 
     @Test
