@@ -51,7 +51,7 @@ class PeersCommandTest {
                 assertThat(peer.get("lag").asLong()).isNotNegative();
             });
             assertThat(peers.get(2).get("replyMicros").asLong()).isGreaterThanOrEqualTo(DELAY_MILLIS * 1_000);
-            assertThat(peers.get(2).get("slow").toString()).contains("round trip");
+            assertThat(peers.get(2).get("slow").toString()).contains("\"round trip");
         }
     }
 
