@@ -15,6 +15,8 @@
   <properties>
     <javadoc.api>**/Algorithm.java,**/Membership.java,**/Role.java</javadoc.api>
     <test.forks>2</test.forks>
+    <!-- The simulation needs the optimizing compiler. -->
+    <test.tiers>4</test.tiers>
     <maven.test.dependency.excludes>io.projectreactor.tools:blockhound-junit-platform</maven.test.dependency.excludes>
   </properties>
 
