@@ -19,15 +19,15 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 
 /**
- * An operator who leaves {@code --accept-loss} in the command lines of some peers or all, and peers that are parted for so long
- * that it counts. Then there may be two histories, by the operator's own word, and no client can be held to one. What holds
- * instead: one of them serves in the end, whoever has another keeps it and says so, and nothing that was ever handed over is
- * gone. In runs of {@link #FIRST_SEED} and above, up to those of {@link Permissions}.
+ * Simulates an operator who leaves {@code --accept-loss} on the command line of some or all peers, and partitions long
+ * enough to trigger unsafe recovery. The history may then fork, so client guarantees are not checked. Instead, one
+ * history must serve in the end, a peer with another history must keep and report it, and no delivered entry may be
+ * lost. Active for seeds from {@link #FIRST_SEED} up to those of {@link Permissions}.
  */
 final class AcceptedLoss {
     static final long FIRST_SEED = 3_000_000;
 
-    /** Longer than a peer waits for a leader before it goes on alone. */
+    /** Longer than a peer waits for a leader before it forces a new configuration. */
     private static final int PARTED_TICKS_MAX = 500;
 
     private static final int MEETING_TICKS_MAX = 3_000;
@@ -35,7 +35,7 @@ final class AcceptedLoss {
     private final Simulation simulation;
     private final SplittableRandom random;
     private final boolean atWork;
-    /** Whether the word is in every command line from the first start on, so that it counts for no later one. */
+    /** Whether every peer has the flag from its first start on, in which case later starts ignore it. */
     private final boolean leftEverywhere;
 
     private final Histories histories = new Histories();
@@ -58,12 +58,12 @@ final class AcceptedLoss {
         return histories;
     }
 
-    /** Whether that peer is started with the operator's word. */
+    /** Whether that peer is started with {@code --accept-loss}. */
     boolean isAcceptedAt(PeerId peer) {
         return leftEverywhere || accepting.contains(peer);
     }
 
-    /** Whether somebody has gone on alone. */
+    /** Whether any peer has forced a new configuration. */
     boolean isParted() {
         return parted;
     }
@@ -82,7 +82,7 @@ final class AcceptedLoss {
         simulation.historiesPart(histories);
     }
 
-    /** Some peers are down or out of reach for long, again and again, and then all meet. */
+    /** Repeatedly stops or isolates some peers for a long time, then reconnects all. */
     void partAndMeet() {
         for (int rounds = 1 + random.nextInt(3); rounds > 0; rounds--) {
             part();
@@ -131,7 +131,7 @@ final class AcceptedLoss {
         }
     }
 
-    /** Anywhere: who does not serve refuses it. */
+    /** Writes at any peer; one that is not serving rejects the write. */
     private void write() {
         List<SimulatedPeer> up = simulation.peersUp();
         if (!up.isEmpty()) {
@@ -147,7 +147,10 @@ final class AcceptedLoss {
         simulation.trace().event("operator", written, reply::toString);
     }
 
-    /** All are up, one leads, and each of the others has the leader's history or says that it has another one. */
+    /**
+     * Whether all peers are up, one leads, and every other one has the leader's history or reports that it has
+     * diverged.
+     */
     private boolean haveMet() {
         List<SimulatedPeer> leaders = simulation.peersUp().stream()
                 .filter(peer ->
@@ -180,7 +183,10 @@ final class AcceptedLoss {
         return all.toString();
     }
 
-    /** In the history that serves, or on somebody's disk: in the journal, or in a state, be it in use or put aside. */
+    /**
+     * Checks that every delivered entry is in the serving history or on some disk: in a journal, or in a current or
+     * set-aside state file.
+     */
     private void requireKept() {
         Set<Place> kept = new HashSet<>();
         for (SimulatedPeer peer : simulation.peers()) {

@@ -12,14 +12,16 @@ import io.fluxkeeper.core.consensus.zab.ZabLimits;
 import io.fluxkeeper.core.consensus.zab.ZabTiming;
 import java.util.SplittableRandom;
 
-/** The algorithms under test, with waits and bounds small enough to be reached. */
+/** Creates the algorithms under test, with timeouts and limits small enough for a run to reach them. */
 final class Broadcasts {
     private static final ZabTiming ZAB_TIMING = new ZabTiming(2, 4, 4, 15, 30, 30, 400, 30);
     private static final PaxosTiming PAXOS_TIMING = new PaxosTiming(2, 4, 15, 30, 30, 400, 30);
 
     private Broadcasts() {}
 
-    /** @param name as in {@code -Dsim.consensus}: that of the configuration, or {@code paxos} for short */
+    /**
+     * @param name the value of {@code -Dsim.consensus}: the name used in the configuration, or {@code paxos} for short
+     */
     static Algorithm algorithm(String name) {
         return name.equals("paxos")
                 ? Algorithm.MULTI_PAXOS
@@ -28,7 +30,7 @@ final class Broadcasts {
                                 "-Dsim.consensus is zab, multi-paxos or paxos, not " + name));
     }
 
-    /** @param random for the waits of this process alone: peers with equal waits would duel for ever */
+    /** @param random randomizes this process's timeouts; candidates with equal timeouts would duel forever */
     static AtomicBroadcast make(
             Algorithm algorithm,
             Ensemble ensemble,

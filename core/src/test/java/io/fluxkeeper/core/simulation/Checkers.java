@@ -16,7 +16,7 @@ import io.fluxkeeper.core.simulation.check.Model;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Tells all checkers, in their order. */
+/** Forwards each event to all checkers, in order. */
 final class Checkers implements Checker {
     private List<Checker> all;
 
@@ -24,7 +24,7 @@ final class Checkers implements Checker {
         this.all = List.copyOf(all);
     }
 
-    /** Nobody else is told anything from now on. */
+    /** From now on, forwards events to this checker only. */
     void tellOnly(Checker one) {
         all = List.of(one);
     }

@@ -12,33 +12,33 @@ import io.fluxkeeper.core.simulation.check.WatchStream;
 import io.fluxkeeper.core.znode.ZnodePath;
 import org.jspecify.annotations.Nullable;
 
-/** A client's watch, over all the subscriptions by which it goes on from peer to peer. */
+/** A client's watch, across all the subscriptions that resume it at different peers. */
 final class ClientWatch {
     final String path;
     final WatchScope scope;
-    /** Whether it begins with the state. */
+    /** Whether the watch starts with the current state. */
     final boolean observes;
 
     private final WatchStream stream;
-    /** Where it goes on; null to start from now. */
+    /** The position to resume from; null to start from now. */
     private @Nullable ChangePosition position;
 
-    /** The last znode shown, while the state is shown; else null. */
+    /** The last znode received while the initial state is being sent; otherwise null. */
     private @Nullable ZnodePath shown;
 
-    /** What the client had seen when it asked for it. */
+    /** The last zxid that the client had seen when it subscribed. */
     private Zxid seen = Zxid.ZERO;
 
-    /** 0 for none. */
+    /** 0 if not subscribed. */
     private long subscription;
 
     private boolean started;
-    /** Items asked for, in all; how many of them the peer knows of; how many came. */
+    /** Item counts: requested in total, requested as known to the peer, and received. */
     private long asked;
 
     private long known;
     private long came;
-    /** Whether whatever happens must be shown before anything that shows it. */
+    /** Whether each event must arrive before any reply that reflects its change. */
     private boolean live;
 
     /** @param position null to start from now */
@@ -54,17 +54,17 @@ final class ClientWatch {
         return position;
     }
 
-    /** Whether it is in the middle of a state. */
+    /** Whether the state is still being sent. */
     boolean isShowing() {
         return shown != null;
     }
 
-    /** What was seen up to there it need not be shown. */
+    /** Resumes after that position; earlier changes need not be delivered. */
     void goesOnAfter(ChangePosition seenBefore) {
         stream.startAfter(seenBefore.zxid());
     }
 
-    /** What asks for it, or for the rest of it. */
+    /** The request that starts or resumes this watch. */
     ClientRequest.StreamRequest request(@Nullable SessionId session, @Nullable Zxid seen) {
         this.seen = seen == null ? Zxid.ZERO : seen;
         stream.comesFromPeerAt(this.seen);
@@ -95,7 +95,7 @@ final class ClientWatch {
         live = false;
     }
 
-    /** Its connection is gone, or it was given up. */
+    /** Called when the connection is lost or the subscription is cancelled. */
     void lost() {
         subscription = 0;
         live = false;
@@ -105,29 +105,32 @@ final class ClientWatch {
         asked += items;
     }
 
-    /** Items that the client takes and did not get yet. */
+    /** The number of items requested but not yet received. */
     long due() {
         return asked - came;
     }
 
-    /** The peer has handled everything that it was told. */
+    /** Called when the peer has processed all its inputs. */
     void drained() {
         known = asked;
     }
 
-    /** The peer, which has applied so much, has done what followed from it. */
+    /** Called when the peer has performed the effects of everything up to {@code applied}. */
     void effectsDone(boolean waitsForStore, Zxid applied) {
         live = isSubscribed() && started && known > came && !waitsForStore && !isAheadOf(applied);
     }
 
-    /** It goes on with the state only when the peer has applied what the client has seen: it is at its beginning yet. */
+    /**
+     * Whether the watch is still waiting to start: the peer sends the state only after it has applied what the client
+     * has seen.
+     */
     private boolean isAheadOf(Zxid applied) {
         ChangePosition from = position;
         return shown != null
                 && (seen.isAfter(applied) || from != null && from.zxid().isAfter(applied));
     }
 
-    /** Until the peer has caught up with it again, what it is due may come behind what shows it. */
+    /** Until the stream has caught up, events may arrive after replies that reflect their changes. */
     void fellBehind() {
         live = false;
     }
@@ -149,7 +152,7 @@ final class ClientWatch {
             stream.item(item);
             if (item instanceof WatchItem.Reset) {
                 started = true;
-                continue; // nothing is lost yet with an earlier position
+                continue; // keep the earlier position: resuming from it loses nothing
             }
             shown = item instanceof WatchItem.Present present
                     ? present.path()
@@ -163,7 +166,7 @@ final class ClientWatch {
         }
     }
 
-    /** A reply on its connection shows the state at that zxid. */
+    /** Called when a reply on this connection reflects the state at that zxid. */
     void shown(Zxid zxid) {
         if (live) {
             stream.nothingDueUpTo(zxid, "a reply");

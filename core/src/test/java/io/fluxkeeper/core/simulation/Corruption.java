@@ -25,18 +25,18 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /**
- * Damages the large values of a healed ensemble at all peers at once, leaving one intact copy of each. Without any operator, every
- * peer must serve every value again, and keep its vote.
+ * Corrupts the blobs of a healed ensemble on all peers at once, leaving one intact copy of each. Every peer must serve
+ * every value again and keep its vote, without an operator.
  */
 final class Corruption {
     private static final String CHECKER = "damage heals";
     private static final int TICKS_MAX = 3_000;
     private static final int VALUES_MAX = 12;
 
-    /** How long clients go on reading damaged values; a longer history is too much for the linearizability checker. */
+    /** How long clients keep reading damaged values; a longer history would overwhelm the linearizability checker. */
     private static final int CLIENT_TICKS = 100;
 
-    /** Far above those of simulated clients. */
+    /** Far above the connection ids of simulated clients. */
     private static final long FIRST_CONNECTION = 1L << 40;
 
     private final Simulation simulation;
@@ -56,7 +56,10 @@ final class Corruption {
         return underWay;
     }
 
-    /** Whether clients and operators must pause, because their checkers allow no lost value and a stop needs a checkpoint. */
+    /**
+     * Whether clients and operators must pause: their checkers do not allow for lost values, and a clean shutdown needs
+     * a checkpoint.
+     */
     boolean needsQuiet() {
         return simulation.tick() >= quietFrom;
     }
@@ -75,7 +78,7 @@ final class Corruption {
         underWay = true;
         try {
             switch (scenario) {
-                case 0 -> damageAllButOneCopy(); // clients' reads find it
+                case 0 -> damageAllButOneCopy(); // client reads detect the damage
                 case 1 -> scrubbed();
                 case 2 -> whileStopped();
                 default -> whileTheLastCopyIsDown();
@@ -96,7 +99,9 @@ final class Corruption {
                                 && peer.applied().equals(simulation.model().last())));
     }
 
-    /** Only those that are stored by name: one that was written before that version is in its row too. */
+    /**
+     * Finds the values stored as blob references. A value written before blobs were enabled also has a copy in its row.
+     */
     private void findValues() {
         List<ValueName> names = simulation.peers().get(0).transfers().namesOfZnodes();
         Model model = simulation.model();
@@ -111,7 +116,7 @@ final class Corruption {
         }
     }
 
-    /** Nobody reads the values until all copies are intact again. */
+    /** Scenario: the scrubber repairs all copies before any client reads them. */
     private void scrubbed() throws IOException {
         damageAllButOneCopy();
         for (SimulatedPeer peer : simulation.peers()) {
@@ -135,16 +140,22 @@ final class Corruption {
         }
     }
 
-    /** The values may be in the journal, whose damage the checkpoint of an orderly stop covers. */
+    /**
+     * Scenario: damage while peers are stopped. The checkpoint of a clean shutdown covers damage to values that are
+     * still in the journal.
+     */
     private void whileStopped() {
 
         simulation.peers().forEach(peer -> simulation.faults().crash(peer.id, false));
         damageAllButOneCopy();
-        simulation.faults().bringBack(); // a peer that loses its vote on a disk not known as damaged is a violation
+        simulation.faults().bringBack(); // losing the vote is a violation unless the disk is marked as damaged
         requireRepairedUnread();
     }
 
-    /** All others must refuse the value alike, and have it again when that peer returns. */
+    /**
+     * Scenario: the peer with the only intact copy is down. All others must fail to read the value, and serve it again
+     * once that peer returns.
+     */
     private void whileTheLastCopyIsDown() {
         SimulatedPeer absent = anyPeer();
         if (values.isEmpty() || !simulation.canSpare(absent.id)) {
@@ -206,13 +217,13 @@ final class Corruption {
         }
     }
 
-    /** Znodes may still change or expire. */
+    /** Whether the znode still has that value; it may have changed or expired. */
     private boolean isCurrent(String path) {
         Model.Node node = simulation.model().node(path, simulation.model().last());
         return node != null && Arrays.equals(node.data(), values.get(path));
     }
 
-    /** Wrong data is never right, however briefly it is served. */
+    /** Serving wrong data is a violation, however briefly. */
     private boolean isRight(String path, ServerReply reply) {
         if (reply instanceof ServerReply.Data data
                 && !Arrays.equals(
@@ -222,7 +233,7 @@ final class Corruption {
         return reply instanceof ServerReply.Data || !isCurrent(path);
     }
 
-    /** @return null if the peer closes the connection instead, or is silent */
+    /** @return null if the peer closes the connection or does not respond */
     private ServerReply get(SimulatedPeer peer, String path) {
         ServerReply[] reply = new ServerReply[1];
         ClientRequest request = new ClientRequest.GetData(

@@ -5,17 +5,17 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * How disks were damaged, and what came of it.
+ * Counts disk damage and its outcomes.
  *
- * @param struck by {@link Kind}, in its order
- * @param detected of these: the next start said so. The rest struck bytes that mean nothing, and nothing was missing.
- * @param emptied by an operator, since the peer refused to start
+ * @param struck the number of damages per {@link Kind}, in ordinal order
+ * @param detected the number that the next start detected; the rest hit unused bytes and lost nothing
+ * @param emptied the number of directories that an operator wiped because the peer refused to start
  */
 record DamageTally(List<Long> struck, List<Long> detected, long emptied) {
     private static final List<Long> ZEROS = Collections.nCopies(Kind.values().length, 0L);
     static final DamageTally NONE = new DamageTally(ZEROS, ZEROS, 0);
 
-    /** What a bad disk does, to the journal's files or to a state file. */
+    /** The kinds of damage to journal files and state files. */
     enum Kind {
         BIT,
         ZEROED_BLOCK,

@@ -1,6 +1,6 @@
 package io.fluxkeeper.core.simulation;
 
-/** Prints what seeds came to: the main class of a second process that must come to the same. */
+/** Prints the digests of a range of seeds. Runs as a second process to check that the simulation is deterministic. */
 final class Digests {
     private Digests() {}
 

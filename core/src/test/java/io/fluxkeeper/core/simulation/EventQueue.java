@@ -2,7 +2,7 @@ package io.fluxkeeper.core.simulation;
 
 import java.util.PriorityQueue;
 
-/** Things that will happen, by time and then in the order they were planned. */
+/** Scheduled events, ordered by time and then by insertion. */
 final class EventQueue {
     private record Event(long time, long order, Runnable action) implements Comparable<Event> {
         @Override
@@ -23,7 +23,7 @@ final class EventQueue {
         events.add(new Event(now + delay, order++, action));
     }
 
-    /** Lets everything happen up to and including {@code time}. */
+    /** Runs all events up to and including {@code time}. */
     void runUntil(long time) {
         while (!events.isEmpty() && events.peek().time() <= time) {
             Event event = events.poll();

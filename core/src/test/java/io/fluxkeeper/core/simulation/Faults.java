@@ -14,8 +14,8 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /**
- * What goes wrong in the first phase. Never more than can be healed: a disk is damaged only while all others are sound
- * and their peers vote.
+ * Injects the faults of the first phase. All are recoverable: a disk is damaged only while all other disks are intact
+ * and their peers can vote.
  */
 final class Faults {
     private final Simulation simulation;
@@ -31,7 +31,7 @@ final class Faults {
     private DamageTally damages = DamageTally.NONE;
     private boolean over;
 
-    /** @param ownOfRaces for the choices of those races that came later */
+    /** @param ownOfRaces a separate random stream for some races, so that they do not affect other choices */
     Faults(Simulation simulation, SplittableRandom random, SplittableRandom ownOfRaces) {
         this.simulation = simulation;
         this.options = simulation.options();
@@ -51,7 +51,7 @@ final class Faults {
         return damages;
     }
 
-    /** One tick of the first phase. */
+    /** Runs one tick of the fault phase. */
     void cause() {
         network();
         SimulationOptions.Processes processes = options.processes();
@@ -76,7 +76,7 @@ final class Faults {
             SimulatedPeer peer = anyPeer();
             if (peer.isUp() && !peer.isPaused()) {
                 peer.stopInOrder();
-                peer.later(60 * Simulation.TICK, () -> crash(peer.id, false)); // its host's patience is at an end
+                peer.later(60 * Simulation.TICK, () -> crash(peer.id, false)); // the host's shutdown timeout expires
             }
         }
         if (chance(options.disks().damages())) {
@@ -120,16 +120,16 @@ final class Faults {
             List<PeerId> half = new ArrayList<>();
             all.stream().filter(peer -> random.nextBoolean()).forEach(half::add);
             block(half, all);
-        } else if (kind == 2) { // one way: it is heard and hears nothing, or the other way round
+        } else if (kind == 2) { // asymmetric partition: the peer can only send or only receive
             boolean deaf = random.nextBoolean();
             for (PeerId other : all) {
                 simulation.network().block(deaf ? other : alone, deaf ? alone : other);
             }
-        } else { // a bridge: two that reach each other only by way of others
+        } else { // bridge partition: two peers reach all others but not each other
             block(List.of(alone), List.of(all.get(random.nextInt(all.size()))));
         }
         if (random.nextInt(3) > 0) {
-            simulation.network().cutBlocked(); // else what is sent waits for better times
+            simulation.network().cutBlocked(); // otherwise messages queue until the partition heals
         }
     }
 
@@ -144,7 +144,7 @@ final class Faults {
         }
     }
 
-    /** With what nobody else has in its journal. */
+    /** Sometimes crashes an isolated peer later, when its journal may have entries that no other peer has. */
     private void crashLater(PeerId alone) {
         if (random.nextInt(3) == 0) {
             simulation.events().in(Simulation.TICK * (1L + random.nextInt(14)), () -> {
@@ -155,7 +155,7 @@ final class Faults {
         }
     }
 
-    /** All lose power; often one stays away so long that the others go on with what their own disks kept. */
+    /** Cuts power to all peers. Often one stays down so long that the others continue from their own disks. */
     private void cutPower() {
         simulation.ids().forEach(id -> crash(id, true));
         if (random.nextBoolean()) {
@@ -176,7 +176,7 @@ final class Faults {
         crash(peer.id, random.nextBoolean());
     }
 
-    /** The process dies, and its disk is not what it was. */
+    /** Crashes a peer and damages its disk. */
     private void damageOne(SimulatedPeer peer) {
         if (random.nextInt(3) == 0) {
             damageNow(peer);
@@ -186,9 +186,9 @@ final class Faults {
     }
 
     /**
-     * A peer loses something while another one is a little behind; the third goes down, and the first comes back at once.
+     * Makes a peer lose data while a second peer lags slightly; then the third crashes and the first restarts at once.
      *
-     * @param loses gives false if it is spared
+     * @param loses causes the loss; returns false if the peer is spared
      */
     void atTheWorstMoment(SimulatedPeer peer, BooleanSupplier loses) {
         PeerId behind = anyPeer().id;
@@ -213,8 +213,8 @@ final class Faults {
         if (!peer.isUp() || !othersAreSound(peer)) {
             return false;
         }
-        crash(peer.id, false); // what a power failure within 100 ms of an fsync hides is a known limit
-        simulation.mistakes().correct(peer.id); // or an empty directory would found another ensemble
+        crash(peer.id, false); // no power cut: one within 100 ms of an fsync can hide damage, a known limit
+        simulation.mistakes().correct(peer.id); // otherwise the empty directory would bootstrap a new ensemble
         try {
             DamageTally.Kind kind = peer.damageDisk();
             damages = kind == null ? damages : damages.withStruck(kind);
@@ -224,7 +224,7 @@ final class Faults {
         return true;
     }
 
-    /** Whether that peer may lose what it has. */
+    /** Whether the ensemble survives if that peer loses its data. */
     boolean othersAreSound(SimulatedPeer peer) {
         return !simulation.acceptedLoss().isAtWork()
                 && simulation.canSpare(peer.id)
@@ -257,7 +257,7 @@ final class Faults {
         if (peer.isUp() && !peer.isPaused()) {
             int ticks = switch (random.nextInt(4)) {
                 case 0 -> 100 + random.nextInt(250);
-                case 1 -> 20 + random.nextInt(100); // long enough for another leader, and less than a session
+                case 1 -> 20 + random.nextInt(100); // enough for a new leader, less than a session timeout
                 default -> 1 + random.nextInt(30);
             };
             pause(peer, ticks);
@@ -271,24 +271,24 @@ final class Faults {
         }
     }
 
-    /** For so long, unless it crashes. */
+    /** Pauses the peer for that many ticks, unless it crashes first. */
     void pause(SimulatedPeer peer, int ticks) {
         peer.pause();
         pausedUntil.put(peer.id, simulation.tick() + ticks);
     }
 
-    /** Before its time. */
+    /** Resumes a paused peer early. */
     void goOn(SimulatedPeer peer) {
         pausedUntil.remove(peer.id);
         peer.goOn();
     }
 
-    /** Nothing reaches it, and nothing comes from it; its links do not know yet. */
+    /** Blocks all traffic to and from the peer without closing its links. */
     void loseRoutes(PeerId alone) {
         block(List.of(alone), List.copyOf(simulation.ids()));
     }
 
-    /** Then, unless the faults are over. */
+    /** Runs the action after that many ticks, unless the fault phase has ended. */
     void in(int ticks, Runnable what) {
         simulation.events().in((long) Simulation.TICK * ticks, () -> {
             if (!over) {
@@ -297,7 +297,7 @@ final class Faults {
         });
     }
 
-    /** The process of that peer dies, if there is one. */
+    /** Kills the peer's process, if it is running. */
     void crash(PeerId id, boolean power) {
         SimulatedPeer peer = simulation.peer(id);
         if (peer.isUp()) {
@@ -307,7 +307,7 @@ final class Faults {
         }
     }
 
-    /** A leader dies soon, and stays away for long, after what it said last has reached others late. */
+    /** Slows some of the leader's links, then crashes it and keeps it down for a long time. */
     void loseDuringChange(PeerId leader, SplittableRandom chance) {
         for (PeerId other : simulation.ids()) {
             if (chance.nextBoolean()) {
@@ -320,30 +320,30 @@ final class Faults {
         });
     }
 
-    /** An operator starts that peer again, soon. */
+    /** Schedules a restart of the peer. */
     void restart(PeerId id, int ticksDown) {
         crash(id, false);
         downUntil.put(id, simulation.tick() + ticksDown);
     }
 
-    /** A start on a damaged disk said so. */
+    /** Records that a start detected disk damage. */
     void damageDetected(DamageTally.Kind kind) {
         damages = damages.withDetected(kind);
     }
 
-    /** An operator emptied a damaged directory. */
+    /** Records that an operator wiped a damaged directory. */
     void damagedEmptied() {
         damages = damages.withEmptied();
     }
 
-    /** The process of that peer has ended. */
+    /** Called when the peer's process has exited. */
     void stopped(PeerId id) {
         simulation.network().crashed(id);
         downUntil.put(
                 id, simulation.tick() + 1 + random.nextInt(options.processes().downTicksMax()));
     }
 
-    /** Those whose time has come. */
+    /** Restarts the peers whose downtime is over. */
     void bringBack() {
         for (PeerId id : List.copyOf(downUntil.keySet())) {
             if (over || downUntil.get(id) <= simulation.tick()) {
@@ -359,7 +359,7 @@ final class Faults {
         }
     }
 
-    /** No more faults, and all that lasts ends. */
+    /** Stops injecting faults and ends the ongoing ones. */
     void end() {
         over = true;
         simulation.network().heal();
@@ -371,22 +371,26 @@ final class Faults {
         bringBack();
     }
 
-    /** The race of a leader that executes late, when all is healed. */
+    /** After healing, runs the race in which the leader applies entries later than its followers. */
     void slowLeader() {
         races.slowLeader();
     }
 
-    /** The race of a client that speaks while its session's end is on its way, when all is healed. */
+    /** After healing, runs the race between a client request and the expiry of its session. */
     void lateWord() {
         races.lateWord();
     }
 
-    /** A minority stays cut off, or down. @return who */
+    /**
+     * Leaves a minority partitioned or down.
+     *
+     * @return the peers of that minority
+     */
     List<PeerId> leaveBroken() {
         boolean founded = simulation.peers().stream()
                 .allMatch(peer -> peer.isDamaged() || peer.disk().membership() == Membership.FOUNDED);
         if (!founded || simulation.peers().stream().anyMatch(this::isTakenForACopy) || random.nextBoolean()) {
-            return List.of(); // founding needs everybody, and so may a new vote
+            return List.of(); // bootstrap needs all peers, and regaining a vote may too
         }
         PeerId broken = simulation.peers().stream()
                 .filter(SimulatedPeer::isDamaged)
@@ -412,8 +416,9 @@ final class Faults {
     }
 
     /**
-     * Whether a sound peer's directory does not know of a start in which others met it: it lost its disk while its program was the
-     * first release, which does not tell a peer of its starts.
+     * Whether an intact peer looks like a restored copy because others remember a boot that its directory does not.
+     * This happens if it lost its disk while running the first release, which does not tell a peer about its earlier
+     * boots.
      */
     private boolean isTakenForACopy(SimulatedPeer peer) {
         Starts known = peer.disk().memory().starts();

@@ -14,21 +14,21 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hangs disks and slows peers down, in one seed of eight. Among the other faults this happens at random, and only safety is checked. When
- * all is healed, one scenario follows that checks how the ensemble reacts.
+ * Stalls disks and slows peers down, in one seed out of eight. During the fault phase this happens at random and only
+ * safety is checked. After healing, one scenario checks how the ensemble reacts.
  */
 final class GrayFailures {
 
-    /** As in {@link Broadcasts}. */
+    /** Must match the value in {@link Broadcasts}. */
     private static final int DISK_STALL_TICKS = 30;
 
-    /** Two of these, for the running fsync and the next one, stay below {@link #DISK_STALL_TICKS}. */
+    /** Two such fsyncs, the running one and the next, together stay below {@link #DISK_STALL_TICKS}. */
     private static final int SLOW_FSYNC_TICKS = 14;
 
-    /** A paused peer runs for one tick of these, which is often enough for its followers to stay. */
+    /** A paused peer runs once in this many ticks, which is often enough to keep its followers. */
     private static final int PULSE_TICKS = 5;
 
-    /** The ticks for which one measurement of pauses stands. */
+    /** The length of the window over which pauses are measured. */
     private static final int WINDOW_TICKS = 10;
 
     private static final int REACTION_TICKS_MAX = 400;
@@ -49,7 +49,7 @@ final class GrayFailures {
         return seed % 8 == 3;
     }
 
-    /** One tick of the phase with faults. */
+    /** Runs one tick of the fault phase. */
     void cause() {
         if (!isEnabled() || random.nextInt(150) != 0) {
             return;
@@ -75,7 +75,7 @@ final class GrayFailures {
         peer.nextSyncsTake(Collections.nCopies(count, ticks * Simulation.TICK));
     }
 
-    /** Needs an ensemble in which nothing else happens, and no peer counts as slow yet. */
+    /** Requires an otherwise idle ensemble in which no peer is considered slow yet. */
     void runScenario() {
         List<SimulatedPeer> peers = simulation.peers();
         boolean quiet =
@@ -132,7 +132,7 @@ final class GrayFailures {
         endPulses();
         await("liveness", "all peers serve", this::allServe);
         for (int i = 0; i < DISK_STALL_TICKS; i++) {
-            simulation.oneTick(); // without writes, so that all have the same history
+            simulation.oneTick(); // no writes, so that all peers have the same log
         }
         simulation.faults().crash(successor.id, false);
         for (int i = 0; i < REACTION_TICKS_MAX && leader() == null; i++) {
@@ -183,7 +183,7 @@ final class GrayFailures {
         }
     }
 
-    /** Lets time pass, with a write now and then. */
+    /** Advances time, with an occasional write. */
     private void run(int ticks) {
         for (int i = 0; i < ticks; i++) {
             SimulatedPeer leader = leader();
@@ -214,7 +214,7 @@ final class GrayFailures {
         pulsed = List.of();
     }
 
-    /** The delete fails, so the other checkers need not know of it; it is logged all the same. */
+    /** Submits a delete that fails: it is logged, but the other checkers need not know about it. */
     private static void write(SimulatedPeer at) {
         ClientRequest delete = new ClientRequest.Delete(ZnodePath.of("/never-created"), -1, null);
         at.take(new ReplicaInput.Requested(0, (reply, applied) -> {}, delete, new byte[0], List.of()));

@@ -7,18 +7,22 @@ import java.nio.ByteBuffer;
 import java.util.SplittableRandom;
 
 /**
- * In runs of {@link #FIRST_SEED} and above, many values are large enough to stay in the journal. Each of these runs is
- * otherwise like the one of a seed that is so much lower: with upgrades, mistakes or changing members.
+ * For seeds from {@link #FIRST_SEED} on, many values are large enough to be stored as blobs. Otherwise such a run is of
+ * the same kind as that of {@code seed - FIRST_SEED}: with upgrades, operator mistakes or membership changes.
  */
 final class LargeValues {
     static final long FIRST_SEED = 10_000_000;
 
-    /** Rows wait, and the change log goes ahead of them, at the pace of a simulation. */
+    /** Flush bounds scaled down for the simulation, so that the change log is flushed ahead of pending rows. */
     static final FoldBounds FOLDS = new FoldBounds(20, 1_000, 3_000, 30_000);
 
     private LargeValues() {}
 
-    /** Some are short, some just below the bound, and half of them large. @param number what it begins with, and what decides the rest */
+    /**
+     * Generates a value: some are short, some just below the blob threshold, and half are large.
+     *
+     * @param number the value's prefix, which also determines the rest
+     */
     static byte[] of(long number) {
         SplittableRandom random = new SplittableRandom(number);
         byte[] value = new byte
@@ -29,7 +33,7 @@ final class LargeValues {
         return ByteBuffer.wrap(value).putLong(number).array();
     }
 
-    /** So little that most are read from the disk. */
+    /** Small enough that most blobs are read from disk. */
     static long cacheBytes(PeerId peer) {
         return peer.value() == 2 ? 12_000 : 0;
     }

@@ -11,21 +11,22 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /**
- * What links carried, the last message of each kind, so that after a link's end a copy can come when it does harm: while
- * an answer of its kind is awaited from that very peer. By chance a late message hardly ever comes then.
+ * Remembers the last message of each type on each link, to deliver a stale copy after the link has closed. The copy
+ * arrives at the worst time, while the receiver awaits a response of that type from that peer, which random delays
+ * almost never achieve.
  */
 final class Leftovers {
-    /** @param incarnation of the process that it was for; another one never had that link */
+    /** @param incarnation identifies the receiving process; a later process never had that link */
     record Leftover(long link, int incarnation, PeerMessage message) {}
 
     private final int perThousand;
     private final SplittableRandom random;
-    /** By direction and kind: the last of the link that is up, or was up last. */
+    /** The last message on the current or most recent link, by direction and type. */
     private final TreeMap<Direction, Map<Class<?>, Leftover>> newest = new TreeMap<>();
-    /** The same, of a link before that one. */
+    /** The last message on an earlier link, by direction and type. */
     private final TreeMap<Direction, Map<Class<?>, Leftover>> dead = new TreeMap<>();
 
-    /** @param perThousand messages, so many are met by a leftover; with 0 nothing is remembered */
+    /** @param perThousand how many of 1,000 messages trigger a stale message; 0 disables recording */
     Leftovers(int perThousand, SplittableRandom random) {
         this.perThousand = perThousand;
         this.random = random;
@@ -42,7 +43,9 @@ final class Leftovers {
         }
     }
 
-    /** What a dead link carried in that direction, if it is to come now that a message leaves in the other one. */
+    /**
+     * Called when a message is sent; may return a stale message of a closed link to deliver in the opposite direction.
+     */
     Optional<Leftover> meeting(Direction direction, long liveLink) {
         if (perThousand == 0 || random.nextInt(1_000) >= perThousand) {
             return Optional.empty();

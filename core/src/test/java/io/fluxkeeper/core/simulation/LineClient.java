@@ -25,18 +25,18 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client of ZooKeeper's kind. It numbers nothing and counts on the order of its requests: reads, writes, syncs and
- * watches in one pipeline. With its connection it loses what was under way; it goes on at another peer in its session, and
- * sets its watches again there.
+ * A ZooKeeper-style client. It does not number its requests but relies on FIFO order, with reads, writes, syncs and
+ * watches in one pipeline. When the connection drops, it loses its in-flight requests, resumes its session at another
+ * peer and restores its watches there.
  */
 final class LineClient {
-    /** A request under way. */
+    /** An in-flight request. */
     private static final class Sent implements ReplyHandle {
         private final LineClient client;
         private final long connection;
         private final LineRequest request;
 
-        /** What the checkers are told of it; null for what concerns none of them. */
+        /** The call as reported to the checkers; null if none of them needs it. */
         private final @Nullable Call call;
 
         private Sent(LineClient client, LineRequest request, @Nullable Call call) {
@@ -59,7 +59,7 @@ final class LineClient {
         }
     }
 
-    /** Asks for a place in the log that changes nothing, as ZooKeeper's sync is served. */
+    /** A write that changes nothing, which is how ZooKeeper's sync is implemented. */
     private static final List<Operation> SYNC = List.of(new Operation.Check(ZnodePath.ROOT, Operation.ANY_VERSION));
 
     private final Simulation simulation;
@@ -70,7 +70,7 @@ final class LineClient {
     private final int pipeline;
     private final boolean watching;
 
-    /** Without an answer, after which it tries another peer. */
+    /** Ticks without a response after which the client tries another peer. */
     private final int patienceTicks;
 
     private final OperationMix mix;
@@ -84,10 +84,10 @@ final class LineClient {
     private boolean connected;
     private boolean closing;
 
-    /** The number that its last write must have got in the session. */
+    /** The cxid that the session must have assigned to the last write. */
     private long lastWrite;
 
-    /** When the last sync was sent by this connection; -1 for none. */
+    /** When the last sync was sent on this connection; -1 if none was. */
     private long syncedAt;
 
     /** The zxid of the last reply. */
@@ -112,7 +112,7 @@ final class LineClient {
         this.watches = new OneShotWatches(simulation.model());
     }
 
-    /** Everything it wanted is done, and every change it watches for was told. */
+    /** Whether the client has finished its work and received all events for its watches. */
     boolean isDone() {
         return done >= wanted && connected && underWay.isEmpty() && watches.isComplete();
     }
@@ -132,7 +132,7 @@ final class LineClient {
                 + watches;
     }
 
-    // ---- what it does
+    // ---- client actions
 
     void tick() {
         long tick = simulation.tick();
@@ -163,7 +163,7 @@ final class LineClient {
     }
 
     private void connect() {
-        if (peer != null && random.nextBoolean()) { // else the peer learns nothing of the broken connection
+        if (peer != null && random.nextBoolean()) { // otherwise the peer does not notice the broken connection
             at().take(new ReplicaInput.ConnectionClosed(connection));
         }
         gone();
@@ -202,7 +202,7 @@ final class LineClient {
         }
     }
 
-    /** Beside what it wants. */
+    /** Sends writes in addition to the client's planned workload. */
     void writeAtOnce(int count) {
         for (int i = 0; i < count && connected && !closing; i++) {
             write(mix.write(nextStamp()));
@@ -218,7 +218,7 @@ final class LineClient {
         send(new LineRequest.Write(WriteOutcomes.operationsOf(request), multi), call(request, simulation.now(), false));
     }
 
-    /** Behind a sync it is linearizable. */
+    /** A read that follows a sync is linearizable. */
     private void read() {
         ReadStamp stamp = new ReadStamp(session, lastWrite, null);
         ClientRequest.ReadRequest read = mix.readWhole(stamp);
@@ -260,7 +260,7 @@ final class LineClient {
         return simulation.peer(peer);
     }
 
-    /** The connection is no more, and nobody knows what becomes of what was under way. */
+    /** Drops the connection; the outcome of in-flight requests is unknown. */
     void gone() {
         peer = null;
         connected = false;
@@ -280,7 +280,7 @@ final class LineClient {
         watches.forget();
     }
 
-    // ---- what it is told
+    // ---- replies and events
 
     void told(WatchedEvent event) {
         simulation.trace().event("client " + number, event.zxid(), event::toString);
@@ -327,7 +327,7 @@ final class LineClient {
             throw new Violation("replies never go back", "%s is answered at %s, behind %s", sent, applied, seen);
         }
         watches.shown(applied);
-        if (!(sent.request instanceof LineRequest.Connect)) { // whose answer has no zxid in ZooKeeper's protocol
+        if (!(sent.request instanceof LineRequest.Connect)) { // ZooKeeper's connect response has no zxid
             seen = applied;
         }
     }

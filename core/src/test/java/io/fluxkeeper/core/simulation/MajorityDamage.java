@@ -17,8 +17,9 @@ import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 
 /**
- * Before the other faults begin, kills all peers under load and damages their state files and journals, leaving an intact copy of
- * each row and entry. No leader is left to send a snapshot, and the ensemble must heal without an operator.
+ * Before the other faults begin, kills all peers under load and damages their state files and journals, leaving one
+ * intact copy of each row and entry. No leader is left to send a snapshot, and the ensemble must recover without an
+ * operator.
  */
 final class MajorityDamage {
 
@@ -79,7 +80,7 @@ final class MajorityDamage {
         } else if (power || random.nextBoolean()) {
             damageAllStatesButOne();
         }
-        if (!power) { // else damage to the end of a journal can look like a torn tail
+        if (!power) { // otherwise damage at the end of a journal can look like a torn write
             for (SimulatedPeer peer : peers) {
                 damageJournal(peer);
             }
@@ -139,7 +140,9 @@ final class MajorityDamage {
                 AcknowledgedLog.read(peer.disk().files(), peer.id).last(), zxids.isEmpty() ? Zxid.ZERO : zxids.last());
     }
 
-    /** Undoes a flip that takes the last copy of an entry, or the header that shows where the journal ended. */
+    /**
+     * Reverts a bit flip that would destroy the last copy of an entry, or the header that marks the end of the journal.
+     */
     private void damageJournal(SimulatedPeer peer) throws IOException {
         FaultyFiles files = peer.disk().files();
         List<String> segments = JournalScan.segments(files);

@@ -23,24 +23,24 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * An operator who makes mistakes while there are faults, and has corrected all of them when these end: starts peers with some of
- * the others only, one after another, and restores backups of single peers. In runs of {@link #FIRST_SEED} and above, up to
- * those of {@link AcceptedLoss}; in all others every peer is started with all.
+ * Simulates operator mistakes during the fault phase and corrects them when it ends: peers are restarted one by one
+ * with incomplete peer lists, and single peers are restored from backups. Active for seeds from {@link #FIRST_SEED} up
+ * to those of {@link AcceptedLoss}; otherwise every peer starts with the full list.
  */
 final class Mistakes {
     static final long FIRST_SEED = 2_000_000;
 
-    /** One of so many ensembles begins as a single peer. */
+    /** One in this many ensembles starts as a single peer. */
     private static final int BEGINS_ALONE = 4;
 
     private final Simulation simulation;
     private final SplittableRandom random;
     private final boolean atWork;
-    /** With whom peers are started, where that is not everybody. */
+    /** The peer list on each peer's command line, where it is incomplete. */
     private final TreeMap<PeerId, SortedSet<PeerId>> wrongLines = new TreeMap<>();
     /** The last backup of each peer. */
     private final TreeMap<PeerId, SimulatedDisk.Copy> backups = new TreeMap<>();
-    /** Who should be there, as the operator thinks now; nobody for all. */
+    /** The peers that the operator currently wants in the ensemble; empty means all. */
     private SortedSet<PeerId> wanted = new TreeSet<>();
 
     private final Set<MemberSet> settled = new HashSet<>();
@@ -58,19 +58,19 @@ final class Mistakes {
         }
     }
 
-    /** With whom that peer is started next, itself included. */
+    /** The peer list for that peer's next start, including the peer itself. */
     Collection<PeerId> lineOf(PeerId peer) {
         return wrongLines.getOrDefault(peer, new TreeSet<>(simulation.ids()));
     }
 
-    /** From its next start on. */
+    /** Corrects the peer's command line, effective at its next start. */
     void correct(PeerId peer) {
         wrongLines.remove(peer);
     }
 
     /**
-     * A peer counts the majorities of these from now on. While members change, all is usually over in milliseconds: it often
-     * dies in them, and others have just fallen behind.
+     * Called when a peer adopts a configuration. A membership change normally takes milliseconds, so this often crashes
+     * the peer at that point, just after other peers have fallen behind.
      */
     void knows(PeerId peer, Members members) {
         settled.add(members.settled());
@@ -81,17 +81,17 @@ final class Mistakes {
         }
     }
 
-    /** Sets whose majority alone counted for somebody. */
+    /** The number of voter sets that were the sole configuration on some peer. */
     int memberSets() {
         return settled.size();
     }
 
-    /** Backups that were put in the place of newer data. */
+    /** The number of backups restored over newer data. */
     int restored() {
         return restored;
     }
 
-    /** Whether a peer's directory was refused for a mistake, which is corrected now. */
+    /** Whether an operator mistake caused the directory to be rejected; if so, corrects the mistake. */
     boolean isCorrected(PeerId peer, DataDirectoryException refused) {
         boolean mistaken = String.valueOf(refused.getMessage()).contains("belongs to an ensemble of the peers")
                 && wrongLines.remove(peer) != null;
@@ -101,7 +101,7 @@ final class Mistakes {
         return mistaken;
     }
 
-    /** One tick of any phase. */
+    /** Runs one tick, in any phase. */
     void tick() {
         if (!atWork || simulation.isHealing()) {
             return;
@@ -126,7 +126,7 @@ final class Mistakes {
         }
     }
 
-    /** The faults are over. */
+    /** Called when the fault phase ends. */
     void end() {
         startWithAll();
     }
@@ -157,8 +157,8 @@ final class Mistakes {
     }
 
     /**
-     * With those that should be there, and often with a backup before. Not a damaged one: with an empty directory and a line
-     * without the others it would found an ensemble of its own.
+     * Restarts a peer with the wanted peer list, often after taking a backup. Skips a damaged peer: with an empty
+     * directory and an incomplete list it would bootstrap a new ensemble.
      */
     private void startAgain(SimulatedPeer peer) {
         if (!peer.isUp() || peer.isDamaged() || peer.disk().membership() != Membership.FOUNDED) {
@@ -183,9 +183,8 @@ final class Mistakes {
     }
 
     /**
-     * Only where each of the others remembers a later start of that peer than its backup does, and not a backup of the time
-     * when it decided alone. If it meets nobody who remembers, or needs to meet nobody, nobody can know that it has forgotten
-     * something.
+     * Restores a backup only if the rollback is detectable: every other peer must remember a later boot of that peer
+     * than the backup does, and the backup must not date from a time when the peer was the only voter.
      */
     private boolean restoreBackup(SimulatedPeer peer) {
         SimulatedDisk.Copy backup = backups.get(peer.id);
@@ -217,8 +216,8 @@ final class Mistakes {
     }
 
     /**
-     * Whether the others are a majority of all members that anybody still counts, or may want: else they wait for that peer, and
-     * if it lost its vote it would get it back from nobody.
+     * Whether the other peers are a majority of every voter set that is in use or may be proposed. Otherwise they
+     * depend on that peer, and no leader could restore its vote if it lost it.
      */
     boolean canSpare(PeerId peer) {
         if (!atWork) {

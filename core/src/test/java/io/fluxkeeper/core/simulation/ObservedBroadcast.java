@@ -12,7 +12,7 @@ import io.fluxkeeper.core.value.ValueSource;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A broadcast whose deliveries, entry by entry or as a state, somebody looks at before the replica gets them. */
+/** Wraps a broadcast so that an observer sees delivered entries and snapshots before the replica does. */
 final class ObservedBroadcast implements AtomicBroadcast {
     private final AtomicBroadcast observed;
     private final Consumer<Entry> deliveries;
@@ -20,8 +20,8 @@ final class ObservedBroadcast implements AtomicBroadcast {
     private final Consumer<Members> members;
 
     /**
-     * @param installations told of the last transaction in a state that takes the place of what was delivered
-     * @param members told whose majorities it counts from now on
+     * @param installations receives the last zxid of each installed snapshot
+     * @param members receives each configuration that the broadcast adopts
      */
     ObservedBroadcast(
             AtomicBroadcast observed,

@@ -20,31 +20,31 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/** What a client does: some of everything, on few znodes, so that clients meet. */
+/** Generates a client's workload: all kinds of operations, on few znodes so that clients contend. */
 final class OperationMix {
-    /** Paths of registers: written alone, never in a multi. */
+    /** Path prefix of the registers, which are never written in a multi. */
     static final String REGISTER = "/r";
 
-    /** Paths of the two znodes that are only ever set together. */
+    /** Path prefix of the two znodes that are always set together. */
     static final String PAIR = "/pair-";
 
-    /** Stands for a write that its connection cannot accept. */
+    /** Marks a write that the connection rejects as invalid. */
     static final ZnodePath INVALID = ZnodePath.of("/invalid");
 
     private static final int REGISTERS = 3;
 
-    /** Runs of this seed and above have writes that do more than one thing, or one of two. */
+    /** Seeds from this one on include compound and conditional writes. */
     static final long RICH_SEED = 5_000_000;
 
     private static final int RICH_EVERY = 3;
 
-    /** Every so many writes, one has to do with containers. */
+    /** One in this many writes involves containers. */
     private static final int CONTAINERS_EVERY = 5;
 
-    /** Likewise with the quota of {@link #LIMITED}, in the same runs. */
+    /** In the same runs, one in this many writes involves the quota of {@link #LIMITED}. */
     private static final int QUOTAS_EVERY = 8;
 
-    /** Many of its children are ephemeral. */
+    /** The znode with a quota; many of its children are ephemeral. */
     private static final String LIMITED = "/e";
 
     private final SplittableRandom random;
@@ -57,7 +57,10 @@ final class OperationMix {
     private long writes;
     private long values;
 
-    /** @param containers whether there are some among its znodes @param rich whether it does more than one thing at once */
+    /**
+     * @param containers whether to use container znodes
+     * @param rich whether to use compound and conditional writes
+     */
     OperationMix(int client, boolean containers, boolean rich, boolean large, SplittableRandom random) {
         this.large = large;
         this.rich = rich;
@@ -71,7 +74,7 @@ final class OperationMix {
         versionsSeen.put(path, version);
     }
 
-    /** Null for a write outside any session. */
+    /** Returns the next write; {@code stamp} is null for a write outside any session. */
     ClientRequest.WriteRequest write(@Nullable WriteStamp stamp) {
         if (stamp == null) {
             return new ClientRequest.SetData(ZnodePath.of("/u"), value(), Operation.ANY_VERSION, null);
@@ -128,7 +131,7 @@ final class OperationMix {
         return new ClientRequest.Create(path, value(), CreateMode.PERSISTENT, null, stamp);
     }
 
-    /** All clients have the same two, which come and go with what is in them. */
+    /** All clients share two containers, which appear and disappear with their children. */
     private ClientRequest.WriteRequest onContainer(WriteStamp stamp) {
         String path = "/k" + random.nextInt(2);
         return switch (random.nextInt(5)) {
@@ -138,7 +141,7 @@ final class OperationMix {
         };
     }
 
-    /** All clients have the same two subtrees. */
+    /** All clients share two subtrees. */
     private ClientRequest.WriteRequest onSubtree(WriteStamp stamp) {
         ZnodePath top = ZnodePath.of("/x" + random.nextInt(2));
         ZnodePath low = top.child("y" + random.nextInt(3)).child("z" + random.nextInt(3));
@@ -171,7 +174,7 @@ final class OperationMix {
         };
     }
 
-    /** Limits come, change and go; before the version that brings them, they are refused. */
+    /** Sets, changes and removes quotas; these writes are rejected until the semantics version supports quotas. */
     private ClientRequest.WriteRequest onQuota(WriteStamp stamp) {
         String path = QuotaPaths.limits(LIMITED);
         byte[] limits = new QuotaLimits(3L, null, 2L + random.nextInt(8), 8L * random.nextInt(12)).toBytes();
@@ -196,7 +199,7 @@ final class OperationMix {
         return new ClientRequest.Delete(ZnodePath.of(path), version, stamp);
     }
 
-    /** The pair is set to one value; some have more in them, and some of those are refused. */
+    /** Sets both znodes of the pair to one value. Some multis contain more operations, and some of those fail. */
     private ClientRequest.WriteRequest multi(WriteStamp stamp) {
         byte[] value = value();
         Operation a = new Operation.SetData(ZnodePath.of(PAIR + "a"), value, Operation.ANY_VERSION);
@@ -219,14 +222,14 @@ final class OperationMix {
             case 3 -> new ClientRequest.Children(ZnodePath.of("/e"), null, null, stamp);
             case 4 -> new ClientRequest.Children(ZnodePath.of(own), "n-0000000002", 3, stamp);
             default -> {
-                // a pin is its connection's: none outside of it
+                // a pin belongs to a connection, so reads outside the session use none
                 Long pin = stamp.session() == null ? null : ClientRequest.Children.NEW_PIN;
                 yield new ClientRequest.Children(ZnodePath.of(own), null, pin == null ? null : 2, pin, stamp);
             }
         };
     }
 
-    /** A read of what clients have in common, or of all names in a listing. */
+    /** Returns a read of the shared znodes, or a listing of all child names. */
     ClientRequest.ReadRequest readWhole(ReadStamp stamp) {
         return switch (random.nextInt(6)) {
             case 0, 1 -> readRegister(stamp);
@@ -237,7 +240,7 @@ final class OperationMix {
         };
     }
 
-    /** Of a pinned listing. */
+    /** Requests the next page of a pinned listing. */
     static ClientRequest.Children nextPage(String path, ServerReply.ChildNames page, SessionId session) {
         String last = page.names().get(page.names().size() - 1);
         return new ClientRequest.Children(ZnodePath.of(path), last, 2, page.pin(), new ReadStamp(session, 0, null));
@@ -247,7 +250,7 @@ final class OperationMix {
         return new ClientRequest.GetData(ZnodePath.of(REGISTER + random.nextInt(REGISTERS)), stamp);
     }
 
-    /** Never the same twice. */
+    /** Returns a unique value. */
     private byte[] value() {
         return value((long) client << 32 | ++values);
     }

@@ -16,23 +16,22 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /**
- * Replaces the programs of peers by newer ones, one after another, and now and then by older ones again; asks for the newest
- * semantics version until it has it, and then changes settings. In runs of {@link #FIRST_SEED} and above, up to those of
- * {@link Mistakes}; in all others every peer has the newest program, the newest version is in force from the beginning, and
- * nobody changes anything.
+ * Simulates rolling upgrades and occasional downgrades, requests the newest semantics version until it is enabled, and
+ * then changes settings. Active for seeds from {@link #FIRST_SEED} up to those of {@link Mistakes}. In all other runs,
+ * every peer has the newest release, the newest semantics version applies from the start, and settings do not change.
  */
 final class Operator {
-    /** Of the runs in which programs differ. Those below are what they were before there was an operator. */
+    /** The first seed whose peers run different releases. */
     static final long FIRST_SEED = 1_000_000;
 
     private static final int NEWEST = SemanticsVersion.known();
 
-    /** After so many ticks it asks somebody else. */
+    /** Ticks without a response after which the operator tries another peer. */
     private static final int PATIENCE_TICKS = 60;
 
     private static final long CONTAINER_CHECK_MILLIS = 20L * Simulation.TICK;
 
-    /** Changes that it wants to see after the faults. */
+    /** The number of settings changes that must succeed after the fault phase. */
     private static final int CHANGES_WANTED = 2;
 
     private final Simulation simulation;
@@ -57,27 +56,27 @@ final class Operator {
         this.atWork = seed >= FIRST_SEED && seed < Mistakes.FIRST_SEED;
     }
 
-    /** Whether this is a run in which programs differ. */
+    /** Whether peers run different releases in this run. */
     boolean isAtWork() {
         return atWork;
     }
 
-    /** The newest semantics version that the peer's program knows, or will when it starts next. */
+    /** The newest semantics version that the peer's release supports, as of its next start if it is down. */
     int knows(PeerId peer) {
         return atWork ? programs.getOrDefault(peer, SemanticsVersion.FOUNDING) : NEWEST;
     }
 
-    /** The semantics version that the ensemble begins with. */
+    /** The ensemble's initial semantics version. */
     int foundingVersion() {
         return atWork ? SemanticsVersion.FOUNDING : NEWEST;
     }
 
-    /** The peer's program was refused by its directory: it is too old. */
+    /** Upgrades a peer whose release was too old to open its data directory. */
     void startsANewerOne(PeerId peer) {
         programs.put(peer, NEWEST);
     }
 
-    /** One tick, whether there are faults or not. */
+    /** Runs one tick, in any phase. */
     void tick() {
         if (!atWork) {
             return;
@@ -100,7 +99,7 @@ final class Operator {
         }
     }
 
-    /** The faults are over: it replaces all that are left. */
+    /** Called when the fault phase ends; the remaining peers are then upgraded. */
     void end() {
         if (atWork) {
             for (PeerId peer : simulation.ids()) {
@@ -112,7 +111,7 @@ final class Operator {
         }
     }
 
-    /** Whether it has, since all was healed, what it wants. */
+    /** Whether the operator has completed its changes since the ensemble healed. */
     boolean isDone() {
         return !atWork || changedWhenHealed >= CHANGES_WANTED;
     }
@@ -160,7 +159,7 @@ final class Operator {
                         DISK_FULL,
                         NOT_SERVING,
                         SHUTTING_DOWN,
-                        OUTCOME_UNKNOWN -> {} // later, then
+                        OUTCOME_UNKNOWN -> {} // retried later
                 default -> throw new Violation("only expected refusals", "%s: %s", asked, reply);
             }
         }

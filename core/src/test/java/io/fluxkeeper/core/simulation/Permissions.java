@@ -27,9 +27,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An operator who lets guests read some znodes and shuts them out again, while they read at all peers: once it has been told
- * that they are out, nobody shows them anything. It also creates znodes with a time to live. In runs of {@link #FIRST_SEED} and
- * above, up to those of {@link OperationMix#RICH_SEED}; in all others ACLs are not enforced.
+ * Simulates an operator who grants and revokes read access while guests read at all peers. Once a revocation is
+ * acknowledged, no peer may show the znode to a guest. The operator also creates TTL znodes. Active for seeds from
+ * {@link #FIRST_SEED} up to {@link OperationMix#RICH_SEED}; other runs do not enforce ACLs.
  */
 final class Permissions {
     static final long FIRST_SEED = 4_000_000;
@@ -43,10 +43,10 @@ final class Permissions {
     private final SplittableRandom random;
     private final boolean atWork;
 
-    /** The last change that the operator was told of: guests have heard of it. */
+    /** The last change acknowledged to the operator; guests know this zxid. */
     private Zxid changed = Zxid.ZERO;
 
-    /** The last znode with a time to live; null for none yet. */
+    /** The most recent TTL znode; null if there is none yet. */
     private @Nullable ZnodePath living;
 
     private long values;
@@ -63,7 +63,7 @@ final class Permissions {
         return atWork;
     }
 
-    /** Reads that were refused. */
+    /** The number of reads denied. */
     int refusals() {
         return refusals;
     }
@@ -80,7 +80,7 @@ final class Permissions {
             ask(OPERATOR, new ClientRequest.Multi(change(), null));
         }
         if (!simulation.isHealing() && living != null && random.nextInt(8) == 0) {
-            ask(OPERATOR, new ClientRequest.SetData(living, null, -1, null)); // about when it expires
+            ask(OPERATOR, new ClientRequest.SetData(living, null, -1, null)); // at about the time it expires
         }
         if (random.nextInt(3) == 0) {
             read();
@@ -90,7 +90,7 @@ final class Permissions {
         }
     }
 
-    // The operator.
+    // ---- the operator
 
     private List<Operation> change() {
         ZnodePath path = ZnodePath.of("/s" + random.nextInt(ZNODES));
@@ -119,9 +119,9 @@ final class Permissions {
         return acl;
     }
 
-    // The guests.
+    // ---- the guests
 
-    /** Some know of what the operator was told; others ask for whatever is newest. */
+    /** Some guests pass the zxid of the operator's last change; others ask for the latest state. */
     private void read() {
         ZnodePath path = ZnodePath.of("/s" + random.nextInt(ZNODES));
         boolean linearizable = random.nextInt(3) == 0;
@@ -139,7 +139,7 @@ final class Permissions {
         return random.nextInt(4) == 0 ? List.of() : List.of(GUESTS.get(random.nextInt(GUESTS.size())));
     }
 
-    /** What a guest may have no permission for. */
+    /** Operations for which a guest may lack permission. */
     private List<Operation> tries() {
         ZnodePath path = ZnodePath.of("/s" + random.nextInt(ZNODES));
         Operation set = new Operation.SetData(path, new byte[] {(byte) ++values}, random.nextInt(5) - 1);
@@ -151,7 +151,7 @@ final class Permissions {
         };
     }
 
-    /** @param before what the operator had been told when it was asked */
+    /** @param before the last change acknowledged to the operator when the request was sent */
     private record Asked(Permissions permissions, List<Identity> who, ClientRequest request, Zxid before)
             implements ReplyHandle {
         @Override
@@ -172,7 +172,7 @@ final class Permissions {
         simulation.trace().event("guest", reply.zxid().value(), () -> asked.who + " " + asked.request + " -> " + reply);
         ErrorCode refused = reply instanceof Refused why ? why.code() : null;
         if (refused != null && (refused.next() != ErrorCode.Next.NOT_APPLIED || refused == ErrorCode.TREE_FULL)) {
-            return; // of the moment or the place
+            return; // a transient or peer-specific error
         }
         if (asked.request instanceof ClientRequest.ReadRequest read) {
             shown(asked, read, reply);

@@ -9,40 +9,40 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What hardly ever happens by chance: a client's word that meets the end of its session, or of its leader's term, and a
- * leader that is behind its followers.
+ * Forces races that random faults almost never produce: a client request that coincides with the expiry of its session
+ * or with a leader change, and a leader that lags behind its followers.
  */
 final class Races {
-    /** In which what is under way arrives, as a rule. */
+    /** Usually enough for in-flight messages to arrive. */
     private static final int SETTLED_TICKS = 8;
 
-    /** Less than a leader goes on without word from a quorum: it counts only the ticks that it sees. */
+    /** Shorter than a leader's quorum timeout, which counts only the ticks in which the leader runs. */
     private static final int BELIEVES_TICKS = 8;
 
-    /** In which another leader is elected, as a rule, and somebody gets a write done. */
+    /** Usually enough to elect a new leader and complete a write. */
     private static final int SUCCESSION_TICKS = 100;
 
-    /** Entries that no follower is ever behind. */
+    /** More entries than any follower ever lags. */
     private static final int LONG_HISTORY = 100;
 
-    /** In which a store is told what was written. */
+    /** Enough for applied writes to be flushed to the store. */
     private static final int FOLDED_TICKS = 50;
 
-    /** Of a thousand ticks, those in which a follower with clients in line is left alone for a moment. */
+    /** Chance per 1,000 ticks that a follower with ZooKeeper-style clients is briefly isolated. */
     private static final int OUTRUN = 15;
 
     private final Simulation simulation;
     private final Faults faults;
-    /** The one of all faults. */
+    /** The random stream shared by all faults. */
     private final SplittableRandom random;
 
-    /** Of {@link #lostRoute} alone: it moves no choice of the others. */
+    /** A separate stream, so that {@link #lostRoute} does not affect the choices of other faults. */
     private final SplittableRandom own;
 
-    /** The leader that is out of reach. */
+    /** The unreachable leader. */
     private @Nullable SimulatedPeer lost;
 
-    /** Ticks until its clients ask it; -1 while it has no successor. */
+    /** Ticks until that leader's clients send it a request; -1 while it has no successor. */
     private int asksIn;
 
     Races(Simulation simulation, Faults faults, SplittableRandom random, SplittableRandom own) {
@@ -53,8 +53,8 @@ final class Races {
     }
 
     /**
-     * A client that was silent speaks at the very moment when its session ends. Or clients, of whom nothing is under way,
-     * speak a last time to a leader that stood still until there was another one, which has not heard of them.
+     * Either a silent client sends a request just as its session expires, or idle clients send a last request to a
+     * leader that was paused until it had a successor, which has never heard from them.
      */
     void expiry() {
         int session = sessionTicks();
@@ -87,7 +87,7 @@ final class Races {
         faults.in(SETTLED_TICKS, () -> {
             if (leader.isUp() && !leader.isPaused()) {
                 faults.pause(leader, ticks);
-                if (random.nextBoolean()) { // so that nobody can tell it of its successor
+                if (random.nextBoolean()) { // so that the old leader cannot learn of its successor
                     faults.loseRoutes(leader.id);
                     simulation.network().cutBlocked();
                 }
@@ -99,9 +99,9 @@ final class Races {
     }
 
     /**
-     * A leader is out of reach and stands still until another one has gone on without it; then its clients ask it what is
-     * new. Its links stand, since nobody told it that the routes are gone: were they cut, it would give up at its first
-     * tick, before it answers anybody.
+     * Isolates and pauses a leader until a new leader has committed writes; then the old leader's clients ask it for
+     * the latest state. Its links stay open because packets are dropped silently. If they were closed, it would step
+     * down at its first tick, before answering any client.
      */
     void lostRoute() {
         SimulatedPeer leader = lost;
@@ -117,11 +117,11 @@ final class Races {
         asksIn = -1;
         faults.loseRoutes(leader.id);
         faults.pause(leader, SUCCESSION_TICKS);
-        clientsAt(leader.id).forEach(client -> client.fallSilent(SUCCESSION_TICKS)); // lest they ask another peer
+        clientsAt(leader.id).forEach(client -> client.fallSilent(SUCCESSION_TICKS)); // keeps them at this peer
     }
 
     private void awaitSuccessor(SimulatedPeer leader) {
-        faults.loseRoutes(leader.id); // whatever was healed meanwhile
+        faults.loseRoutes(leader.id); // again, in case the partition has healed meanwhile
         if (!leader.isUp() || asksIn < 0 && !leader.isPaused()) {
             lost = null;
         } else if (asksIn < 0 && simulation.peers().stream().anyMatch(peer -> succeeds(peer, leader))) {
@@ -140,8 +140,9 @@ final class Races {
     }
 
     /**
-     * A follower is cut off when its client in line has just written, for as long as it takes to write more than leaders
-     * remember: before it gives up the client it takes over a whole state, and with it what became of those writes.
+     * Isolates a follower just after its ZooKeeper-style client has written, until the leader no longer retains the
+     * entries it lacks. The follower then installs a snapshot that includes those writes while the client is still
+     * connected.
      */
     void outrunFollower() {
         List<LineClient> clients = simulation.clientsInLine();
@@ -170,22 +171,24 @@ final class Races {
     }
 
     /**
-     * A leader with a slow disk executes later than its followers: a client attaches at one of those, has a write refused
-     * there for the gap that a lost one left, and sends both again, while for the leader the first copy is under way.
+     * A leader with a slow disk applies entries later than its followers. A client attaches to a follower, has a write
+     * rejected because the previous one was lost, and resends both while the first copy is still in flight at the
+     * leader.
      */
     void slowLeader() {
         SimulatedPeer leader = leader().orElseThrow();
         List<SimulatedPeer> followers =
                 simulation.peers().stream().filter(peer -> peer != leader).toList();
-        // the first is done after the refused write has come, the second, no stall yet, after it has come again
+        // The first fsync ends after the rejected write arrives; the second, still short of a stall, ends after it is
+        // resent.
         leader.nextSyncsTake(List.of(60 + own.nextInt(100), 180 + own.nextInt(100)));
         List<SimulatedClient> clients = simulation.clients();
         clients.get(own.nextInt(clients.size())).loseOneAt(followers.get(own.nextInt(followers.size())).id);
     }
 
     /**
-     * A client speaks again when the end of its session is logged and not executed yet, which slow disks make last; whoever
-     * answers it by then has to know what is on its way.
+     * A client sends a request while the expiry of its session is logged but, because disks are slow, not yet applied.
+     * The responding peer must take the pending expiry into account.
      */
     void lateWord() {
         for (SimulatedPeer peer : simulation.peers()) {

@@ -28,9 +28,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An operator whose flags disagree with the member list: renumbers all machines, starts a peer's data at test addresses, and
- * leaves peer 1 with the flag of a single peer. Only in these runs, from {@link #FIRST_SEED} on, do peers have addresses; a link
- * then needs the higher id to dial the address of the lower one.
+ * Simulates an operator whose flags disagree with the member list: all machines get new addresses, a peer's data is
+ * started at test addresses, and peer 1 keeps a single-peer flag. Peers have addresses only in these runs, from
+ * {@link #FIRST_SEED} on; a link then requires the peer with the higher id to dial the correct address of the other.
  */
 final class Relocations {
     static final long FIRST_SEED = 9_000_000;
@@ -45,13 +45,13 @@ final class Relocations {
     private final SplittableRandom random;
     private final boolean atWork;
 
-    /** The peers in the next {@code --ensemble} of a peer, where that is not all of them. */
+    /** The peers in each peer's next {@code --ensemble}, where that list is incomplete. */
     private final Map<PeerId, Set<PeerId>> shortFlags = new TreeMap<>();
 
     /** The flags of each peer's last process. */
     private final Map<PeerId, Ensemble> started = new TreeMap<>();
 
-    /** For each peer, where its process dials the others. */
+    /** For each peer, the addresses at which it dials the others. */
     private final Map<PeerId, Map<PeerId, String>> dials = new TreeMap<>();
 
     /** The peer that is started at test addresses; null for none. */
@@ -101,7 +101,7 @@ final class Relocations {
         dials.put(flags.self(), addresses);
     }
 
-    /** As the real host, a peer keeps the last address of a peer for which it is given none. */
+    /** Like the real host, keeps a peer's last known address if no new one is given. */
     void wants(PeerId peer, Map<PeerId, String> addresses) {
         addresses.forEach((other, address) -> {
             if (!address.isEmpty()) {
@@ -126,7 +126,7 @@ final class Relocations {
         return reaches;
     }
 
-    /** An emptied peer with the flag of a single peer starts a new ensemble if nobody can claim it in time. */
+    /** A wiped peer with a single-peer flag bootstraps a new ensemble unless the existing one contacts it in time. */
     boolean canSpare(PeerId peer) {
         return !atWork || !shortFlags.containsKey(peer);
     }
@@ -195,7 +195,7 @@ final class Relocations {
         simulation.faults().restart(peer, 1 + random.nextInt(4));
     }
 
-    /** The faults are over: all flags are correct from now on, and the list may not be. */
+    /** Called when the fault phase ends. All flags are correct from now on, but the member list may not be. */
     void end() {
         if (shortFlags.remove(FIRST) != null) {
             restart(FIRST);
@@ -205,7 +205,7 @@ final class Relocations {
         }
     }
 
-    /** The mistakes whose outcome is certain only without faults. */
+    /** Makes the mistakes whose outcome is predictable only without faults. */
     void afterHealing() {
         if (!atWork || simulation.ids().size() < 3) {
             return;

@@ -15,10 +15,12 @@ import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Repairs a simulated peer's state file and journal from its linked peers, as the server's {@code RepairThread} does. */
+/**
+ * Repairs a simulated peer's state file and journal from its linked peers, as the server's {@code RepairThread} does.
+ */
 final class Repairs {
 
-    /** Much sooner than in the server, so that repairs race with elections. */
+    /** Much shorter than in the server, so that repairs race with elections. */
     private static final int LEADERLESS_TICKS = 8;
 
     private static final int PAGE_BYTES = 500;
@@ -33,7 +35,7 @@ final class Repairs {
         this.peer = peer;
     }
 
-    /** @return what the peer must restart with; null for no restart */
+    /** @return the repair to install when the peer restarts; null if no restart is needed */
     @Nullable Repaired tick(Effect.Status status, Collection<PeerId> linked) throws IOException {
         SimulatedDisk disk = peer.disk();
         if (status.membership() == Membership.FOUNDED && status.serving() && mayHaveDamagedJournal) {

@@ -20,8 +20,9 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /**
- * An operator who starts the ensemble from a backup: some peers are restored, not all at the same time, and the others are
- * empty. The faults begin with the bootstrap. In runs of {@link #FIRST_SEED} and above, up to those of {@link Relocations}.
+ * Simulates an operator who starts the ensemble from a backup: some peers are restored, at different times, and the
+ * others start empty. Faults begin during bootstrap. Active for seeds from {@link #FIRST_SEED} up to those of
+ * {@link Relocations}.
  */
 final class Restores {
     static final long FIRST_SEED = 8_000_000;
@@ -29,14 +30,14 @@ final class Restores {
     private static final Zxid BACKUP_ZXID = Zxid.of(3, 7);
     private static final long BACKUP_CHAIN = 37;
 
-    /** Few, so that peers are also restored in the same moment. */
+    /** Small, so that peers are sometimes restored at the same time. */
     private static final int MOMENTS = 3;
 
     private static final long MOMENT_MILLIS = 60_000;
 
     private Restores() {}
 
-    /** Before any peer starts. */
+    /** Must be called before any peer starts. */
     static void prepare(Simulation simulation, long seed) {
         if (seed < FIRST_SEED || seed >= Relocations.FIRST_SEED) {
             return;
@@ -55,7 +56,7 @@ final class Restores {
         }
     }
 
-    /** Of an ensemble with only the built-in znodes, where the model begins too. */
+    /** A backup with only the built-in znodes, which is also the model's initial state. */
     private static Restoration.Source backupOf(EnsembleSettings settings) {
         StateMachine state = new StateMachine(settings, Zxid.of(BACKUP_ZXID.epoch(), BACKUP_ZXID.counter() - 1));
         Transaction.Origin origin = new Transaction.Origin(new PeerId(1), 0, 0);

@@ -4,9 +4,9 @@ import io.fluxkeeper.core.simulation.check.Violation;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Runs one seed for somebody in another class loader, who shares no class of ours. */
+/** Runs one seed for a caller in another class loader; the interface therefore uses only JDK types. */
 public final class SeedProbe implements BiFunction<String, Long, @Nullable String> {
-    /** @return the checker, a line feed, and what it said; null when nothing was caught */
+    /** @return the checker's name, a line feed and its message; null if there was no violation */
     @Override
     public @Nullable String apply(String consensus, Long seed) {
         try {

@@ -11,9 +11,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * What {@code mvn -q -B -pl core -am verify -Psimulate} runs: {@code -Dsim.seeds=N} seeds from 1 on (or from
- * {@code -Dsim.from}), or the one seed of {@code -Dsim.seed=N} with its trace, or with {@code -Dsim.mutants=all}, or a
- * part of a name, the mutants. Of Zab, or of what {@code -Dsim.consensus} names: {@code paxos} is Multi-Paxos.
+ * The entry point of {@code mvn -q -B -pl core -am verify -Psimulate}. {@code -Dsim.seeds=N} runs N seeds, starting at
+ * 1 or at {@code -Dsim.from}. {@code -Dsim.seed=N} runs one seed and prints its trace. {@code -Dsim.mutants} runs
+ * {@code all} mutants, or those whose name contains the given text. {@code -Dsim.consensus} selects the algorithm: Zab
+ * by default, {@code paxos} for Multi-Paxos.
  */
 @Timeout(value = 7, unit = TimeUnit.DAYS)
 class SimulateCommand {

@@ -22,19 +22,19 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that writes, reads and watches in sessions: it moves from peer to peer, sends again wherever it comes to
- * what was not answered, falls silent, closes its session and opens another.
+ * A client that writes, reads and watches in sessions. It moves between peers, resends unanswered requests after
+ * reconnecting, goes silent, and closes and reopens its session.
  */
 final class SimulatedClient {
     /**
-     * Finds its way back.
+     * Routes a reply to its client.
      *
-     * @param readNext whether a read of a register follows the answer, so as to be linearizable
-     * @param elsewhere whether another peer was asked, outside of the session
+     * @param readNext whether to read a register after the reply, which makes that read linearizable
+     * @param elsewhere whether the request went to another peer, outside the session
      */
     private record Handle(SimulatedClient client, long connection, Call call, boolean readNext, boolean elsewhere)
             implements ReplyHandle {
-        /** A reply of a connection that is gone does not arrive. */
+        /** Drops the reply if its connection is closed. */
         @Override
         public void deliver(ServerReply reply, Zxid applied) {
             if (client.owns(connection)) {
@@ -43,7 +43,7 @@ final class SimulatedClient {
         }
     }
 
-    /** After its last word: longer than a slow end of its session takes. */
+    /** How long the client waits after its last request; longer than a slow session expiry takes. */
     private static final int LISTENS_TICKS = 40;
 
     private final Simulation simulation;
@@ -51,15 +51,15 @@ final class SimulatedClient {
     private final SimulationOptions.Clients habits;
     private final int number;
     private int writes;
-    /** Without an answer, after which it tries another peer. */
+    /** Ticks without a response after which the client tries another peer. */
     private final int patienceTicks;
 
     private final OperationMix mix;
     private final List<ClientWatch> watches;
 
     /**
-     * Whether it gives up what an attachment found not executed and numbers other writes in its place, as a gateway
-     * does: then a late write of the attachment before must not take a number.
+     * Whether the client, like a gateway, abandons the writes that an attach reports as not executed and reuses their
+     * cxids. A late write from the previous attachment must then not consume a cxid.
      */
     private final boolean renumbers;
 
@@ -70,13 +70,13 @@ final class SimulatedClient {
     private boolean attached;
     private boolean congested;
     private boolean closing;
-    /** Whether it begins its next attachment with a write of which it loses the one before. */
+    /** Whether the next attachment starts with a lost write followed by one that arrives. */
     private boolean losesOne;
 
-    /** Writes of the session that have a number and no answer. */
+    /** The session's unanswered writes, by cxid. */
     private final TreeMap<Long, Call> pending = new TreeMap<>();
 
-    /** Answered, above {@link #acked}. */
+    /** Answered cxids above {@link #acked}. */
     private final TreeSet<Long> answered = new TreeSet<>();
 
     private long sent;
@@ -110,7 +110,7 @@ final class SimulatedClient {
                 new ClientWatch(simulation.model(), path, WatchScope.SUBTREE, true, null));
     }
 
-    /** Everything it wanted is done, and every change it watches for was seen. */
+    /** Whether the client has finished its work and received all events for its watches. */
     boolean isDone() {
         return done >= writes && pending.isEmpty() && watches.stream().allMatch(ClientWatch::isComplete);
     }
@@ -138,7 +138,7 @@ final class SimulatedClient {
         return congested;
     }
 
-    // ---- what it does
+    // ---- client actions
 
     void tick() {
         long tick = simulation.tick();
@@ -164,7 +164,7 @@ final class SimulatedClient {
         }
     }
 
-    /** Up to twice as long as a session lasts. */
+    /** Goes silent for up to twice the session timeout. */
     void fallSilent() {
         fallSilent(random.nextInt(habits.sessionMillis() * 2 / Simulation.TICK));
     }
@@ -173,7 +173,7 @@ final class SimulatedClient {
         silentUntil = simulation.tick() + ticks;
     }
 
-    /** Says that it lives, and asks what is new, and then nothing for so long. */
+    /** Sends a heartbeat and a sync, then goes silent for that many ticks. */
     void speakOnceMore(int silentTicks) {
         if (attached) {
             heartbeat();
@@ -182,9 +182,7 @@ final class SimulatedClient {
         }
     }
 
-    /**
-     * Says nothing for so long, speaks once more, and listens for a while; then it goes on, with one more write to do.
-     */
+    /** Goes silent, sends one more request and waits for a while; then resumes with one extra write. */
     void speakTooLate(int silentTicks) {
         writes++;
         speakOnceMore(silentTicks + 1);
@@ -265,7 +263,7 @@ final class SimulatedClient {
         }
     }
 
-    /** Of any peer, outside of the session: it must not be older than what was seen all the same. */
+    /** Reads from any peer outside the session; the result must still not be older than what the client has seen. */
     private void readElsewhere() {
         List<SimulatedPeer> up = simulation.peersUp();
         ReadStamp stamp = new ReadStamp(null, 0, seen, random.nextInt(4) == 0);
@@ -301,7 +299,7 @@ final class SimulatedClient {
     }
 
     private void connect() {
-        if (peer != null && random.nextBoolean()) { // else the peer learns nothing of the broken connection
+        if (peer != null && random.nextBoolean()) { // otherwise the peer does not notice the broken connection
             at().take(new ReplicaInput.ConnectionClosed(connection));
         }
         gone();
@@ -329,8 +327,8 @@ final class SimulatedClient {
     }
 
     /**
-     * By a new connection it writes two more there. The first is not sent, as if that peer had had no room for it, until
-     * the second was refused for the gap.
+     * Reconnects to that peer and issues two writes. The first is withheld, as if back-pressure had rejected it, until
+     * the second has been rejected for the cxid gap.
      */
     void loseOneAt(PeerId to) {
         writes += 2;
@@ -346,7 +344,7 @@ final class SimulatedClient {
         }
     }
 
-    /** The connection is no more. */
+    /** Drops the connection. */
     void gone() {
         peer = null;
         attached = false;
@@ -366,7 +364,7 @@ final class SimulatedClient {
         disconnect();
     }
 
-    // ---- what it is told
+    // ---- replies and events
 
     private void replied(Handle handle, ServerReply reply) {
         Call call = handle.call;
@@ -404,7 +402,7 @@ final class SimulatedClient {
         }
     }
 
-    /** Whether the refusal is of the moment or the place, and says nothing about the tree. */
+    /** Whether the error is transient or peer-specific, and so says nothing about the tree. */
     private static boolean isNoOutcome(Call call, ServerReply.Refused refused) {
         return switch (refused.code()) {
             case TREE_FULL -> call.stamp() == null;
@@ -415,7 +413,7 @@ final class SimulatedClient {
                     NO_CHILDREN_FOR_EPHEMERALS,
                     TOO_MANY_EPHEMERALS,
                     QUOTA_EXCEEDED,
-                    REPLY_TOO_LARGE, // of a previous value; the model says when
+                    REPLY_TOO_LARGE, // when returning the previous value; the model predicts this
                     UNIMPLEMENTED,
                     BAD_ARGUMENTS -> false;
             default -> true;
@@ -488,8 +486,8 @@ final class SimulatedClient {
                     disconnect();
                 }
             }
-            case PIN_ENDED -> {} // its peer's state was replaced
-            case TREE_FULL -> {} // it had no number to take
+            case PIN_ENDED -> {} // the peer installed a snapshot
+            case TREE_FULL -> {} // the write had no cxid to consume
             case OUTCOME_UNKNOWN -> {
                 if (write) {
                     throw new Violation("only expected refusals", "%s: %s", call, code);

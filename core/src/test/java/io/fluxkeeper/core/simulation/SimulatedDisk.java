@@ -38,14 +38,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a peer has on disk: the production journal and recovery on files in memory that lose, tear and flip, and state
- * files with versions. Beside them it keeps what is really durable, for the checkers.
+ * A peer's disk: the production journal and recovery code on in-memory files that can lose, tear and corrupt writes,
+ * plus versioned state files. It also tracks what is really durable, for the checkers.
  */
 final class SimulatedDisk implements Disk {
     private final PeerId self;
     private final Algorithm algorithm;
     private final JournalSettings settings;
-    /** Told of what was accepted, once it is durable. */
+    /** Notified of each accepted value once it is durable. */
     private final Consumer<DurableRecord.Accepted> acceptances;
 
     private final EnsembleSettings founding;
@@ -53,7 +53,7 @@ final class SimulatedDisk implements Disk {
     private VersionedStateFiles states = new VersionedStateFiles();
     private Recovered open;
     private boolean failed;
-    /** Nobody knows whether the last write, of a truncation or of a state in place of the history, got through. */
+    /** Set while it is unknown whether the last truncation or snapshot installation reached the disk. */
     private boolean rewriting;
 
     private boolean voteLost;
@@ -64,10 +64,10 @@ final class SimulatedDisk implements Disk {
     private boolean lostWhileSetBack;
 
     private final TreeMap<Zxid, Long> chains = new TreeMap<>();
-    /** The last vote for each slot; it stays there when the slot is decided. */
+    /** The last vote for each slot; kept after the slot is decided. */
     private final TreeMap<Zxid, DurableRecord.Accepted> votes = new TreeMap<>();
 
-    /** What there was when this peer lost its vote. */
+    /** The chain hash of each entry that was durable when this peer lost its vote. */
     private TreeMap<Zxid, Long> lostChains = new TreeMap<>();
 
     private TreeMap<Zxid, DurableRecord.Accepted> lostVotes = new TreeMap<>();
@@ -77,12 +77,12 @@ final class SimulatedDisk implements Disk {
     private long currentEpoch;
     private Membership membership = Membership.NONE;
     private EnsembleMemory memory = EnsembleMemory.NONE;
-    /** Of the members, when this peer lost its vote. */
+    /** The configuration on disk when this peer lost its vote. */
     private @Nullable Members lostMembers;
-    /** Whether this is an earlier copy, and no record says yet that the peer's vote is lost. */
+    /** Whether the disk was rolled back and the loss of the vote is not yet recorded. */
     private boolean setBack;
 
-    /** All that was on a disk at some moment. */
+    /** A point-in-time copy of a disk. */
     record Copy(
             FaultyFiles files,
             VersionedStateFiles states,
@@ -108,7 +108,11 @@ final class SimulatedDisk implements Disk {
         this.settings = new JournalSettings(segmentBytes, 1_024, 256);
     }
 
-    /** Recovers as a process does that knows that semantics version. @throws DataDirectoryException if an operator has to do something */
+    /**
+     * Runs recovery as a release that supports the semantics version {@code knows}.
+     *
+     * @throws DataDirectoryException if an operator must intervene
+     */
     Recovered start(int knows, SortedSet<PeerId> ensemble, boolean acceptLoss, int startBits) throws IOException {
         open = PeerRecovery.start(
                 files,
@@ -146,7 +150,7 @@ final class SimulatedDisk implements Disk {
         return open;
     }
 
-    /** Fills this disk, which is empty, from a backup. */
+    /** Restores a backup to this disk, which must be empty. */
     void restore(Restoration.Source backup, long nowMillis) {
         try {
             new Restoration(files, states, new Restoration.Options(self, algorithm, nowMillis, 0)).run(backup);
@@ -155,7 +159,10 @@ final class SimulatedDisk implements Disk {
         }
     }
 
-    /** Of a peer that is down. Its next start must have all that was durable when it lost its vote. */
+    /**
+     * Installs a repair while the peer is down. Its next start must have everything that was durable when it lost its
+     * vote.
+     */
     boolean install(Repaired repair) throws IOException {
         files.failForce(Integer.MAX_VALUE);
         repaired = repair.install(settings);
@@ -181,12 +188,15 @@ final class SimulatedDisk implements Disk {
         }
     }
 
-    /** Whether the last start took its vote from it. */
+    /** Whether the peer lost its vote at its last start. */
     boolean voteLost() {
         return voteLost;
     }
 
-    /** Who goes on voting has all that was durable; who has not must say so, and votes no more. */
+    /**
+     * A peer that keeps its vote must have everything that was durable; otherwise it must report the loss and stop
+     * voting.
+     */
     private void requireKept(
             RecoveredLog log, TreeMap<Zxid, Long> chainsBefore, TreeMap<Zxid, DurableRecord.Accepted> votesBefore) {
         if (log.acceptedEpoch() < acceptedEpoch || log.currentEpoch() < currentEpoch) {
@@ -230,7 +240,7 @@ final class SimulatedDisk implements Disk {
     }
 
     void append(List<JournalBatch> batches) throws IOException {
-        failed = true; // until it got through
+        failed = true; // reset when the write succeeds
         rewriting = batches.stream().flatMap(batch -> batch.records().stream()).anyMatch(SimulatedDisk::isRewriting);
         open.journal().append(batches);
         rewriting = false;
@@ -252,18 +262,18 @@ final class SimulatedDisk implements Disk {
         failed = false;
     }
 
-    /** An orderly end. */
+    /** Shuts down cleanly. */
     void close(Zxid committed) throws IOException {
         idle(committed);
-        failed = true; // nobody writes to it any more
+        failed = true; // the journal accepts no more writes
         open.journal().close();
         files.die();
     }
 
-    /** The process dies while these batches are written: some of it is done. */
+    /** Simulates a crash in the middle of writing these batches, so only a part is written. */
     void dieWriting(List<JournalBatch> batches, SplittableRandom random) {
         if (failed) {
-            return; // nobody writes to it any more
+            return; // the journal accepts no more writes
         }
         files.failForce(1 + random.nextInt(3));
         rewriting = batches.stream().flatMap(batch -> batch.records().stream()).anyMatch(SimulatedDisk::isRewriting);
@@ -274,7 +284,7 @@ final class SimulatedDisk implements Disk {
         }
     }
 
-    /** @param power whether the machine loses power, and with it what was not synced */
+    /** @param power whether the machine also loses power, and with it all unsynced data */
     void crash(boolean power, SplittableRandom random) {
         if (power) {
             files.crash(random);
@@ -289,7 +299,7 @@ final class SimulatedDisk implements Disk {
         states = new VersionedStateFiles();
     }
 
-    /** While nobody uses it. */
+    /** Copies the disk, which must not be in use. */
     Copy copy() throws IOException {
         return new Copy(
                 files.copy(),
@@ -304,7 +314,7 @@ final class SimulatedDisk implements Disk {
                 memory);
     }
 
-    /** The disk is what it was when a voter had it; what it has acknowledged since is lost. */
+    /** Rolls the disk back to a copy taken from a voter; everything acknowledged since then is lost. */
     void setBackTo(Copy copy) {
         rememberLost();
         setBack = true;
@@ -328,15 +338,19 @@ final class SimulatedDisk implements Disk {
     }
 
     /**
-     * What was done to a disk.
+     * The damage done to a disk.
      *
-     * @param kind null when nothing was there to be damaged
+     * @param kind null if there was nothing to damage
      */
     record Damage(DamageTally.@Nullable Kind kind, String what) {
         private static final Damage SPARED = new Damage(null, "is spared");
     }
 
-    /** Of a disk that nobody uses now. @param losesFiles whether a segment, or a file of values, may be gone as a whole */
+    /**
+     * Damages the disk, which must not be in use.
+     *
+     * @param losesFiles whether a whole segment or blob file may be deleted
+     */
     Damage damage(boolean losesFiles, SplittableRandom random) throws IOException {
         int kind = 1 + random.nextInt(5);
         List<String> names = files.list();
@@ -382,7 +396,7 @@ final class SimulatedDisk implements Disk {
         };
     }
 
-    /** Without the zeros at the end. */
+    /** The file's length without trailing zeros. */
     int usedBytes(String name) {
         byte[] bytes = files.bytes(name);
         int used = bytes.length;
@@ -430,7 +444,7 @@ final class SimulatedDisk implements Disk {
         }
     }
 
-    /** A state that is installed voids all votes, so those behind it are written again, with it. */
+    /** Installing a snapshot voids all votes, so the votes for later slots are written again along with it. */
     private static boolean isWrittenAgain(DurableRecord.Accepted vote, TreeMap<Zxid, DurableRecord.Accepted> before) {
         DurableRecord.Accepted held = before.get(vote.slot());
         return held != null && held.ballot() == vote.ballot() && Arrays.equals(held.payload(), vote.payload());
@@ -456,7 +470,7 @@ final class SimulatedDisk implements Disk {
         return vote == null ? !zxid.isAfter(base) : Arrays.equals(vote.payload(), entry.payload());
     }
 
-    /** Whether the journal has that very entry, with its past; of Multi-Paxos, decided or not. */
+    /** Whether the journal has this entry with the same predecessors; under Multi-Paxos, it need not be decided. */
     boolean hasInJournal(Entry entry) {
         Zxid zxid = entry.zxid();
         return chains.containsKey(zxid)

@@ -13,22 +13,22 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Links between peers: each pair has one at most, in order within a lane, with delay. What is under way when one is cut
- * is lost, or comes late under the old link's number, as does a copy of what had just arrived; each end learns of the
- * cut in its own time. A direction can be blocked: what is sent waits, as behind a lost route.
+ * The links between peers: at most one per pair, with delays, and ordered within each lane. When a link is cut,
+ * in-flight messages are lost or arrive late under the old link id, as may duplicates of recent messages; each end
+ * notices the cut at a different time. A direction can also be blocked, which queues messages as a lost route would.
  */
 final class SimulatedNetwork {
-    /** One end's ear. */
+    /** One end of a link. */
     interface Endpoint {
         boolean isUp();
 
-        /** Whether its line names that peer: else neither calls the other, nor lets it in. */
+        /** Whether that peer is in this peer's configuration; if not, there is no link between them. */
         boolean isConfiguredWith(PeerId peer);
 
-        /** Whether it dials the address where that peer, which is up, runs. */
+        /** Whether this peer dials the address at which that running peer listens. */
         boolean reaches(PeerId peer);
 
-        /** Counts its processes: what was meant for one is not for the next. */
+        /** Increases with each restart, so that messages for one process do not reach the next. */
         int incarnation();
 
         void linkUp(PeerId peer, long link);
@@ -38,7 +38,7 @@ final class SimulatedNetwork {
         void received(PeerId from, long link, PeerMessage message);
     }
 
-    /** From one peer to another. */
+    /** One direction of a link. */
     record Direction(PeerId from, PeerId to) implements Comparable<Direction> {
         @Override
         public int compareTo(Direction other) {
@@ -52,7 +52,7 @@ final class SimulatedNetwork {
         final PeerId b;
         final long number;
         final Map<PeerId, Map<Lane, ArrayDeque<List<PeerMessage>>>> underWay = new TreeMap<>();
-        /** By end: what came there of late, oldest first. */
+        /** Recent deliveries by receiver, oldest first. */
         final Map<PeerId, ArrayDeque<List<PeerMessage>>> arrived = new TreeMap<>();
 
         boolean up = true;
@@ -76,7 +76,7 @@ final class SimulatedNetwork {
         }
     }
 
-    /** Deliveries that a link may repeat after its end. */
+    /** The number of deliveries that a link may duplicate after it is cut. */
     private static final int REMEMBERED = 12;
 
     private final EventQueue events;
@@ -86,7 +86,7 @@ final class SimulatedNetwork {
     private final TreeMap<PeerId, Endpoint> endpoints = new TreeMap<>();
     private final List<Link> links = new ArrayList<>();
     private final TreeSet<Direction> blocked = new TreeSet<>();
-    /** By direction: time units that a message takes at most, in place of what is usual. */
+    /** Overrides of the maximum message delay, in time units, by direction. */
     private final TreeMap<Direction, Integer> slow = new TreeMap<>();
 
     private long lastLink;
@@ -116,13 +116,13 @@ final class SimulatedNetwork {
         slow.clear();
     }
 
-    /** Nothing keeps that peer from any other. */
+    /** Unblocks all directions to and from that peer. */
     void unblock(PeerId peer) {
         blocked.removeIf(
                 direction -> direction.from().equals(peer) || direction.to().equals(peer));
     }
 
-    /** Cuts what runs in a blocked direction, as the ends' own timeouts would. */
+    /** Cuts the links that have a blocked direction, as the peers' timeouts would. */
     void cutBlocked() {
         for (Link link : List.copyOf(links)) {
             if (isBlocked(link.a, link.b) || isBlocked(link.b, link.a)) {
@@ -135,7 +135,7 @@ final class SimulatedNetwork {
         return !blocked.isEmpty() && blocked.contains(new Direction(from, to));
     }
 
-    /** Makes the links that are missing between peers that are up; a connection needs both directions. */
+    /** Creates the missing links between running peers; both directions must be unblocked. */
     void tick() {
         for (PeerId a : endpoints.keySet()) {
             for (PeerId b : endpoints.tailMap(a, false).keySet()) {
@@ -165,7 +165,7 @@ final class SimulatedNetwork {
                 .forEach(this::cut);
     }
 
-    /** A peer closes a link by itself. */
+    /** Called when a peer closes a link. */
     void disconnect(PeerId by, PeerId peer, long number) {
         Link link = find(by, peer);
         if (link != null && link.number == number) {
@@ -206,7 +206,7 @@ final class SimulatedNetwork {
             return;
         }
         ArrayDeque<List<PeerMessage>> queue = link.underWay.get(to).get(lane);
-        // all that is under way arrives together: delay is not a limit to what a lane can carry
+        // Deliver all in-flight messages together, so that latency does not limit a lane's throughput.
         List<PeerMessage> messages = new ArrayList<>();
         queue.forEach(messages::addAll);
         queue.clear();
@@ -224,7 +224,7 @@ final class SimulatedNetwork {
         }
     }
 
-    /** Before the answer, as a rule: that takes the way there and back. */
+    /** Delivers a stale message, usually before the real response, which needs a round trip. */
     private void comeAgain(Leftovers.Leftover leftover, PeerId from, PeerId to) {
         events.in(1, () -> {
             if (endpoint(to).isUp() && endpoint(to).incarnation() == leftover.incarnation()) {
@@ -254,7 +254,7 @@ final class SimulatedNetwork {
         }
     }
 
-    /** What had arrived comes again, after the end has learnt that the link is down; what had not comes at last. */
+    /** After the receiver has noticed the cut, delivers duplicates of recent messages and those that were in flight. */
     private void comeLate(Link link, PeerId to, long learns) {
         List<PeerMessage> late = new ArrayList<>();
         ArrayDeque<List<PeerMessage>> arrived = link.arrived.get(to);

@@ -38,16 +38,16 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The host of one replica: performs its effects on a simulated disk and network, and can lose its process. */
+/** Hosts one replica: performs its effects on a simulated disk and network, and can crash. */
 final class SimulatedPeer implements SimulatedNetwork.Endpoint {
-    /** Something that may meet a failing disk. */
+    /** An action that may fail with a disk error. */
     interface Action {
         void run() throws IOException;
     }
 
     private static final int IDLE_AFTER = 100;
 
-    /** So small that watches which go on read most changes from the store. */
+    /** Small enough that resumed watches read most changes from the store. */
     private static final long CHANGE_LOG_MEMORY = 1_000;
 
     private final Simulation simulation;
@@ -58,42 +58,42 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
     private final ArrayDeque<ReplicaInput> mailbox = new ArrayDeque<>();
     private final ReplicaConfig.Bounds bounds;
 
-    /** Connections by which clients have subscribed, and that they may have left without a word. */
+    /** Connections with subscriptions, which their clients may have abandoned without closing them. */
     private final SortedSet<Long> watching = new TreeSet<>();
 
     private @Nullable Replica replica;
     private @Nullable StateTransfers transfers;
     private @Nullable ValueReads values;
     private @Nullable Repairs repairs;
-    /** The peers that its process was started with. */
+    /** The peer list that the process was started with. */
     private SortedSet<PeerId> line = new TreeSet<>();
 
-    /** Where it has been told that others are. */
+    /** The addresses of the other peers, as reported by the replica. */
     private SortedMap<PeerId, String> places = new TreeMap<>();
 
     private ArrayDeque<JournalBatch> unsynced = new ArrayDeque<>();
     private boolean syncing;
-    /** What the next fsyncs take; of all later ones chance decides. */
+    /** The durations of the next fsyncs; later ones are random. */
     private final ArrayDeque<Integer> syncDelays = new ArrayDeque<>();
 
     private boolean idleDue;
     private boolean draining;
     private boolean paused;
     private boolean damaged;
-    /** How its disk was damaged since it was last started on. */
+    /** The kind of damage done to the disk since the last start. */
     private DamageTally.@Nullable Kind struck;
 
     private boolean stopping;
-    /** The newest semantics version that its program knows. */
+    /** The newest semantics version that this peer's release supports. */
     private int knows;
-    /** Reads of the change log from the store that are under way. */
+    /** The number of in-flight reads of the change log from the store. */
     private int changeReads;
 
     private long clockOffset;
-    /** Effects that are still performed before the process dies; -1 for all. */
+    /** The number of effects to perform before crashing; -1 for no limit. */
     private int effectsLeft = -1;
 
-    /** Counts processes: an event planned for one that crashed does not reach the next. */
+    /** Increases with each restart, so that events scheduled for a crashed process do not reach the next. */
     private int incarnation;
 
     SimulatedPeer(Simulation simulation, PeerId id, SplittableRandom random) {
@@ -133,7 +133,7 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         return incarnation;
     }
 
-    /** As of the last word of its replica; empty for none. */
+    /** The peer addresses that the replica last reported; empty if it has reported none. */
     SortedMap<PeerId, String> places() {
         return places;
     }
@@ -142,7 +142,7 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         return knows;
     }
 
-    /** Looks at its whole state. */
+    /** Checks the peer's entire state. */
     void audit() {
         replica.audit();
     }
@@ -163,7 +163,7 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         return disk;
     }
 
-    /** Null while there is no process. */
+    /** Returns null while the peer is down. */
     @Nullable StateTransfers transfers() {
         return transfers;
     }
@@ -172,17 +172,17 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         return values;
     }
 
-    /** Whether its disk lost something that is not healed yet. */
+    /** Whether the disk has lost data that is not yet repaired. */
     boolean isDamaged() {
         return damaged;
     }
 
-    /** Whether a cursor here may be waiting for changes that the store has, or for values. */
+    /** Whether a watch cursor may be waiting for changes or blobs to be read from disk. */
     boolean waitsForChanges() {
         return changeReads > 0 || values.areUnderWay();
     }
 
-    /** Whether it has made durable and applied all that it has logged. */
+    /** Whether every logged entry is durable and applied. */
     boolean isQuiet() {
         return unsynced.isEmpty() && mailbox.isEmpty() && view().lastLogged().equals(applied());
     }
@@ -191,7 +191,7 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         return paused;
     }
 
-    /** Whether it was asked to stop and has not: it serves for a last moment, and then its process is gone. */
+    /** Whether the peer is shutting down; it keeps serving briefly until its process exits. */
     boolean isStopping() {
         return stopping;
     }
@@ -240,7 +240,7 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         simulation.checkers().digest(id, applied(), view().digest());
     }
 
-    /** As an operator would: a directory that cannot be started on is emptied. */
+    /** Runs recovery and, as an operator would, wipes a directory on which the peer cannot start. */
     private Recovered recover() {
         try {
             knows = simulation.operator().knows(id);
@@ -271,7 +271,7 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         }
     }
 
-    /** The process is gone: memory, what was not synced, and some of what was under way to the disk. */
+    /** Kills the process, losing its memory, unsynced data and some in-flight disk writes. */
     void crash(boolean power) {
         event(power ? 2 : 3, () -> power ? "loses power" : "crashes");
         if (syncing && random.nextBoolean()) {
@@ -297,7 +297,11 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         simulation.peerGone(id);
     }
 
-    /** Of a peer that is down. @return null if nothing was there to be damaged so */
+    /**
+     * Damages the disk; the peer must be down.
+     *
+     * @return null if there was nothing to damage
+     */
     DamageTally.@Nullable Kind damageDisk() throws IOException {
         SimulatedDisk.Damage damage = disk.damage(simulation.hasLargeValues(), random);
         damaged = true;
@@ -306,20 +310,20 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         return damage.kind();
     }
 
-    /** Of a peer that is down. */
+    /** Rolls the disk back to a copy; the peer must be down. */
     void setBackDisk(SimulatedDisk.Copy copy) {
         disk.setBackTo(copy);
         damaged = true;
         event(10, () -> "'s disk is set back to start " + copy.memory().starts().newest());
     }
 
-    /** Of a peer that is down. */
+    /** Wipes the data directory; the peer must be down. */
     void loseDirectory() {
         disk.wipe();
         damaged = true;
     }
 
-    /** From the n-th effect on nothing is done any more. */
+    /** Crashes the process after that many more effects. */
     void crashAfterEffects(int count) {
         effectsLeft = count;
     }
@@ -371,12 +375,12 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         }
     }
 
-    /** Its disk is about to be damaged by somebody else. */
+    /** Marks the disk as damaged, for callers that damage it directly. */
     void markDamaged() {
         damaged = true;
     }
 
-    /** Only the scrubber finds out that a lost value is no longer needed. */
+    /** Whether no value is damaged. Only the scrubber discovers that a lost value is no longer needed. */
     private boolean isIntact() {
         if (!values.areIntact()) {
             trying(transfers::scrub);
@@ -403,7 +407,10 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         return simulation.clients().stream().anyMatch(client -> client.owns(connection));
     }
 
-    /** As a real host does when their keep-alive runs out; until then, their watches take the room of others. */
+    /**
+     * Closes abandoned connections, as a real host does on keep-alive timeout; until then their watches count against
+     * the limits.
+     */
     void closeSilentConnections() {
         for (long connection : List.copyOf(watching)) {
             if (!hasClient(connection)) {
@@ -419,7 +426,7 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         }
     }
 
-    /** Sometimes lets inputs gather, so that drains of many are seen as well. */
+    /** Processes pending inputs, but sometimes lets them accumulate so that large batches are tested too. */
     private void drain() {
         draining = true;
         int process = incarnation;
@@ -466,7 +473,7 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         }
     }
 
-    /** A disk that fails takes the process with it. */
+    /** Runs the action; a disk failure crashes the process. */
     private void trying(Action action) {
         try {
             action.run();
@@ -567,7 +574,7 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         }
     }
 
-    /** One fsync at a time, for everything that waits when it begins. */
+    /** Runs one fsync at a time, which covers all writes pending when it starts. */
     private void sync() {
         if (syncing || unsynced.isEmpty()) {
             return;
@@ -581,17 +588,21 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         int delay = simulation.options().disks().syncDelayMax();
         if (!simulation.isHealing()
                 && random.nextInt(1000) < simulation.options().disks().slowSyncs()) {
-            delay *= 15; // no stall yet, but others have long gone on
+            delay *= 15; // short of a stall, but far behind the other peers
         }
         return 1 + random.nextInt(delay);
     }
 
-    /** In units of time. */
+    /** Sets the durations of the next fsyncs, in time units. */
     void nextSyncsTake(List<Integer> delays) {
         syncDelays.addAll(delays);
     }
 
-    /** Drops the delays that have not begun. @return whether an fsync is still under way */
+    /**
+     * Cancels the fsync delays that have not started.
+     *
+     * @return whether an fsync is still in flight
+     */
     boolean endSlowSyncs() {
         syncDelays.clear();
         return syncing;
@@ -617,7 +628,7 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         }
     }
 
-    /** Does it in that process, or never. */
+    /** Schedules an action, which is dropped if the process crashes first. */
     void later(long delay, Action action) {
         int process = incarnation;
         simulation.events().in(delay, () -> {
@@ -645,7 +656,10 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         }
     }
 
-    /** A program that does not know a transaction would take it for a defective one, alone. */
+    /**
+     * Checks that this release supports the transaction; otherwise only this peer would treat it as invalid, and
+     * diverge.
+     */
     private void requireKnown(DurableRecord record) {
         if (record instanceof DurableRecord.Append append) {
             requireKnown(append.entry().payload());

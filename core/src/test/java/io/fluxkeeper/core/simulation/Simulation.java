@@ -53,22 +53,22 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * One run: faults first, then a quorum is healed and everything has to come to its end within a bounded time, and then
- * the rest. Random streams are split by concern, so that one more call of a client does not change what the network
- * does.
+ * One simulation run. It injects faults, then heals a quorum and requires all work to finish in bounded time, and
+ * finally heals the remaining peers. Each concern has its own random stream, so that an extra client call does not
+ * change the network's behaviour.
  */
 final class Simulation {
-    /** Units of time a tick; the simulation calls them milliseconds. */
+    /** Time units per tick; the simulation treats a unit as a millisecond. */
     static final int TICK = 10;
 
     private static final int LIVENESS_TICKS = 3_000;
 
     private static final long DAY = 86_400_000;
 
-    /** To one of so many seeds clients of another history come. */
+    /** In one of this many seeds, clients arrive from an ensemble with a different history. */
     private static final int OTHER_HISTORIES = 8;
 
-    /** More than other clients there are. */
+    /** The first id of ZooKeeper-style clients; above the ids of all other clients. */
     private static final int FIRST_IN_LINE = 11;
 
     private final long seed;
@@ -106,18 +106,18 @@ final class Simulation {
     private long clockAhead;
 
     /**
-     * What a run came to.
+     * The statistics of a run.
      *
-     * @param steps inputs that replicas handled
-     * @param damages of disks
-     * @param containersDeleted by the ensemble itself
-     * @param memberSets whose majority alone counted
-     * @param restored backups of single peers, by mistake
-     * @param wentAlone whether a peer did, since its operator accepted a loss
-     * @param denied reads, for want of permission
-     * @param expired znodes whose time to live was over
-     * @param epochs in which a leader was established
-     * @param digest of everything that happened
+     * @param steps inputs handled by replicas
+     * @param damages disk damage
+     * @param containersDeleted containers deleted by the ensemble itself
+     * @param memberSets voter sets that were the sole configuration
+     * @param restored backups of single peers restored by mistake
+     * @param wentAlone whether a peer forced a new configuration under --accept-loss
+     * @param denied reads denied by ACLs
+     * @param expired TTL znodes that expired
+     * @param epochs epochs with an established leader
+     * @param digest digest of all events
      */
     record Result(
             long seed,
@@ -139,13 +139,13 @@ final class Simulation {
         this(consensus, seed, false, line -> {});
     }
 
-    /** @param text whether there is to be a trace to read; each line goes to {@code reader} as well */
+    /** @param text whether to record a readable trace; each line is also passed to {@code reader} */
     Simulation(String consensus, long given, boolean text, Consumer<String> reader) {
         large = given >= LargeValues.FIRST_SEED;
         seed = large ? given - LargeValues.FIRST_SEED : given;
         algorithm = Broadcasts.algorithm(consensus);
         SplittableRandom random = new SplittableRandom(seed);
-        // of a root of their own, so that the streams of a seed that has none of them are what they were
+        // A separate root, so that optional features do not change the random streams of seeds that lack them.
         SplittableRandom added = new SplittableRandom(~seed);
         options = SimulationOptions.draw(random.split());
         trace = new Trace(events, text, reader);
@@ -210,7 +210,7 @@ final class Simulation {
         Restores.prepare(this, seed);
     }
 
-    /** Two seeds of four have one or two clients of ZooKeeper's kind. */
+    /** Half of all seeds have one or two ZooKeeper-style clients. */
     private static int inLine(long seed) {
         return (int) (seed % 4 % 3);
     }
@@ -255,7 +255,7 @@ final class Simulation {
             if (grayFailures.isEnabled()) {
                 trace.event("phase", 20, () -> "disks hang, and leaders are slow");
                 grayFailures.runScenario();
-                for (SimulatedPeer peer : peers.values()) { // or it would stall during the last reads
+                for (SimulatedPeer peer : peers.values()) { // otherwise a peer would stall during the final reads
                     for (long end = tick + LIVENESS_TICKS; peer.endSlowSyncs() && tick < end; ) {
                         oneTick();
                     }
@@ -304,7 +304,7 @@ final class Simulation {
                 trace.digest());
     }
 
-    /** Another service; or this one up to some moment, and from then on another. */
+    /** Runs a second ensemble, whose history is either unrelated or forks from this one at some point. */
     private Simulation otherHistory() {
         boolean copied = seed / OTHER_HISTORIES % 2 == 0;
         Simulation other = new Simulation(algorithm.toString(), copied ? givenSeed() : ~seed);
@@ -314,7 +314,7 @@ final class Simulation {
             other.oneTick();
             other.faults.cause();
             if (copied && other.tick == ticks / 2) {
-                other.clockAhead = DAY; // a copy is put back later than it was taken
+                other.clockAhead = DAY; // a backup is restored some time after it was taken
             }
         }
         return other;
@@ -326,7 +326,7 @@ final class Simulation {
         return violation;
     }
 
-    /** What an ensemble begins with. */
+    /** The ensemble's initial settings. */
     EnsembleSettings founding() {
         return permissions.founding(options.founding(operator.foundingVersion()));
     }
@@ -376,7 +376,7 @@ final class Simulation {
                 && sound.stream().map(SimulatedPeer::applied).distinct().count() == 1;
     }
 
-    /** As any client would, at that peer: every znode and every listing. */
+    /** Reads every znode and every listing at that peer, as a client would. */
     private void readEverything(SimulatedPeer peer) {
         ReadStamp stamp = new ReadStamp(null, 0, model.last());
         TreeSet<String> paths = new TreeSet<>(List.of("/"));
@@ -425,9 +425,9 @@ final class Simulation {
         checkers.executed(executed, now());
     }
 
-    // ---- what a peer's host asks
+    // ---- callbacks from peer hosts
 
-    /** An effect for a client; replies take no time on their way, since the client's link is not what is tested. */
+    /** Performs an effect for a client. Replies arrive instantly, because client links are not under test. */
     void clientEffect(SimulatedPeer peer, ReplicaEffect effect) {
         if (effect instanceof ReplicaEffect.Reply reply) {
             reply.handle().deliver(reply.reply(), reply.reply().zxid());
@@ -469,7 +469,7 @@ final class Simulation {
         }
     }
 
-    /** A peer counts the majorities of these from now on. */
+    /** Called when a peer adopts a configuration. */
     void knows(PeerId peer, Members members) {
         mistakes.knows(peer, members);
         writtenMembers.knows(peer, members);
@@ -477,14 +477,14 @@ final class Simulation {
         checkers.knows(peer, members);
     }
 
-    /** There may be two from now on: clients go away, and only that one looks on. */
+    /** The history may fork from now on: stops the clients and disables all checkers but this one. */
     void historiesPart(Checker histories) {
         clients.forEach(SimulatedClient::gone);
         clientsInLine.forEach(LineClient::gone);
         checkers.tellOnly(histories);
     }
 
-    /** Before what follows from it is done. */
+    /** Called at the end of a batch, before its effects are performed. */
     void drained(SimulatedPeer peer) {
         for (SimulatedClient client : clients) {
             if (client.isAt(peer.id)) {
@@ -503,7 +503,7 @@ final class Simulation {
         }
     }
 
-    /** The peer has taken over a whole state, and does not know change by change how it came to it. */
+    /** Called when the peer has installed a snapshot, and so has not seen the individual changes. */
     void stateReplaced(SimulatedPeer peer) {
         for (SimulatedClient client : clients) {
             if (client.isAt(peer.id)) {
@@ -512,7 +512,7 @@ final class Simulation {
         }
     }
 
-    /** Clients at that peer say nothing for a while, and hear what they are told. */
+    /** Makes that peer's clients stop sending for a while; they still receive replies and events. */
     void silence(PeerId id) {
         clients.stream().filter(client -> client.isAt(id)).forEach(SimulatedClient::fallSilent);
     }
@@ -530,17 +530,17 @@ final class Simulation {
         return algorithm;
     }
 
-    /** The peers that it is started with, this time or the next. */
+    /** The peer list for that peer's current or next start. */
     Ensemble ensembleOf(PeerId id) {
         return relocations.isAtWork() ? relocations.flagsOf(id) : new Ensemble(id, mistakes.lineOf(id));
     }
 
-    /** A replica handles an input. */
+    /** Counts one input handled by a replica. */
     void step() {
         steps++;
     }
 
-    // ---- what all share
+    // ---- shared state
 
     List<SimulatedPeer> peersUp() {
         return peers.values().stream().filter(SimulatedPeer::isUp).toList();
@@ -574,7 +574,7 @@ final class Simulation {
         return network;
     }
 
-    /** Whether clients do more than one thing at once. */
+    /** Whether clients use compound and conditional writes. */
     boolean isRich() {
         return seed >= OperationMix.RICH_SEED;
     }
@@ -595,7 +595,7 @@ final class Simulation {
         return operator;
     }
 
-    /** Whether what is there without that peer decides, and will. */
+    /** Whether the other peers form a quorum without that one, now and after pending changes. */
     boolean canSpare(PeerId peer) {
         return mistakes.canSpare(peer) && writtenMembers.canSpare(peer) && relocations.canSpare(peer);
     }
@@ -636,7 +636,7 @@ final class Simulation {
         return trace;
     }
 
-    /** Whether the faults are over. */
+    /** Whether the fault phase has ended. */
     boolean isHealing() {
         return healing;
     }
@@ -649,7 +649,7 @@ final class Simulation {
         return events.now();
     }
 
-    /** What peers' clocks show, but for what they differ by. */
+    /** The wall-clock time, without per-peer skew. */
     long wallClock() {
         return events.now() + clockAhead;
     }

@@ -7,17 +7,17 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /**
- * What a seed decides before anything happens; printed first when a run fails. Each kind of fault is left out by many
- * seeds, so that others come to the fore. Chances are per thousand and tick, unless it says otherwise.
+ * The parameters that a seed determines up front; printed first when a run fails. Many seeds disable each kind of
+ * fault, so that the other kinds dominate. Chances are per 1,000 ticks unless stated otherwise.
  *
- * @param faultTicks length of the first phase, with faults
- * @param writesPerClient what each client wants to get done
- * @param expiryRaces chance that a client's word meets the end of its session, or of its leader's term
- * @param lostRoutes chance that a leader is out of reach and stands still until there is another one
- * @param leftovers chance, per thousand messages, that one is met by what a dead link had carried the other way
- * @param slowLeader whether, once all is healed, a client writes behind a leader whose disk is slow
- * @param treeBytesMax bound of the tree, 0 for none
- * @param lateWord whether, once all is healed, a client speaks while its session's end is on its way
+ * @param faultTicks length of the fault phase
+ * @param writesPerClient the number of writes that each client must complete
+ * @param expiryRaces chance that a client request races with session expiry or a leader change
+ * @param lostRoutes chance that a leader is isolated and paused until it has a successor
+ * @param leftovers chance, per 1,000 messages, of a stale message from a closed link in the opposite direction
+ * @param slowLeader whether, after healing, a client writes while the leader's disk is slow
+ * @param treeBytesMax the tree size limit; 0 for none
+ * @param lateWord whether, after healing, a client sends a request while its session's expiry is in flight
  */
 record SimulationOptions(
         int peers,
@@ -36,48 +36,48 @@ record SimulationOptions(
         long treeBytesMax,
         boolean lateWord) {
     /**
-     * @param delayMax time units a message takes at most, at least 1
-     * @param cuts of a random link
-     * @param partitions beginnings of one
-     * @param heals ends of all that lasts
-     * @param slowLinks beginnings of a slow time of one link
-     * @param latePercent chance that what was under way on a cut link, or had just arrived, comes late
+     * @param delayMax maximum message delay in time units; at least 1
+     * @param cuts chance of cutting a random link
+     * @param partitions chance of starting a partition
+     * @param heals chance of ending all ongoing faults
+     * @param slowLinks chance of slowing down one link
+     * @param latePercent chance that in-flight or recent messages of a cut link are delivered late
      */
     record Network(int delayMax, int cuts, int partitions, int heals, int slowLinks, int latePercent) {}
 
     /**
-     * @param syncDelayMax time units an fsync takes at most
-     * @param slowSyncs of a thousand fsyncs, those that take many times as long
-     * @param failures of an fsync, or for want of room
-     * @param damages of what a disk holds, while that can be healed
-     * @param segmentBytes of the journal's segments
+     * @param syncDelayMax maximum fsync duration in time units
+     * @param slowSyncs how many of 1,000 fsyncs take many times longer
+     * @param failures chance of a failed fsync or a full disk
+     * @param damages chance of recoverable damage to stored data
+     * @param segmentBytes the journal segment size
      */
     record Disks(int syncDelayMax, int slowSyncs, int failures, int damages, int segmentBytes) {}
 
     /**
-     * @param crashes of one peer
-     * @param powerCuts of all peers
-     * @param downTicksMax that a peer stays down
-     * @param pauses of one peer, longer than a session now and then
-     * @param clockJumps of one peer's wall clock
-     * @param handOvers orderly ends of one peer
+     * @param crashes chance that one peer crashes
+     * @param powerCuts chance that all peers lose power
+     * @param downTicksMax the longest time that a peer stays down
+     * @param pauses chance that one peer pauses, sometimes for longer than a session timeout
+     * @param clockJumps chance that one peer's wall clock jumps
+     * @param handOvers chance that one peer shuts down cleanly
      */
     record Processes(int crashes, int powerCuts, int downTicksMax, int pauses, int clockJumps, int handOvers) {}
 
     /**
-     * @param pacePercent chance that a client sends what it may
-     * @param pipeline writes a client has under way at once
-     * @param moves of an attached client to another peer, or the same
-     * @param silences of a client, longer than its session now and then
-     * @param sessionMillis timeout of the sessions
+     * @param pacePercent chance that a client sends when it is allowed to
+     * @param pipeline maximum in-flight writes per client
+     * @param moves chance that an attached client reconnects, to any peer
+     * @param silences chance that a client goes silent, sometimes for longer than its session timeout
+     * @param sessionMillis the session timeout
      */
     record Clients(int pacePercent, int pipeline, int moves, int silences, int sessionMillis) {}
 
     /**
-     * @param historyCount entries a leader keeps for DIFF: a small number makes SNAP frequent
-     * @param counterMax transactions of an epoch: a small number ends leaderships
-     * @param changeLogCount changes kept for watches
-     * @param pending writes and reads that may wait at a peer
+     * @param historyCount entries that a leader retains for DIFF; a small number makes SNAP frequent
+     * @param counterMax transactions per epoch; a small number forces leader elections
+     * @param changeLogCount changes retained for watches
+     * @param pending maximum pending writes and reads per peer
      */
     record Bounds(int historyCount, int counterMax, int changeLogCount, int pending) {}
 
@@ -119,7 +119,7 @@ record SimulationOptions(
                         random.nextInt(3) == 0 ? 30 : 10_000,
                         random.nextInt(4) == 0 ? 6 : 10_000),
                 random.nextInt(4) == 3 ? 1 + random.nextInt(12) : 0,
-                // 7 and 3: what no seed draws that SimulationTest keeps, so that those stay what they were
+                // No regression seed in SimulationTest draws 7 or 3 here, so these options do not affect those runs.
                 random.nextInt(8) == 7 ? 1 + random.nextInt(12) : 0,
                 random.nextInt(8) == 3 ? 20 + random.nextInt(180) : 0,
                 random.nextInt(4) == 0,
@@ -127,7 +127,7 @@ record SimulationOptions(
                 random.nextInt(4) == 0);
     }
 
-    /** What an ensemble begins with: the usual settings, and a change log that is often short. */
+    /** The ensemble's initial settings: the defaults, but often with a short change log. */
     EnsembleSettings founding(int semanticsVersion) {
         Map<String, Long> settings = new TreeMap<>(EnsembleSettings.DEFAULT.byName());
         settings.put("changeLogCountMax", (long) bounds.changeLogCount());
@@ -135,7 +135,7 @@ record SimulationOptions(
                 .with(new TreeMap<>(Map.of(SemanticsVersion.SETTING, (long) semanticsVersion)));
     }
 
-    /** Nothing in every other seed. */
+    /** Returns 0 for half of all seeds. */
     private static int some(SplittableRandom random, int max) {
         return random.nextBoolean() ? 0 : 1 + random.nextInt(max);
     }

@@ -11,7 +11,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
-/** Runs many seeds, each in one thread, and sums up what came of it. */
+/** Runs many seeds, each on a single thread, and sums up the results. */
 final class SimulationRun {
     private static final int TRACE_LINES = 200;
 
@@ -19,7 +19,7 @@ final class SimulationRun {
     private final boolean twice;
     private final Consumer<Totals> progress;
 
-    /** Of all runs so far. */
+    /** Totals over all runs so far. */
     record Totals(
             long seeds,
             long ticks,
@@ -53,8 +53,8 @@ final class SimulationRun {
     }
 
     /**
-     * @param twice whether each seed is run twice, and both runs must be the same
-     * @param progress is told after each seed
+     * @param twice whether to run each seed twice and require identical results
+     * @param progress called after each seed
      */
     SimulationRun(String consensus, boolean twice, Consumer<Totals> progress) {
         this.consensus = consensus;
@@ -62,7 +62,7 @@ final class SimulationRun {
         this.progress = progress;
     }
 
-    /** @throws AssertionError with a report, at the first seed that breaks a promise */
+    /** @throws AssertionError with a report, for the first seed that violates an invariant */
     Totals run(long from, long to) throws InterruptedException {
         ExecutorService threads =
                 Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors());
@@ -101,7 +101,7 @@ final class SimulationRun {
         }
     }
 
-    /** What went wrong, with everything needed to see it again. */
+    /** Describes a violation and how to reproduce it. */
     private static String report(String consensus, long seed, Violation violation) {
         ArrayDeque<String> last = new ArrayDeque<>();
         Simulation again = new Simulation(consensus, seed, true, line -> {

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Whole ensembles under faults of network, disk and process, and clients whose every answer is checked; see
+ * Runs whole ensembles under network, disk and process faults, and checks every reply to a client; see
  * {@code core/docs/testing.md}.
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
@@ -30,8 +30,8 @@ class SimulationTest {
     }
 
     /**
-     * Peers' programs are replaced one by one, and back, while the semantics version rises, settings change, and containers
-     * come and go.
+     * Rolling upgrades and downgrades, while the semantics version rises, settings change, and containers are created
+     * and deleted.
      */
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
@@ -48,7 +48,7 @@ class SimulationTest {
         assertThat(containersDeleted).isPositive();
     }
 
-    /** Peers are started without some of the others, or on an old backup. */
+    /** Peers are started with incomplete peer lists, or from an old backup. */
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
     void noSeedLosesAnythingByAnOperatorsMistake(String consensus) throws InterruptedException {
@@ -66,7 +66,7 @@ class SimulationTest {
         assertThat(totals.wentAlone()).isPositive();
     }
 
-    /** ACLs change while others read, and znodes have a time to live. */
+    /** ACLs change while clients read, and some znodes have a TTL. */
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
     void noSeedShowsWhatWasClosedBefore(String consensus) throws InterruptedException {
@@ -76,7 +76,7 @@ class SimulationTest {
         assertThat(totals.expired()).isPositive();
     }
 
-    /** Clients create parents, delete subtrees, and do one thing or another. */
+    /** Clients create parents, delete subtrees and send conditional writes. */
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
     void noSeedBreaksAPromiseWithRichWrites(String consensus) throws InterruptedException {
@@ -114,7 +114,7 @@ class SimulationTest {
         new SimulationRun(consensus, false, each -> {}).run(Relocations.FIRST_SEED + 1, Relocations.FIRST_SEED + 12);
     }
 
-    /** Values stay in the journal, are read from there and moved: in runs of every other kind. */
+    /** Repeats the other kinds of run with blobs, which are stored in the journal, read from it and compacted. */
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
     void noSeedLosesALargeValue(String consensus) throws InterruptedException {
@@ -130,7 +130,7 @@ class SimulationTest {
         new SimulationRun(consensus, true, totals -> {}).run(301, 320);
     }
 
-    /** Each found a defect once, of production or of the simulation itself. */
+    /** Regression seeds: each exposed a bug in the product or in the simulation. */
     @ParameterizedTest
     @CsvSource({
         "zab, 636",

@@ -24,7 +24,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
-/** The store of one process: folds, commits and state transfers, each in its own time. */
+/** The store of one process. Flushes, checkpoints and snapshot transfers each complete after a simulated delay. */
 final class StateTransfers {
     private static final int CHUNK_BYTES = 2_000;
 
@@ -59,7 +59,7 @@ final class StateTransfers {
         peer.later(random.nextInt(20), () -> peer.take(new ReplicaInput.StoredAhead(upTo)));
     }
 
-    /** So that leaders need not remember what is in the store. */
+    /** Schedules a checkpoint, so that leaders can drop the entries that it covers. */
     void commitSoon() {
         if (!committing) {
             committing = true;
@@ -71,7 +71,7 @@ final class StateTransfers {
         stores.inService(follows);
     }
 
-    /** Of the committed state. */
+    /** The blob references of the znodes in the last checkpoint. */
     List<ValueName> namesOfZnodes() {
         NamedValues named = new NamedValues();
         try {
@@ -82,7 +82,7 @@ final class StateTransfers {
         return named.sortedSoFar();
     }
 
-    /** A whole pass. */
+    /** Runs one full scrubber pass. */
     void scrub() throws IOException {
         Scrubber scrubber = new Scrubber(peer.values().files(), finding -> peer.event(12, () -> finding));
         scrubber.findVanishedFiles();
@@ -91,7 +91,11 @@ final class StateTransfers {
         } while (scrubber.isInPass());
     }
 
-    /** Commits as an orderly stop does. @return the last transaction in the committed state */
+    /**
+     * Writes a checkpoint, as a clean shutdown does.
+     *
+     * @return the checkpoint's last zxid
+     */
     Zxid checkpoint() {
         try {
             store.commit();
@@ -106,17 +110,19 @@ final class StateTransfers {
         return store;
     }
 
-    /** The last transaction in the committed state. */
+    /** The last zxid of the latest checkpoint. */
     Zxid committed() {
         return store.meta().applied();
     }
 
-    /** What a fold does to a store. */
+    /** Writes one flush to a store. */
     interface ReplicaFold {
         void into(StateStore store) throws IOException;
     }
 
-    /** In its turn; by then another state may have been installed, which has the same log. */
+    /**
+     * Queues a read of the change log. A snapshot may be installed before it runs, but contains the same change log.
+     */
     void readChanges(ReplicaEffect.ReadChanges asked, Consumer<ReplicaInput> then) {
         peer.later(
                 random.nextInt(10),
@@ -137,7 +143,7 @@ final class StateTransfers {
         });
     }
 
-    /** The cleaner has the thread of the commits: none is half done between its steps. */
+    /** Compaction shares a thread with checkpoints, so no checkpoint is half-written between its steps. */
     private void clean() throws IOException {
         peer.disk().states().synced();
         cleaning = store.clean(true);

@@ -17,22 +17,22 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients whose service was emptied, or restored from a copy, come to this one with what they have seen of the other. For
- * the copy the other one is this very run up to some moment, and another from then on. Each of their watches goes on only
- * if all that it has seen happened here too; else it is told, or shown the state there is.
+ * Clients that arrive with watch positions from another history, as after a service is wiped or restored from a backup.
+ * For the backup case, the other history matches this run up to some point and then forks. A watch may resume only if
+ * everything it has seen also happened here; otherwise it must get an error or the current state.
  */
 final class Survivors {
     private static final int PATIENCE_TICKS = 500;
 
-    /** More than a state and its changes have. */
+    /** More than the items of any state and its changes. */
     private static final int ITEMS = 100_000;
 
-    /** A watch of the other service, and what came of it here. */
+    /** A watch from the other ensemble, and its outcome here. */
     private static final class Survivor {
         private final long subscription;
         private final ClientWatch watch;
         private final ChangePosition from;
-        /** Null when that depends on how far the service is by the time it looks. */
+        /** Null if that depends on how far the ensemble has advanced when it handles the request. */
         private final @Nullable Boolean mayGoOn;
 
         private @Nullable String outcome;
@@ -44,7 +44,10 @@ final class Survivors {
             this.mayGoOn = mayGoOn;
         }
 
-        /** Once. To begin anew is always right: what it has not seen may have left the change log. */
+        /**
+         * Checks the watch's one outcome. A reset is always allowed, because unseen changes may have left the change
+         * log.
+         */
         void hears(String answer, boolean goesOn, boolean beginsAnew) {
             outcome = answer;
             if (mayGoOn != null && goesOn != mayGoOn && !beginsAnew) {
@@ -70,7 +73,7 @@ final class Survivors {
         this.simulation = simulation;
     }
 
-    /** Comes with every watch of the other service's clients, and waits until each knows where it is. */
+    /** Resumes every watch of the other ensemble's clients here, and waits for each outcome. */
     void comeFrom(Simulation other) {
         List<SimulatedPeer> peers = simulation.peers();
         Zxid seen = other.model().last();
@@ -78,7 +81,7 @@ final class Survivors {
             for (ClientWatch old : client.watches()) {
                 ChangePosition from = old.position();
                 if (from == null || from.ordinal() != ChangePosition.ALL || old.isShowing()) {
-                    continue; // what its client has is of no single moment
+                    continue; // the client's partial state matches no single zxid
                 }
                 long number = simulation.nextConnection();
                 ClientWatch watch = new ClientWatch(simulation.model(), old.path, old.scope, old.observes, from);
@@ -107,7 +110,10 @@ final class Survivors {
                 .toList();
     }
 
-    /** A position of which the history is not known says less than what its client has seen, if that never happened here. */
+    /**
+     * Whether the watch may resume; null if either outcome is allowed, because the position cannot identify the
+     * history.
+     */
     private @Nullable Boolean mayGoOn(Model other, ChangePosition from, @Nullable Zxid told) {
         boolean sawMore = told != null && told.isAfter(simulation.model().last());
         boolean happened = happenedHereToo(other, from.zxid());
@@ -115,13 +121,16 @@ final class Survivors {
         return untold ? null : happened;
     }
 
-    /** What was deleted last is the same, and was before transactions said their history, which deletions do not tell else. */
+    /**
+     * Whether both histories end in the same deletions, made before transactions recorded a history hash. Such
+     * histories are indistinguishable.
+     */
     private boolean looksAlike(Model other, Zxid upTo) {
         List<String> there = deletedLast(other, upTo);
         return !there.isEmpty() && there.equals(deletedLast(simulation.model(), upTo));
     }
 
-    /** Nothing if the last transaction with changes did anything else, or says its history. */
+    /** Returns an empty list if the last transaction with changes did more than delete, or recorded a history hash. */
     private static List<String> deletedLast(Model model, Zxid upTo) {
         List<Model.Event> last = model.events().stream()
                 .filter(event -> !event.zxid().isAfter(upTo))
@@ -135,7 +144,7 @@ final class Survivors {
                 : last.stream().map(event -> event.zxid() + " " + event.path()).toList();
     }
 
-    /** Whether the changes up to there are the same in both, and come of the same requests. */
+    /** Whether both histories have the same changes, caused by the same requests, up to that zxid. */
     private boolean happenedHereToo(Model other, Zxid upTo) {
         return seen(other, upTo).equals(seen(simulation.model(), upTo))
                 && !upTo.isAfter(simulation.model().last());
@@ -151,7 +160,7 @@ final class Survivors {
                 .toList();
     }
 
-    /** @return false if it is none of theirs */
+    /** @return false if the subscription does not belong to these clients */
     boolean items(long subscription, List<WatchItem> items) {
         for (Survivor each : all) {
             if (each.subscription == subscription) {

@@ -4,8 +4,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * What happened, as a digest that two runs of one seed must share, and as text when somebody wants to read it. Writing
- * the text costs more than the run, so a run that fails is run again for it.
+ * Records a run's events as a digest, which two runs of one seed must share, and optionally as text. Text costs more
+ * than the run itself, so it is produced by repeating a failed run.
  */
 final class Trace {
     private final EventQueue events;
@@ -14,8 +14,8 @@ final class Trace {
     private long digest = 17;
 
     /**
-     * @param text whether lines are written
-     * @param reader gets each of them at once
+     * @param text whether to record text
+     * @param reader receives each line immediately
      */
     Trace(EventQueue events, boolean text, Consumer<String> reader) {
         this.events = events;
@@ -24,8 +24,8 @@ final class Trace {
     }
 
     /**
-     * @param who a peer as {@code peer 2}, a client, or the network
-     * @param number says what happened as far as a number can
+     * @param who a peer, such as {@code peer 2}, a client, or the network
+     * @param number a numeric summary of the event, for the digest
      */
     void event(String who, long number, Supplier<String> what) {
         digest = mix(mix(mix(digest, events.now()), who.hashCode()), number);

@@ -12,7 +12,7 @@ import io.fluxkeeper.core.value.ValueName;
 import java.io.IOException;
 import java.util.SplittableRandom;
 
-/** The value thread of one process: reads and repairs large values, each in its own time. */
+/** The blob thread of one process. Reads and repairs of blobs each complete after a simulated delay. */
 final class ValueReads {
     private final Simulation simulation;
     private final SimulatedPeer peer;

@@ -28,9 +28,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An operator who writes down other members while there are faults: peers go and come back, with their disk or without, vote or
- * only follow, and move. When the faults end, all are wanted again. In runs of {@link #FIRST_SEED} and above, up to those of {@link MajorityDamage}; in lower ones the
- * members are those that peers are started with.
+ * Simulates an operator who rewrites the member list during the fault phase: peers leave and rejoin, with or without
+ * their disk, switch between voter and observer, and change address. Afterwards all peers are added back. Active for
+ * seeds from {@link #FIRST_SEED} up to those of {@link MajorityDamage}; for lower seeds the members come from the
+ * command line.
  */
 final class WrittenMembers {
     static final long FIRST_SEED = 6_000_000;
@@ -43,28 +44,28 @@ final class WrittenMembers {
     private final Simulation simulation;
     private final SplittableRandom random;
     private final boolean atWork;
-    /** Null until it has changed its mind once: everybody. */
+    /** The desired member list; null, meaning all peers, until the first change. */
     private @Nullable MemberList wanted;
 
-    /** What each peer counts, even if it has not written it down yet. */
+    /** The configuration that each peer uses, even if it is not yet on disk. */
     private final TreeMap<PeerId, Members> told = new TreeMap<>();
 
-    /** Voters that peers may begin with at any moment, since those lists were written lately. */
+    /** The voter sets of recently written lists, to which a leader may start changing at any time. */
     private final ArrayDeque<MemberSet> comeUp = new ArrayDeque<>();
 
-    /** The most that each peer has promised, on any of its disks. */
+    /** The highest epoch that each peer has promised, on any of its disks. */
     private final TreeMap<PeerId, Long> promised = new TreeMap<>();
 
-    /** The sets that were begun. */
+    /** The voter sets to which a change was started. */
     private final Set<MemberSet> seen = new HashSet<>();
 
-    /** The writes that have no answer yet. */
+    /** The unanswered writes. */
     private final List<Asked> underWay = new ArrayList<>();
 
     private boolean founded;
     private int moves;
 
-    /** Whether the list in the tree may not be the one that is wanted. */
+    /** Whether the list in the tree may differ from the desired one. */
     private boolean due;
 
     WrittenMembers(Simulation simulation, long seed) {
@@ -83,7 +84,7 @@ final class WrittenMembers {
         return new Member("peer" + peer + "-" + moves, 1, 2, votes);
     }
 
-    /** A peer counts the majorities of these from now on: it often dies in that moment. */
+    /** Called when a peer adopts a configuration; often crashes the peer at that point. */
     void knows(PeerId peer, Members members) {
         told.put(peer, members);
         if (atWork) {
@@ -94,7 +95,7 @@ final class WrittenMembers {
         }
     }
 
-    /** A newcomer that counts before it follows the leader makes a majority harder to get, and adds nothing to it. */
+    /** A new voter that counts before it follows the leader would raise the quorum size without contributing to it. */
     private void requireNear(MemberSet begun, MemberSet settled) {
         notePromises();
         for (PeerId peer : begun.peers()) {
@@ -120,14 +121,14 @@ final class WrittenMembers {
             changeMind();
         }
         boolean again =
-                simulation.isHealing() && !areAllBack() && random.nextInt(10) == 0; // an older one may have come later
+                simulation.isHealing() && !areAllBack() && random.nextInt(10) == 0; // an older list may have replaced it
         MemberList list = wanted;
         if (list != null && (again || due && random.nextInt(5) == 0)) {
             write(list);
         }
     }
 
-    /** The faults are over. */
+    /** Called when the fault phase ends. */
     void end() {
         if (atWork && wanted != null) {
             wanted = all();
@@ -142,12 +143,12 @@ final class WrittenMembers {
                         .allMatch(asked -> asked.list.equals(wanted) || asked.process != asked.peer.incarnation());
     }
 
-    /** That peer answers none of the writes that it has taken so far. */
+    /** The peer will not answer any write that it has received so far. */
     void closed(SimulatedPeer peer, long connection) {
         underWay.removeIf(asked -> connection == CONNECTION && asked.peer == peer);
     }
 
-    /** Whether everybody votes again, and knows where the others are. */
+    /** Whether all peers are voters again and know each other's addresses. */
     private boolean areAllBack() {
         MemberList list = wanted;
         return !atWork
@@ -212,7 +213,7 @@ final class WrittenMembers {
         }
     }
 
-    /** Whether the others are a majority of all members that anybody counts, or may want. */
+    /** Whether the other peers are a majority of every voter set that is in use or may be proposed. */
     boolean canSpare(PeerId peer) {
         if (!atWork) {
             return true;

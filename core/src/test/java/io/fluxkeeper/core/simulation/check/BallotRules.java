@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 
-/** I3, of Multi-Paxos: nobody accepts what is below its promise, and a ballot proposes one value for a slot. */
+/** I3 for Multi-Paxos: no peer accepts a ballot below its promise, and a ballot proposes at most one value per slot. */
 public final class BallotRules implements Checker {
     private record Proposal(long ballot, Zxid slot) {}
 

@@ -7,7 +7,7 @@ import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WriteStamp;
 import org.jspecify.annotations.Nullable;
 
-/** One request of a client, from when it was first sent until it was answered, however often it was sent between. */
+/** One client request, from its first transmission to its reply, including all retries. */
 public final class Call {
     private final int client;
     private final @Nullable SessionId session;
@@ -19,10 +19,10 @@ public final class Call {
     private @Nullable ServerReply reply;
 
     /**
-     * @param session of the client when it was sent; null for none
-     * @param invokedAt for a read behind a sync, when the sync was sent
-     * @param seenBefore the highest zxid this client had seen in its session
-     * @param linearizable whether it is a read behind a sync, or asked to be linearizable itself
+     * @param session the client's session when the request was sent; null for none
+     * @param invokedAt when the request was sent; for a read after a sync, when the sync was sent
+     * @param seenBefore the highest zxid that the client had seen in its session
+     * @param linearizable whether this is a read after a sync, or an explicitly linearizable one
      */
     public Call(
             int client,
@@ -68,17 +68,17 @@ public final class Call {
         return linearizable;
     }
 
-    /** -1 while nobody knows what came of it. */
+    /** Returns -1 while the outcome is unknown. */
     public long answeredAt() {
         return answeredAt;
     }
 
-    /** Null while nobody knows what came of it. */
+    /** Returns null while the outcome is unknown. */
     public @Nullable ServerReply reply() {
         return reply;
     }
 
-    /** Null for what is no numbered write. */
+    /** Returns null unless this is a write with a cxid. */
     public @Nullable WriteStamp stamp() {
         return request instanceof ClientRequest.WriteRequest write ? write.stamp() : null;
     }

@@ -11,44 +11,44 @@ import io.fluxkeeper.core.consensus.RecoveredLog;
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
 import io.fluxkeeper.core.replica.contract.ReplicaView;
 
-/** Is told what happens, in the order in which it happens, and throws a {@link Violation}. */
+/** Observes the simulation's events in order, and throws a {@link Violation} when an invariant is broken. */
 public interface Checker {
-    /** A process started from its disk, and executed what that knew committed: up to {@code log.applied()}. */
+    /** A process has recovered from disk and applied the entries known to be committed, up to {@code log.applied()}. */
     default void started(PeerId peer, RecoveredLog log) {}
 
-    /** From now on a peer knows these members, or acts as if it did: perhaps before that is on its disk. */
+    /** A peer has adopted this configuration, possibly before persisting it. */
     default void knows(PeerId peer, Members members) {}
 
-    /** The state of a peer was replaced. */
+    /** A peer has installed a snapshot. */
     default void installed(PeerId peer, Zxid zxid) {}
 
-    /** A peer hands an entry over to its state machine. */
+    /** A peer delivers an entry to its state machine. */
     default void delivered(PeerId peer, Entry entry) {}
 
-    /** An entry was handed over for the first time anywhere, and the model has executed it. */
+    /** An entry was delivered for the first time on any peer, and the model has executed it. */
     default void executed(Model.Executed executed, long now) {}
 
-    /** That is the digest of a peer's state. */
+    /** Reports the digest of a peer's state. */
     default void digest(PeerId peer, Zxid applied, long digest) {}
 
     default void statusChanged(PeerId peer, Effect.Status status, Zxid lastLogged) {}
 
-    /** Of Multi-Paxos: a vote is durable on that peer's disk. */
+    /** Multi-Paxos only: a vote has become durable on that peer's disk. */
     default void accepted(PeerId peer, DurableRecord.Accepted vote) {}
 
-    /** A message leaves. */
+    /** A peer sends a message. */
     default void sent(PeerId from, PeerMessage message) {}
 
-    /** The end of a drain. */
+    /** A peer has finished a batch. */
     default void drained(PeerId peer, ReplicaView view, ReplicaConfig.Bounds bounds) {}
 
     /** A client begins a request. */
     default void invoked(Call call) {}
 
-    /** A client got an answer; not told of refusals that leave open what becomes of a write. */
+    /** A client has received a reply. Not called for errors that leave a write's outcome unknown. */
     default void answered(Call call) {}
 
-    /** A client is told, in answer to that request, that its session has ended. */
+    /** The reply to that request told the client that its session has ended. */
     default void sessionOver(Call call) {}
 
     /** The run is over. */

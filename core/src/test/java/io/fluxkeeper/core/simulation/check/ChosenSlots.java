@@ -16,15 +16,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * I3, of Multi-Paxos: what is handed over was accepted by a quorum of voters, of one ballot; what was chosen so stays
- * chosen; and whoever leads with a higher ballot begins with a value for it.
+ * I3 for Multi-Paxos: a delivered value was accepted by a quorum of voters in one ballot, a chosen value stays chosen,
+ * and every leader with a higher ballot starts with a value for that slot.
  */
 public final class ChosenSlots implements Checker {
-    /** Who has ever accepted a ballot's value for a slot. */
+    /** The peers that have ever accepted a ballot's value for a slot. */
     private static final class Proposal {
         final byte[] payload;
         final TreeSet<PeerId> accepted = new TreeSet<>();
-        /** Those of them that voted when they did, or later. */
+        /** The acceptors that were voters at that time or became voters later. */
         final TreeSet<PeerId> voters = new TreeSet<>();
 
         Proposal(byte[] payload) {
@@ -37,11 +37,11 @@ public final class ChosenSlots implements Checker {
     private final Map<PeerId, ? extends Disk> disks;
     private final TreeMap<Zxid, TreeMap<Long, Proposal>> proposals = new TreeMap<>();
     private final TreeMap<Zxid, Chosen> chosen = new TreeMap<>();
-    /** With what each ballot's leader began. */
+    /** The last zxid with which each ballot's leader started. */
     private final TreeMap<Long, Zxid> begins = new TreeMap<>();
-    /** The members that each peer knows of. */
+    /** The configuration that each peer knows. */
     private final TreeMap<PeerId, Members> known = new TreeMap<>();
-    /** The members whose majorities each ballot's leader needs. */
+    /** The configuration in which each ballot's leader needs a quorum. */
     private final TreeMap<Long, Members> members = new TreeMap<>();
 
     public ChosenSlots(Map<PeerId, ? extends Disk> disks) {
@@ -56,7 +56,7 @@ public final class ChosenSlots implements Checker {
         }
     }
 
-    /** What was settled by a higher ballot than one's own is nothing to decide by with that. */
+    /** A configuration committed under a higher ballot does not define quorums for the peer's own, lower ballot. */
     @Override
     public void knows(PeerId peer, Members now) {
         known.put(peer, now);

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** I3: what a peer hands over is on its own disk, and on those of so many voters that no others can decide without them. */
+/** I3: a delivered entry is on the peer's own disk, and on enough voters' disks to intersect every quorum. */
 public final class CommittedIsDurable implements Checker {
     private final Map<PeerId, ? extends Disk> disks;
     private Zxid last = Zxid.ZERO;

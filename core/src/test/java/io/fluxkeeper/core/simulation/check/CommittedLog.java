@@ -11,11 +11,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * I4 and I5: all peers hand over the same entries in the same order, without a gap; numbers are contiguous within an
- * epoch. What was handed over first anywhere goes to the model.
+ * I4 and I5: all peers deliver the same entries in the same order, without gaps, and zxids are contiguous within an
+ * epoch. The first delivery of each entry is passed to the model.
  */
 public final class CommittedLog implements Checker {
-    /** Told of each entry that nobody had handed over before. */
+    /** Notified of the first delivery of each entry. */
     public interface First {
         void delivered(Entry entry);
     }
@@ -24,7 +24,7 @@ public final class CommittedLog implements Checker {
     private final Map<PeerId, Zxid> positions = new HashMap<>();
     private final First first;
 
-    /** Where the history begins: at nothing, or at the latest restore of a backup. */
+    /** Where the history starts: at zero, or at the latest restore of a backup. */
     private Zxid origin = Zxid.ZERO;
 
     private long originChain = ChainHash.EMPTY;

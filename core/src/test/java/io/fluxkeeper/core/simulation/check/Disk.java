@@ -6,31 +6,31 @@ import io.fluxkeeper.core.consensus.Members;
 import io.fluxkeeper.core.consensus.Membership;
 import java.util.Collection;
 
-/** What is really on a peer's disk: what would be there if the power failed now. */
+/** The durable contents of a peer's disk: what would survive a power failure now. */
 public interface Disk {
-    /** Whether that entry, or a state that contains it, is durable; of Multi-Paxos, decided or not. */
+    /** Whether that entry, or a state that contains it, is durable; under Multi-Paxos, it need not be decided. */
     boolean holds(Entry entry);
 
     /**
-     * Whether the damage that took this peer's vote took that entry as well: it was there when it was acknowledged, and
-     * until the peer has learnt everything from a leader it does not vote.
+     * Whether that entry was lost in the damage that cost this peer its vote. The entry was durable when acknowledged,
+     * and the peer does not vote until it has caught up with a leader.
      */
     boolean lost(Entry entry);
 
-    /** Whether an entry with that number, or a state that contains it, is durable. */
+    /** Whether an entry with that zxid, or a state that contains it, is durable. */
     boolean reaches(Zxid zxid);
 
-    /** Whether that slot is decided there, or a vote for it, of that ballot or a higher one, is durable. */
+    /** Whether the disk has that slot as decided, or a vote for it with that ballot or a higher one. */
     boolean hasAccepted(Zxid slot, long ballot);
 
-    /** Of Multi-Paxos: the ballot promised. */
+    /** Under Multi-Paxos, the promised ballot. */
     long acceptedEpoch();
 
     long currentEpoch();
 
-    /** A peer whose disk was set back to an earlier copy has no vote, though it does not know that until it is told. */
+    /** A peer whose disk was rolled back has no vote, even before it learns of the rollback. */
     Membership membership();
 
-    /** What it says of the members; while its peer has no vote, also what it said when that was lost. */
+    /** The configuration on disk; while the peer has no vote, also the one that it had when it lost the vote. */
     Collection<Members> members();
 }

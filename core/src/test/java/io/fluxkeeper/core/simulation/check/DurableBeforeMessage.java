@@ -11,12 +11,12 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The column "durable before it" of core/docs/zab.md and core/docs/paxos.md: a message leaves after what it promises is
- * on disk.
+ * A message is sent only after the state that it vouches for is on disk; see the column "durable before it" in
+ * core/docs/zab.md and core/docs/paxos.md.
  */
 public final class DurableBeforeMessage implements Checker {
     private final Map<PeerId, ? extends Disk> disks;
-    /** How far each follower of Multi-Paxos has told its leader that it accepts, in each stay. */
+    /** The last slot that each Multi-Paxos follower has acknowledged, per session with its leader. */
     private final Map<Stay, Zxid> told = new HashMap<>();
 
     private record Stay(PeerId follower, Bond bond) {}
@@ -68,7 +68,7 @@ public final class DurableBeforeMessage implements Checker {
         return true;
     }
 
-    /** All slots since its last word. */
+    /** Checks all slots since the follower's previous acknowledgement. */
     private boolean hasAccepted(PeerId from, Disk disk, PaxosMessage.Accepted accepted) {
         Zxid before = told.put(new Stay(from, accepted.bond()), accepted.last());
         if (before == null) {

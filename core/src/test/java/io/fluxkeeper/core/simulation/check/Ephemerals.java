@@ -8,9 +8,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** I7: an ephemeral znode is there exactly as long as its session, unless somebody deleted it. */
+/** I7: an ephemeral znode exists exactly as long as its session, unless a client deletes it. */
 public final class Ephemerals implements Checker {
-    /** Path of each ephemeral znode that is there now, and its owner; by what the log says was done. */
+    /** The owner of each existing ephemeral znode by path, according to the log. */
     private final TreeMap<String, SessionId> owners = new TreeMap<>();
 
     private final Map<SessionId, Zxid> ends = new HashMap<>();

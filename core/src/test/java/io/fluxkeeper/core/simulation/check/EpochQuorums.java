@@ -16,24 +16,28 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * I3 and I6 of Zab, one step earlier: a leader synchronises followers after a quorum has promised its very epoch, and is
- * established after a quorum has acknowledged NEWLEADER of it. Whatever else it counted, a later leader may not know.
+ * The preconditions of I3 and I6 in Zab: a leader synchronises followers only after a quorum has promised its exact
+ * epoch, and is established only after a quorum has acknowledged NEWLEADER for that epoch. A later leader might not
+ * know of anything counted otherwise.
  */
 public final class EpochQuorums implements Checker {
-    /** What each peer knows of the members, from the moment at which it does. */
+    /** The latest configuration that each peer knows. */
     private final TreeMap<PeerId, Members> known = new TreeMap<>();
 
-    /** What each has told others of it since it started: a leader may not know more. */
+    /** The configuration that each peer has reported since it started; a leader may know no more than this. */
     private final TreeMap<PeerId, Members> told = new TreeMap<>();
 
     private final Said promised = new Said("promised");
     private final Said acknowledged = new Said("acknowledged NEWLEADER of");
 
-    /** Who has said so of an epoch, in words that count, and what each had told of the members by then. */
+    /**
+     * The peers with a valid promise or acknowledgement for an epoch, and the configuration that each had reported by
+     * then.
+     */
     private static final class Said {
         private final String what;
         private final TreeMap<Long, TreeMap<PeerId, List<Members>>> byEpoch = new TreeMap<>();
-        /** Epochs of which a quorum has. */
+        /** The epochs that have reached a quorum. */
         private final Set<Long> enough = new HashSet<>();
 
         Said(String what) {
@@ -92,8 +96,8 @@ public final class EpochQuorums implements Checker {
     }
 
     /**
-     * The leader's own word is on its disk and is sent to nobody. It counts by what it knows, of which it may have learnt
-     * some only after it had a quorum: then by what it had told before.
+     * The leader's own vote is only on its disk and is never sent. The quorum is checked against the leader's current
+     * configuration or, since that may have changed after the quorum formed, against the one it reported earlier.
      */
     private void requireQuorum(Said words, long epoch, PeerId leader) {
         if (words.enough.contains(epoch)) {

@@ -5,7 +5,7 @@ import io.fluxkeeper.core.Zxid;
 import java.util.HashMap;
 import java.util.Map;
 
-/** I4 and I13: two peers at the same zxid have the same state, however they came to it. */
+/** I4 and I13: two peers at the same zxid have the same state, however they reached it. */
 public final class EqualDigests implements Checker {
     private record Seen(PeerId peer, long digest) {}
 

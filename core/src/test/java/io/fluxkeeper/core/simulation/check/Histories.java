@@ -14,9 +14,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Remembers all that was ever handed over, and what came before it, where there may be more than one history. */
+/** Records every delivered entry and its predecessor, for runs in which the history may fork. */
 public final class Histories implements Checker {
-    /** A transaction with all its past: two histories may use one number, and never one chain. */
+    /**
+     * Identifies a transaction together with its predecessors: two histories may share a zxid but never a chain hash.
+     */
     public record Place(Zxid zxid, long chain) {}
 
     private final Map<Place, Entry> entries = new LinkedHashMap<>();
@@ -48,12 +50,12 @@ public final class Histories implements Checker {
         last.put(peer, place);
     }
 
-    /** Where that peer is; null when nothing has told that since its state was replaced, or it started. */
+    /** The peer's last transaction; null if it is unknown since the peer started or installed a snapshot. */
     public @Nullable Place last(PeerId peer) {
         return last.get(peer);
     }
 
-    /** That transaction and all before it. */
+    /** That transaction and all its predecessors. */
     public Set<Place> upTo(Place end) {
         Set<Place> all = new HashSet<>();
         for (Place at = end; at != null && all.add(at); ) {
@@ -72,7 +74,7 @@ public final class Histories implements Checker {
                         .orElse(null);
     }
 
-    /** All transactions that are in none of these. */
+    /** All transactions that belong to none of these histories. */
     public List<Entry> without(Collection<Place> kept) {
         List<Entry> others = new ArrayList<>();
         entries.forEach((place, entry) -> {

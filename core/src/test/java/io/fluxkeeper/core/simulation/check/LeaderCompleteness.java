@@ -7,14 +7,14 @@ import io.fluxkeeper.core.consensus.Entry;
 import io.fluxkeeper.core.consensus.Role;
 import java.util.TreeMap;
 
-/** I3: what anybody applied is in the history with which every later leader began. */
+/** I3: every entry that any peer has applied is in the initial log of every later leader. */
 public final class LeaderCompleteness implements Checker {
     private final TreeMap<PeerId, Zxid> broughtBy = new TreeMap<>();
 
-    /** With what history the leader of each epoch began. */
+    /** The last zxid with which each epoch's leader started. */
     private final TreeMap<Long, Zxid> begins = new TreeMap<>();
 
-    /** The last transaction of each epoch that anybody applied. */
+    /** The last transaction of each epoch that any peer has applied. */
     private final TreeMap<Long, Zxid> applied = new TreeMap<>();
 
     @Override

@@ -9,17 +9,17 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
- * Looks for an order of steps that respects their times and that the states explain (Wing and Gong's search, with
- * Lowe's memory of what was tried). Exponential at worst, so it gives up after a number of trials.
+ * Searches for a linearization: an order of steps consistent with their times and results (Wing and Gong's algorithm
+ * with Lowe's memoization). The worst case is exponential, so the number of attempts is bounded.
  */
 final class LinearizationSearch {
     private static final int TRIALS_MAX = 200_000;
 
     /**
-     * Something that took effect at one moment between two times.
+     * An operation that took effect at one instant within an interval.
      *
-     * @param end {@link Long#MAX_VALUE} for what need not have happened
-     * @param effect from the state before to the state after; null when that state contradicts what was answered
+     * @param end {@link Long#MAX_VALUE} if the operation may never have taken effect
+     * @param effect maps the state before to the state after, or to null if the state contradicts the reply
      */
     record Step(long begin, long end, UnaryOperator<Registers.Register> effect) {}
 
@@ -39,7 +39,7 @@ final class LinearizationSearch {
         }
     }
 
-    /** False when there is no such order. */
+    /** Returns false if there is no linearization. */
     boolean run() {
         return from(Registers.Register.ABSENT) || isUndecided();
     }

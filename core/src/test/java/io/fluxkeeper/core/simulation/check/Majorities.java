@@ -12,13 +12,13 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts majorities while members change: of the newest settled set that anybody among them knows, and of each that was begun
- * since. It does so by itself, since production's way to count is what is tested.
+ * Computes quorums during membership changes: a majority of the newest committed voter set that any of the peers knows,
+ * and of each set proposed since. It is independent of the production code, which is under test.
  */
 public final class Majorities {
     private Majorities() {}
 
-    /** The sets of which majorities are needed, by what all of these know together. */
+    /** The voter sets in which a majority is required, given all these configurations. */
     public static List<MemberSet> demanded(Collection<Members> known) {
         MemberSet settled = null;
         for (Members each : known) {
@@ -46,13 +46,13 @@ public final class Majorities {
                 : set.number() > than.number();
     }
 
-    /** Whether a peer that knows {@code now} has forgotten nothing that matters of what it knew before. */
+    /** Whether {@code now} preserves everything in {@code before} that affects quorums. */
     public static boolean isKept(Members before, Members now) {
         return !isNewer(before.settled(), now.settled())
                 && before.begun().stream().allMatch(set -> now.begun().contains(set) || !isNewer(set, now.settled()));
     }
 
-    /** Whether these are a majority of each set; of none at all nobody is. */
+    /** Whether these peers are a majority of each set; false if there are no sets. */
     public static boolean areReached(List<MemberSet> sets, Collection<PeerId> agreeing) {
         return !sets.isEmpty()
                 && sets.stream()
@@ -62,10 +62,10 @@ public final class Majorities {
     }
 
     /**
-     * Some of these peers that can decide without all others, by what they know themselves.
+     * Finds a subset of these peers that forms a quorum according to its own configurations.
      *
-     * @param known by peer: of which members it knows
-     * @return null when there are none
+     * @param known the configurations that each peer knows
+     * @return null if there is no such subset
      */
     public static @Nullable Set<PeerId> quorumAmong(Map<PeerId, ? extends Collection<Members>> known) {
         List<PeerId> peers = List.copyOf(known.keySet());

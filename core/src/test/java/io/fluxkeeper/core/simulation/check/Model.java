@@ -23,14 +23,14 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the ensemble's state ought to be after each transaction, from the transactions alone: the naive tree and the
- * naive sessions, with every znode as it was at every zxid.
+ * The reference model: computes the expected state after each transaction with a naive tree and naive sessions, and
+ * keeps every version of every znode.
  */
 public final class Model {
-    /** The setting that it follows. */
+    /** The setting that the model tracks. */
     public static final String EPHEMERALS_MAX = "ephemeralsMax";
 
-    /** One that cannot be changed. */
+    /** A setting that cannot be changed. */
     public static final String FIXED = "windowWritesMax";
 
     /** A znode at some zxid. */
@@ -38,12 +38,12 @@ public final class Model {
             byte @Nullable [] data, Stat stat, @Nullable List<Acl> acl) {}
 
     /**
-     * A change that watches show.
+     * A change that is visible to watches.
      *
-     * @param type null for a changed ACL: clients see whom it lets in or out
-     * @param alone whether the transaction changed the znode once only, so that {@code node} is what it made of it
-     * @param node after the transaction; null when it is not there then
-     * @param change with the ACLs of that moment
+     * @param type null for an ACL change, which clients see only as gaining or losing access
+     * @param alone whether this is the transaction's only change to the znode, so that {@code node} is its result
+     * @param node the znode after the transaction; null if it does not exist then
+     * @param change the change, with the ACLs at that time
      */
     public record Event(
             Zxid zxid,
@@ -55,11 +55,11 @@ public final class Model {
             NaiveTree.Event change) {}
 
     /**
-     * What a transaction came to.
+     * The outcome of a transaction.
      *
-     * @param session that was opened, attached, ended, or wrote; null for none
-     * @param took whether it was carried out, or refused for good by the tree; not when it was void
-     * @param refusal of the tree, or of the connection; null for none
+     * @param session the session that was opened, attached or ended, or that wrote; null for none
+     * @param took whether the transaction was executed or finally rejected by the tree; false if it was void
+     * @param refusal the error from the tree or the connection; null for none
      * @param opened whether the session was opened or attached
      * @param ended whether the session ended
      */
@@ -79,12 +79,12 @@ public final class Model {
 
     private final NaiveTree tree = new NaiveTree();
     private final ModelSessions sessions = new ModelSessions();
-    /** For each path, what it was from which zxid on; null for not there. */
+    /** The versions of each path by zxid; null where the znode did not exist. */
     private final TreeMap<String, TreeMap<Zxid, @Nullable Node>> nodes = new TreeMap<>();
 
     private final List<Event> events = new ArrayList<>();
     private final TreeMap<Zxid, Executed> executed = new TreeMap<>();
-    /** By session and number: where the write was carried out. */
+    /** The zxid of each executed write, by session and cxid. */
     private final Map<WriteStampKey, Zxid> places = new HashMap<>();
 
     private int ephemeralsMax = 10_000;
@@ -95,7 +95,7 @@ public final class Model {
     private long timeMillis;
     private long version;
 
-    /** The last transaction that did not say its history in the change log; null while none does. */
+    /** The last transaction that recorded no history hash in the change log; null until one records it. */
     private @Nullable Zxid lastWithoutHistory;
 
     private record WriteStampKey(SessionId session, long cxid) {}
@@ -104,12 +104,12 @@ public final class Model {
         this(1);
     }
 
-    /** @param semanticsVersion in force from the beginning */
+    /** @param semanticsVersion the initial semantics version */
     public Model(int semanticsVersion) {
         this(semanticsVersion, false);
     }
 
-    /** @param enforced whether ACLs count, from the beginning */
+    /** @param enforced whether ACLs are enforced from the start */
     public Model(int semanticsVersion, boolean enforced) {
         this.enforced = enforced;
         version = semanticsVersion;
@@ -117,7 +117,7 @@ public final class Model {
         tree.rows.keySet().forEach(path -> remember(Zxid.ZERO, path));
     }
 
-    /** The last transaction that anybody executed. */
+    /** The last transaction that any peer has executed. */
     public Zxid last() {
         return last;
     }
@@ -126,17 +126,17 @@ public final class Model {
         return sessions;
     }
 
-    /** By the ensemble itself. */
+    /** The number of containers that the ensemble itself has deleted. */
     public int containersDeleted() {
         return containersDeleted;
     }
 
-    /** Znodes whose time to live was over. */
+    /** The number of TTL znodes that have expired. */
     public int expired() {
         return expired;
     }
 
-    /** What somebody may do now, as far as ACLs say. */
+    /** The current permissions of a client with these identities. */
     public NaiveAccess access(List<Identity> who) {
         return new NaiveAccess(who, enforced, version >= 4);
     }
@@ -146,7 +146,7 @@ public final class Model {
         return events;
     }
 
-    /** Whether the change log says which history that transaction belongs to. */
+    /** Whether the change log has a history hash for that transaction. */
     public boolean saysHistory(Zxid zxid) {
         return lastWithoutHistory != null && zxid.isAfter(lastWithoutHistory);
     }
@@ -155,24 +155,24 @@ public final class Model {
         return version >= 4;
     }
 
-    /** Null when no such transaction was executed. */
+    /** Returns null if no such transaction was executed. */
     public @Nullable Executed at(Zxid zxid) {
         return executed.get(zxid);
     }
 
-    /** Where that write was carried out; null when it was not. */
+    /** The zxid at which that write was executed; null if it was not. */
     public @Nullable Zxid placeOf(SessionId session, long cxid) {
         return places.get(new WriteStampKey(session, cxid));
     }
 
-    /** Null when it was not there then. */
+    /** Returns null if the znode did not exist at that zxid. */
     public @Nullable Node node(String path, Zxid zxid) {
         TreeMap<Zxid, @Nullable Node> versions = nodes.get(path);
         Map.Entry<Zxid, @Nullable Node> found = versions == null ? null : versions.floorEntry(zxid);
         return found == null ? null : found.getValue();
     }
 
-    /** Every path that ever was there. */
+    /** Every path that has ever existed. */
     public Iterable<String> paths() {
         return nodes.keySet();
     }
@@ -208,7 +208,7 @@ public final class Model {
         return outcome;
     }
 
-    /** An entry of Multi-Paxos that changes nothing. */
+    /** Records a Multi-Paxos no-op entry. */
     public void noOp(Zxid zxid) {
         last = zxid;
     }
@@ -254,7 +254,7 @@ public final class Model {
         return written(entry, transaction, body, body.operations());
     }
 
-    /** All or none. */
+    /** Applies all the settings changes or none. */
     private boolean change(Map<String, Long> changes) {
         long wanted = changes.getOrDefault(EPHEMERALS_MAX, (long) ephemeralsMax);
         boolean allowed = wanted >= 0 && !changes.containsKey(FIXED);
@@ -289,7 +289,7 @@ public final class Model {
         return new Executed(entry, transaction, stamp == null ? null : session, took, refusal, false, false, changes);
     }
 
-    /** The tree's events of this transaction, and every znode that it changed. */
+    /** Collects this transaction's events and records every znode that it changed. */
     private List<Event> takeEvents(Zxid zxid) {
         TreeSet<String> touched = new TreeSet<>();
         Map<String, Integer> times = new HashMap<>();

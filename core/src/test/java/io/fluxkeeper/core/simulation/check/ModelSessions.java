@@ -6,7 +6,7 @@ import io.fluxkeeper.core.protocol.WriteStamp;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The rules of sessions, as plainly as they can be written: who lives, in which generation, and what is next. */
+/** A minimal model of sessions: which are live, with their generation and next cxid. */
 public final class ModelSessions {
     private static final class Live {
         final byte[] passwordHash;
@@ -38,7 +38,7 @@ public final class ModelSessions {
         return true;
     }
 
-    /** Whether the write is the next one of its session, sent where the session is; if so it takes its number. */
+    /** Whether the write has its session's next cxid and current generation; if so, consumes the cxid. */
     boolean take(WriteStamp stamp, long generation) {
         Live found = live.get(stamp.session());
         if (found == null || found.generation != generation || stamp.cxid() != found.lastCxid + 1) {
@@ -58,14 +58,14 @@ public final class ModelSessions {
         ended.put(id, zxid);
     }
 
-    /** Whether it had begun and not ended after that transaction. */
+    /** Whether the session was open after that transaction. */
     public boolean isLiveAt(SessionId id, Zxid zxid) {
         boolean known = live.containsKey(id) || ended.containsKey(id);
         Zxid end = ended.get(id);
         return known && id.value() <= zxid.value() && (end == null || end.isAfter(zxid));
     }
 
-    /** Null for a session that lives, or never did. */
+    /** Returns null if the session is still open or never existed. */
     public @Nullable Zxid endOf(SessionId id) {
         return ended.get(id);
     }

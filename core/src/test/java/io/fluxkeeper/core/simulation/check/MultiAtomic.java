@@ -7,12 +7,12 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 
-/** I11: two znodes that are only ever set together have the same data at the same zxid. */
+/** I11: two znodes that are always set together have the same data at every zxid. */
 public final class MultiAtomic implements Checker {
     private final Map<Zxid, String> seen = new HashMap<>();
     private final String prefix;
 
-    /** @param prefix with which the paths of the two begin */
+    /** @param prefix the path prefix of the two znodes */
     public MultiAtomic(String prefix) {
         this.prefix = prefix;
     }

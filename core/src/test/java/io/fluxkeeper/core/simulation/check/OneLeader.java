@@ -6,7 +6,7 @@ import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Role;
 import java.util.TreeMap;
 
-/** I6: at most one established leader an epoch, for ever. */
+/** I6: each epoch has at most one established leader. */
 public final class OneLeader implements Checker {
     private final TreeMap<Long, PeerId> leaders = new TreeMap<>();
 

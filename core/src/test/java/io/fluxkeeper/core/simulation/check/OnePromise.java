@@ -9,19 +9,19 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * I6, one step earlier: a peer promises an epoch in words that count once, and none below it afterwards. Two leaders of
- * one epoch need a peer that promised it to both.
+ * The precondition of I6: a peer makes a binding promise for an epoch at most once, and never for a lower epoch
+ * afterwards. Two leaders in one epoch would require a peer that promised it to both.
  */
 public final class OnePromise implements Checker {
     private final Map<PeerId, ? extends Disk> disks;
-    /** The highest epoch promised so. */
+    /** The highest epoch for which each peer has made a binding promise. */
     private final TreeMap<PeerId, Long> promised = new TreeMap<>();
 
     public OnePromise(Map<PeerId, ? extends Disk> disks) {
         this.disks = disks;
     }
 
-    /** A disk that forgot its promises does not vote: the word of a learner counts nowhere. */
+    /** A peer whose disk has lost its promises restarts as a learner, whose promises do not count. */
     @Override
     public void started(PeerId peer, RecoveredLog log) {
         if (log.membership() != Membership.FOUNDED || disks.get(peer).membership() != Membership.FOUNDED) {

@@ -15,26 +15,26 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * ZooKeeper's watches, as one client has them that goes from connection to connection: each is good for one event, which
- * comes before anything that shows the change; what changed while the client was away is told when it sets them again.
+ * Checks one client's ZooKeeper watches across reconnects. Each watch fires once, before any reply that reflects the
+ * change. Changes made while the client was disconnected fire when it restores its watches.
  */
 public final class OneShotWatches {
     private record Key(Subject subject, String path) {}
 
     private final Model model;
 
-    /** What the client was shown when it set the watch: see {@link #look}. */
+    /** The state that the client saw when it set each watch; see {@link #look}. */
     private final Map<Key, @Nullable Object> set = new LinkedHashMap<>();
 
-    /** Events that must come before the next reply. */
+    /** Events that must arrive before the next reply. */
     private final ArrayDeque<WatchedEvent> due = new ArrayDeque<>();
 
     private final List<WatchedEvent> missed = new ArrayList<>();
 
-    /** Of the first change of the model that the client has not been told of. */
+    /** The index of the model's first change not yet reported to the client. */
     private int next;
 
-    /** What the client said when it set its watches again, until that is answered. */
+    /** The watches in a pending restore request. */
     private @Nullable Watched restoring;
 
     private boolean live;
@@ -43,7 +43,7 @@ public final class OneShotWatches {
         this.model = model;
     }
 
-    /** The connection is gone, and the watches are the client's alone. */
+    /** Called when the connection is lost; only the client remembers the watches. */
     public void disconnected() {
         live = false;
         restoring = null;
@@ -51,7 +51,7 @@ public final class OneShotWatches {
         missed.clear();
     }
 
-    /** The session is over, and the watches with it. */
+    /** Called when the session ends, which removes all watches. */
     public void forget() {
         disconnected();
         set.clear();
@@ -61,14 +61,18 @@ public final class OneShotWatches {
         return set.isEmpty();
     }
 
-    /** By a new connection, all changes are told from that state on. */
+    /** Starts a new connection, which reports changes after that zxid. */
     public void begin(Zxid zxid) {
         disconnected();
         advance(zxid);
         live = true;
     }
 
-    /** By a new connection: what to set again. @param seen the zxid of the last reply */
+    /**
+     * Returns the watches to restore on a new connection.
+     *
+     * @param seen the zxid of the last reply
+     */
     public Watched restore(Zxid seen) {
         List<String> data = new ArrayList<>();
         List<String> absent = new ArrayList<>();
@@ -81,7 +85,7 @@ public final class OneShotWatches {
         return restoring;
     }
 
-    /** They are set again, in that state. */
+    /** Called when the watches have been restored at that zxid. */
     public void restored(Zxid zxid) {
         Watched watched = Objects.requireNonNull(restoring);
         List<WatchedEvent> expected = new ArrayList<>();
@@ -116,7 +120,7 @@ public final class OneShotWatches {
         return new WatchedEvent(kind, path, WatchedEvent.MISSED);
     }
 
-    /** An event comes. */
+    /** Checks a received event. */
     public void event(WatchedEvent event) {
         if (event.zxid() == WatchedEvent.MISSED) {
             missed.add(event);
@@ -129,7 +133,7 @@ public final class OneShotWatches {
         }
     }
 
-    /** A reply comes, and with it that state. */
+    /** Called when a reply reflects the state at that zxid. */
     public void shown(Zxid zxid) {
         advance(zxid);
         if (!due.isEmpty()) {
@@ -137,7 +141,11 @@ public final class OneShotWatches {
         }
     }
 
-    /** A read was answered in that state, and watches from there on. @param alsoAbsent whether it does where nothing is */
+    /**
+     * Records a watch set by a read that was answered at that zxid.
+     *
+     * @param alsoAbsent whether the watch is also set if the znode does not exist
+     */
     public void set(Subject subject, String path, boolean alsoAbsent, Zxid zxid) {
         Key key = new Key(subject, path);
         Object shown = look(key, zxid);
@@ -153,13 +161,13 @@ public final class OneShotWatches {
         }
     }
 
-    /** Null for what is not there. */
+    /** Returns null if the znode does not exist. */
     private @Nullable Object look(Key key, Zxid zxid) {
         Model.Node node = model.node(key.path, zxid);
         return node == null ? null : key.subject == Subject.DATA ? node.stat().mzxid() : model.children(key.path, zxid);
     }
 
-    /** Whether every change has been told. */
+    /** Whether every change has been reported. */
     public boolean isComplete() {
         return live
                 && due.isEmpty()
@@ -194,7 +202,7 @@ public final class OneShotWatches {
                 expect(data, Kind.DATA_CHANGED, path, zxid);
                 return;
             }
-            case DELETED -> expect(take(Subject.CHILDREN, path) || data, Kind.DELETED, path, zxid); // told once
+            case DELETED -> expect(take(Subject.CHILDREN, path) || data, Kind.DELETED, path, zxid); // fires once
         }
         expect(take(Subject.CHILDREN, parent(path)), Kind.CHILDREN_CHANGED, parent(path), zxid);
     }

@@ -9,16 +9,16 @@ import io.fluxkeeper.core.consensus.Role;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** A peer that has followed a leader, knowing that it has no vote, does not lead until it has one again. */
+/** A peer that has followed a leader as a non-voter does not lead until it is a voter again. */
 public final class OnlyVotersLead implements Checker {
     private final Set<PeerId> withoutVote = new TreeSet<>();
 
-    /** Those of them that have followed since, and so have no candidacy left from before. */
+    /** The non-voters that have since followed a leader, and so have no earlier candidacy left. */
     private final Set<PeerId> aside = new TreeSet<>();
 
     @Override
     public void started(PeerId peer, RecoveredLog log) {
-        mayLead(peer); // its disk may not know what its last process knew
+        mayLead(peer); // the previous process may not have persisted its configuration
     }
 
     @Override

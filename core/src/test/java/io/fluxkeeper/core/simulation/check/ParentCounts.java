@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** I12: a parent's count is that of its children, and the zxid of its last child change never goes back. */
+/** I12: a parent's child count matches its children, and the zxid of its last child change never decreases. */
 public final class ParentCounts implements Checker {
     private final Map<String, TreeMap<Zxid, Zxid>> lastChanges = new HashMap<>();
 

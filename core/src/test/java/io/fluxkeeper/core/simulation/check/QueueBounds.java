@@ -4,7 +4,7 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
 import io.fluxkeeper.core.replica.contract.ReplicaView;
 
-/** I14: what waits in a replica stays within its bounds. */
+/** I14: a replica's queues stay within their bounds. */
 public final class QueueBounds implements Checker {
     @Override
     public void drained(PeerId peer, ReplicaView view, ReplicaConfig.Bounds bounds) {

@@ -9,7 +9,7 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.Arrays;
 import java.util.List;
 
-/** I1, I11 and I12: what a read shows, field by field, is the model's tree at the zxid it names. */
+/** I1, I11 and I12: every field of a read result matches the model's tree at the result's zxid. */
 public final class Reads implements Checker {
     private final Model model;
 
@@ -53,7 +53,7 @@ public final class Reads implements Checker {
         }
     }
 
-    /** Nothing is known of who reads. */
+    /** Readers are anonymous. */
     private boolean isClosed(Call call, Zxid zxid) {
         ZnodePath path = ((ClientRequest.ReadRequest) call.request()).subject();
         Model.Node node = path == null ? null : model.node(path.value(), zxid);

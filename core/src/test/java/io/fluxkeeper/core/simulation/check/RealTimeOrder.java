@@ -7,14 +7,14 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * I1: a write that was answered before another one was begun comes before it in zxid order; a sync or a
- * linearizable read shows everything that anybody had been shown before it began.
+ * I1: a write that completed before another started has a lower zxid. A sync or linearizable read reflects everything
+ * that any client had seen before it started.
  */
 public final class RealTimeOrder implements Checker {
-    /** By time: the highest zxid of a write answered until then. */
+    /** For each point in time, the highest zxid of a write acknowledged by then. */
     private final TreeMap<Long, Zxid> written = new TreeMap<>();
 
-    /** By time: the highest zxid that any client was told of until then. */
+    /** For each point in time, the highest zxid that any client had seen by then. */
     private final TreeMap<Long, Zxid> shown = new TreeMap<>();
 
     @Override

@@ -10,21 +10,20 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * I1 once more, without any zxid: for each key there is an order of what was done to it, within the times at which it
- * was done, that a register explains. Writes, reads behind a sync and reads that asked for it; a write without an answer may have happened at
- * any time after it was sent, or never.
+ * I1, checked without zxids: the operations on each key are linearizable as a register. This covers writes, reads after
+ * a sync and linearizable reads. An unanswered write may take effect at any time after it was sent, or never.
  */
 public final class Registers implements Checker {
     private final String prefix;
     private final TreeMap<String, List<Call>> calls = new TreeMap<>();
     private int undecided;
 
-    /** @param prefix with which the paths of the registers begin; no multi may touch them */
+    /** @param prefix the path prefix of the registers; no multi may touch them */
     public Registers(String prefix) {
         this.prefix = prefix;
     }
 
-    /** Keys for which the search was given up. */
+    /** The number of keys for which the search gave up. */
     public int undecided() {
         return undecided;
     }
@@ -74,12 +73,12 @@ public final class Registers implements Checker {
         ErrorCode refusal = reply instanceof ServerReply.Refused refused ? refused.code() : null;
         ClientRequest request = call.request();
         if (refusal == ErrorCode.TREE_FULL) {
-            return null; // it did nothing, whatever was there
+            return null; // no effect in any state
         }
         long end = reply == null ? Long.MAX_VALUE : call.answeredAt();
         if (request instanceof ClientRequest.GetData) {
             if (reply == null) {
-                return null; // it tells nothing
+                return null; // reveals nothing about the state
             }
             ServerReply.Data data = reply instanceof ServerReply.Data found ? found : null;
             Register shown =
@@ -95,7 +94,11 @@ public final class Registers implements Checker {
         });
     }
 
-    /** What a znode is to this checker. @param version -1 when it is not there */
+    /**
+     * This checker's view of a znode.
+     *
+     * @param version -1 if the znode does not exist
+     */
     record Register(int version, long value) {
         static final Register ABSENT = new Register(-1, 0);
 

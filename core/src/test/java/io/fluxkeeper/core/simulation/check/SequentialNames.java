@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** I10: the numbers of sequential names below one parent ascend with their zxids. */
+/** I10: the sequence numbers of sequential znodes under one parent increase with their zxids. */
 public final class SequentialNames implements Checker {
     private static final int DIGITS = 10;
 
@@ -28,7 +28,7 @@ public final class SequentialNames implements Checker {
         String path = created.path().value();
         long number = Long.parseLong(path.substring(path.length() - DIGITS));
         String parent = path.substring(0, path.lastIndexOf('/'));
-        Model.Node znode = model.node(parent, created.zxid()); // one that was deleted and made anew counts from 0
+        Model.Node znode = model.node(parent, created.zxid()); // a recreated parent restarts at 0
         String key = parent + " " + (znode == null ? null : znode.stat().czxid());
         TreeMap<Zxid, Long> siblings = numbers.computeIfAbsent(key, p -> new TreeMap<>());
         Map.Entry<Zxid, Long> lower = siblings.lowerEntry(created.zxid());

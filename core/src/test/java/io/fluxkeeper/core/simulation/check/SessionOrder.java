@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * I2: a session's writes come in the order of their numbers; what it reads is never older than what it saw, and never
- * without the writes it sent before.
+ * I2: a session's writes execute in cxid order. Its reads are never older than what it has seen, and reflect all writes
+ * that it sent earlier.
  */
 public final class SessionOrder implements Checker {
     private final Map<SessionId, TreeMap<Long, Zxid>> writes = new HashMap<>();

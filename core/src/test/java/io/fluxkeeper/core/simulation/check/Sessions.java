@@ -7,13 +7,13 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * I8: a session does not expire within its timeout of the last heartbeat whose confirmation reached the client, and a
- * client hears of an end only if there was one.
+ * I8: a session does not expire within its timeout of the last heartbeat acknowledged to the client, and a client is
+ * told that its session has ended only if it has.
  */
 public final class Sessions implements Checker {
     private final Map<SessionId, Integer> timeouts = new HashMap<>();
 
-    /** Until when the client may rely on the session, in milliseconds. */
+    /** The time, in milliseconds, until which the client may rely on each session. */
     private final Map<SessionId, Long> leases = new HashMap<>();
 
     private final Map<SessionId, Long> expired = new HashMap<>();

@@ -1,6 +1,6 @@
 package io.fluxkeeper.core.simulation.check;
 
-/** A checker found that a promise was broken. */
+/** Thrown by a checker when an invariant is broken. */
 public final class Violation extends AssertionError {
     private static final long serialVersionUID = 1L;
 
@@ -11,7 +11,7 @@ public final class Violation extends AssertionError {
         this.checker = checker;
     }
 
-    /** Which promise. */
+    /** The name of the checker that failed. */
     public String checker() {
         return checker;
     }

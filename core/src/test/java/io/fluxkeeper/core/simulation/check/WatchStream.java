@@ -12,25 +12,26 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * I9, for one watch over all its subscriptions: every matching change after its start, in order, once; none before;
- * and, while it is live, before anything on its connection that shows the change. Where it shows the state, each znode
- * as it was; and what was shown, with the changes since, is all there was at {@code Exact} and at every bookmark.
- * A change is hidden if its znode or an ancestor was closed then, or has been closed since at the peer that sends it.
+ * I9, for one watch across all its subscriptions. Every matching change after its start is delivered once and in order,
+ * and no earlier change is. While the watch is live, each event precedes any reply on its connection that reflects the
+ * change. If the watch delivers the state, each znode must match the model, and the client's copy must be complete at
+ * {@code Exact} and at every bookmark. A change is hidden if its znode or an ancestor was unreadable at the time, or
+ * has since become unreadable at the sending peer.
  */
 public final class WatchStream {
     private final Model model;
     private final String path;
     private final WatchScope scope;
-    /** Of the first change that was not shown and not skipped. */
+    /** The index of the first change that was neither delivered nor skipped. */
     private int next;
 
-    /** What a client has that was shown the state; null for one that watches changes only. */
+    /** The client's copy of the state; null if it watches only changes. */
     private @Nullable TreeMap<ZnodePath, Zxid> copy;
 
     private boolean showing;
     private @Nullable ZnodePath shown;
 
-    /** The peer that sends the items has applied at least this. */
+    /** The sending peer has applied at least this zxid. */
     private Zxid peerHas = Zxid.ZERO;
 
     public WatchStream(Model model, String path, WatchScope scope) {
@@ -39,7 +40,7 @@ public final class WatchStream {
         this.scope = scope;
     }
 
-    /** It begins, or begins anew, after that transaction. */
+    /** Starts or restarts the stream after that transaction. */
     public void startAfter(Zxid zxid) {
         next = 0;
         while (next < model.events().size() && !model.events().get(next).zxid().isAfter(zxid)) {
@@ -122,10 +123,12 @@ public final class WatchStream {
         }
     }
 
-    /** Whoever watches was shown a state, and had asked for more events. */
+    /**
+     * Checks that no event up to that zxid is outstanding, for a client that has seen that state and has credit left.
+     */
     public void nothingDueUpTo(Zxid zxid, String shownBy) {
         Model.Event due = due();
-        if (due != null && !needsReset(due)) { // a stream that starts over is behind
+        if (due != null && !needsReset(due)) { // a stream that is being reset may lag
             nothingSkippedUpTo(zxid, shownBy);
         }
     }
@@ -138,7 +141,7 @@ public final class WatchStream {
         }
     }
 
-    /** Whether everything that happened has been shown. */
+    /** Whether all changes have been delivered. */
     public boolean isComplete() {
         return !showing && due() == null;
     }
@@ -152,8 +155,8 @@ public final class WatchStream {
     }
 
     /**
-     * While the state is shown, what is not shown yet is not missed. A change that is closed later is due only if it is the
-     * one that has arrived: its peer may or may not have known of the closing.
+     * While the state is being sent, changes to znodes not yet sent are not due. A change whose znode later becomes
+     * unreadable is due only if it has actually arrived, because the peer may or may not have applied the revocation.
      */
     private int dueAt(WatchItem.@Nullable Changed arrived) {
         int at = next;
@@ -175,7 +178,7 @@ public final class WatchStream {
         return at;
     }
 
-    /** Whether it opens or closes a znode with children in scope. */
+    /** Whether the event changes the readability of a znode that has children in scope. */
     private boolean needsReset(Model.Event event) {
         return event.type() == null
                 && seenAs(event) != null
@@ -200,9 +203,10 @@ public final class WatchStream {
     }
 
     /**
-     * Whether a later change closes an ancestor, or the znode itself unless the event says only that it is gone.
+     * Whether a later change makes an ancestor unreadable, or the znode itself unless the event only reports its
+     * removal.
      *
-     * @param upTo what the peer has certainly applied, to find what must be hidden; null to find what may be
+     * @param upTo the zxid that the peer has certainly applied, to find what must be hidden; null to find what may be
      */
     private boolean isClosedLater(int at, @Nullable Zxid upTo) {
         Model.Event event = model.events().get(at);
@@ -212,7 +216,7 @@ public final class WatchStream {
             if (upTo != null && later.zxid().isAfter(upTo)) {
                 break;
             }
-            // A closed znode that is created at the same path hides the earlier one only while it exists.
+            // An unreadable znode created at the same path hides the earlier one only while it exists.
             boolean closes = !shows(later.change().acl())
                     && (later.type() == null || upTo == null && later.type() == EventType.CREATED);
             if (closes
@@ -225,12 +229,12 @@ public final class WatchStream {
         return false;
     }
 
-    /** Whether its client, of whom nothing is known, may read a znode with that ACL. */
+    /** Whether the anonymous client may read a znode with that ACL. */
     private boolean shows(@Nullable List<Acl> acl) {
         return model.access(List.of()).may(acl, Acl.READ);
     }
 
-    /** A znode is there for a client for as long as it may read it. */
+    /** The event as the client sees it: a znode exists for a client only while the client may read it. */
     private @Nullable EventType seenAs(Model.Event event) {
         boolean now = shows(event.change().acl());
         if (event.type() != null) {

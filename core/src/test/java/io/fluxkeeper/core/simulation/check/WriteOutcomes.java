@@ -17,13 +17,13 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * I1 and I3: what a client was told of a write is what the model makes of it at that zxid; the write is in the
- * committed log, it is the one the client sent, and its number was used once. One without a number is there once at most.
+ * I1 and I3: the reply to a write matches the model's result at that zxid. The write is in the committed log exactly as
+ * sent, and its cxid is used once. A write without a cxid is logged at most once.
  */
 public final class WriteOutcomes implements Checker {
     private final Model model;
 
-    /** By whom, and as which of its requests, a write without a number was handed in. */
+    /** The origins (submitter and request number) of the writes without a cxid. */
     private final Set<Transaction.Origin> unnumbered = new HashSet<>();
 
     public WriteOutcomes(Model model) {
@@ -164,7 +164,7 @@ public final class WriteOutcomes implements Checker {
                 && events == executed.events().size();
     }
 
-    /** Some bring several events, and some none. */
+    /** A compound operation may cause several events, or none. */
     private static boolean areRichResults(
             List<Operation> operations, List<OperationResult> results, Model.Executed executed) {
         int events = 0;
@@ -178,7 +178,7 @@ public final class WriteOutcomes implements Checker {
                         .get(events)
                         .path()
                         .equals(created.path().value())) {
-                    events++; // its parents
+                    events++; // one for each parent created
                 }
                 events++;
             }
@@ -196,7 +196,7 @@ public final class WriteOutcomes implements Checker {
                         || stat.equals(event.node().stat()));
     }
 
-    /** What a write does to the tree. */
+    /** The tree operations of a write. */
     public static List<Operation> operationsOf(ClientRequest.WriteRequest write) {
         if (write instanceof ClientRequest.Create create) {
             return List.of(create.operation());
@@ -215,13 +215,13 @@ public final class WriteOutcomes implements Checker {
         return List.of();
     }
 
-    /** Two lists are the same if their descriptions are; records with arrays are never equal. */
+    /** Describes operations for comparison, because records that contain arrays are never equal. */
     private static String describe(List<Operation> operations) {
         StringBuilder all = new StringBuilder();
         for (Operation operation : operations) {
             all.append(operation.getClass().getSimpleName()).append(' ').append(operation.target());
             if (operation instanceof Operation.Create create) {
-                boolean container = create.mode() == CreateMode.CONTAINER; // persistent, where there are none yet
+                boolean container = create.mode() == CreateMode.CONTAINER; // persistent if not yet enabled
                 all.append(container ? CreateMode.PERSISTENT : create.mode()).append(Arrays.toString(create.data()));
             } else if (operation instanceof Operation.SetData set) {
                 all.append(set.version()).append(Arrays.toString(set.data()));

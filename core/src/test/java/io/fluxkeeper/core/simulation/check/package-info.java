@@ -1,7 +1,7 @@
 /**
- * Checkers that know what clients were told, what peers delivered and what their disks hold, and nothing else of the
- * replicas: one class a promise. They are told what happens as {@link io.fluxkeeper.core.simulation.check.Checker}s and
- * throw a {@link io.fluxkeeper.core.simulation.check.Violation} at once. Begin at
+ * The invariant checkers, one class per guarantee. They see only client replies, delivered entries and disk contents,
+ * not replica internals. Each receives events as a {@link io.fluxkeeper.core.simulation.check.Checker} and throws a
+ * {@link io.fluxkeeper.core.simulation.check.Violation} immediately. Start at
  * {@link io.fluxkeeper.core.simulation.check.Model}.
  */
 @org.jspecify.annotations.NullMarked

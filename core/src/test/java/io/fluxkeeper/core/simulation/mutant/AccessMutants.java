@@ -2,7 +2,7 @@ package io.fluxkeeper.core.simulation.mutant;
 
 import java.util.List;
 
-/** Broken rules of who may do what. */
+/** Mutants of access control. */
 final class AccessMutants {
     private static final String CHECKER = "permissions";
     private static final String PLAN = "tree/TreePlan";

@@ -2,7 +2,7 @@ package io.fluxkeeper.core.simulation.mutant;
 
 import java.util.List;
 
-/** Breaks the rules for stalled and slow peers. */
+/** Mutants of the handling of stalled and slow peers. */
 final class GrayMutants {
 
     private static final String HEALTH = "consensus/PeerHealth";

@@ -2,7 +2,7 @@ package io.fluxkeeper.core.simulation.mutant;
 
 import java.util.List;
 
-/** What is broken on purpose in the rules by which peers know whose majority decides. Names are as in {@link Mutants}. */
+/** Mutants of the membership and quorum rules. Names follow the convention of {@link Mutants}. */
 final class MembersMutants {
     private static final String DISAGREEMENT =
             "committed is durable, a quorum an epoch, leader completeness, delivered prefix, one promise an epoch, "

@@ -4,24 +4,24 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One breakage.
+ * One deliberate bug.
  *
- * @param name says which rule is broken
- * @param checkers of the simulation, those that may be the first to catch it
- * @param edits of the sources
- * @param firstSeed of those that are tried
+ * @param name describes the broken rule
+ * @param checkers the checkers that may be the first to catch it
+ * @param edits the source changes
+ * @param firstSeed the first seed to try
  */
 public record Mutant(String name, List<String> checkers, List<Edit> edits, long firstSeed) {
-    /** The checks that production makes itself, of whatever it relies on. */
+    /** The checker name for the production code's own invariant checks. */
     static final String REPLICA = "replica invariant";
 
     private static final String MISSING_REPLY =
             "throw new Invariant.Broken(\"reply \" + cxid + \" is missing between \" + first + \" and \" + last);";
 
     /**
-     * @param file below {@code io/fluxkeeper/core}, without its suffix
-     * @param find occurs there once
-     * @param replacement instead of it
+     * @param file the path below {@code io/fluxkeeper/core}, without the extension
+     * @param find source text that must occur exactly once in the file
+     * @param replacement the text that replaces it
      */
     public record Edit(String file, String find, String replacement) {}
 
@@ -29,7 +29,7 @@ public record Mutant(String name, List<String> checkers, List<Edit> edits, long 
         return new Mutant(name, List.of(checkers.split(", ")), List.of(new Edit(file, find, replacement)), 1);
     }
 
-    /** The same with a replica that does not check its own invariants. */
+    /** Returns this mutant with the replica's own invariant checks disabled. */
     Mutant withoutInvariants() {
         List<String> others = new ArrayList<>(checkers);
         others.remove(REPLICA);
@@ -39,49 +39,53 @@ public record Mutant(String name, List<String> checkers, List<Edit> edits, long 
                 .and("session/ReplyTable", MISSING_REPLY, "return new byte[0];");
     }
 
-    /** The same and one more place changed: for a breakage in two places, or that another rule masks. */
+    /** Adds an edit, for a bug that spans two places or is masked by another rule. */
     Mutant and(String file, String find, String replacement) {
         List<Edit> more = new ArrayList<>(edits);
         more.add(new Edit(file, find, replacement));
         return new Mutant(name, checkers, List.copyOf(more), firstSeed);
     }
 
-    /** The same, looked for where peers' programs are of several versions. */
+    /** Runs this mutant with seeds that have rolling upgrades. */
     Mutant overAnUpgrade() {
         return new Mutant(name, checkers, edits, 1_000_001);
     }
 
-    /** The same, looked for where an operator makes mistakes. @param from which of these seeds is the first */
+    /**
+     * Runs this mutant with seeds that have operator mistakes.
+     *
+     * @param from the offset of the first seed in that range
+     */
     Mutant overMistakes(int from) {
         return new Mutant(name, checkers, edits, 2_000_000 + from);
     }
 
-    /** The same, looked for where ACLs are enforced and change. */
+    /** Runs this mutant with seeds that enforce and change ACLs. */
     Mutant whereAclsChange() {
         return new Mutant(name, checkers, edits, 4_000_001);
     }
 
-    /** The same, looked for where an operator writes down other members. */
+    /** Runs this mutant with seeds that rewrite the member list. */
     Mutant whereMembersAreWritten() {
         return new Mutant(name, checkers, edits, 6_000_001);
     }
 
-    /** The same, looked for where an ensemble is restored from a backup. */
+    /** Runs this mutant with seeds that restore the ensemble from a backup. */
     Mutant whereABackupIsRestored() {
         return new Mutant(name, checkers, edits, 8_000_001);
     }
 
-    /** The same, looked for where flags and member list disagree. */
+    /** Runs this mutant with seeds in which flags and member list disagree. */
     Mutant wherePeersAreRelocated() {
         return new Mutant(name, checkers, edits, 9_000_001);
     }
 
-    /** The same, looked for where an operator accepts losses. */
+    /** Runs this mutant with seeds that use --accept-loss. */
     Mutant whereLossIsAccepted() {
         return new Mutant(name, checkers, edits, 3_000_000);
     }
 
-    /** The same, looked for where values stay in the journal. */
+    /** Runs this mutant with seeds that use blobs. */
     Mutant whereValuesAreLarge() {
         return new Mutant(name, checkers, edits, 10_000_001);
     }

@@ -23,7 +23,7 @@ import javax.tools.SimpleJavaFileObject;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
-/** Loads all of core anew, with the classes of a mutant in place of the real ones. */
+/** Reloads all of core, with a mutant's classes in place of the real ones. */
 final class MutantLoader extends ClassLoader {
     private static final String CORE = "io.fluxkeeper.core.";
     private static final Path MODULE = Path.of(System.getProperty("basedir", "."));
@@ -36,7 +36,9 @@ final class MutantLoader extends ClassLoader {
         this.changed = changed;
     }
 
-    /** A function of the algorithm's name and a seed: what was caught, as the checker and its sentence; or null. */
+    /**
+     * Returns a function from algorithm name and seed to the failing checker and its message, or to null if none fails.
+     */
     @SuppressWarnings("unchecked")
     static BiFunction<String, Long, String> probe(Mutant mutant) {
         try {
@@ -49,7 +51,11 @@ final class MutantLoader extends ClassLoader {
         }
     }
 
-    /** The changed sources by file. @throws IllegalStateException if an edit does not fit the source any more */
+    /**
+     * The mutated sources by file.
+     *
+     * @throws IllegalStateException if an edit no longer matches the source
+     */
     static Map<String, String> sources(Mutant mutant) {
         Map<String, String> sources = new TreeMap<>();
         for (Mutant.Edit edit : mutant.edits()) {

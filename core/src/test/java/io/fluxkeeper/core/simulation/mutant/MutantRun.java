@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Looks for the first seed that catches each mutant. */
 public final class MutantRun {
-    /** @param seed 0 when no seed caught it */
+    /** @param seed the seed that caught the mutant; 0 if none did */
     public record Outcome(Mutant mutant, long seed, String checker, String sentence) {
         public boolean isCaught() {
             return mutant.checkers().contains(checker);
@@ -29,8 +29,8 @@ public final class MutantRun {
     private MutantRun() {}
 
     /**
-     * @param wanted parts of names with {@code ;} between them, or {@code all}
-     * @param progress is told each outcome at once
+     * @param wanted {@code all}, or name fragments separated by {@code ;}
+     * @param progress receives each outcome immediately
      */
     public static List<Outcome> run(String consensus, String wanted, long seeds, Consumer<Outcome> progress)
             throws InterruptedException {
@@ -56,7 +56,7 @@ public final class MutantRun {
         }
     }
 
-    /** What the replica noticed itself is run once more without its own checks: somebody outside has to notice, too. */
+    /** If the replica's own checks catch a mutant, reruns it without them: an external checker must catch it too. */
     private static List<Outcome> runAlsoUnmasked(String consensus, Mutant mutant, long seeds) {
         Outcome outcome = run(consensus, mutant, seeds);
         return outcome.checker().equals(Mutant.REPLICA)
@@ -64,7 +64,7 @@ public final class MutantRun {
                 : List.of(outcome);
     }
 
-    /** Up to the first seed at which anything is found. */
+    /** Runs seeds until the first violation. */
     static Outcome run(String consensus, Mutant mutant, long seeds) {
         BiFunction<String, Long, @Nullable String> probe = MutantLoader.probe(mutant);
         for (long seed = mutant.firstSeed(); seed < mutant.firstSeed() + seeds; seed++) {

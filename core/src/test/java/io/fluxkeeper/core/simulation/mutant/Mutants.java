@@ -3,8 +3,8 @@ package io.fluxkeeper.core.simulation.mutant;
 import java.util.List;
 
 /**
- * What is broken on purpose. A name with "and" says that another rule masks the first breakage, and is off as well; the
- * first one alone is harmless.
+ * The list of mutants. An "and" in a name means that a second rule is also disabled, because it would mask the first
+ * bug.
  */
 public final class Mutants {
     private static final String GATE = "replica/DurabilityGate";
@@ -462,7 +462,7 @@ public final class Mutants {
                             "")
                     .overAnUpgrade());
 
-    /** All of them. */
+    /** All mutants. */
     public static final List<Mutant> ALL = java.util.stream.Stream.of(
                     DURABILITY,
                     AGREEMENT,

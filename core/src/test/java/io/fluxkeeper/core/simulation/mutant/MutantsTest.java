@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
 
-/** The mutants still fit the sources they change; that the simulation catches them is {@code -Dsim.mutants=all}. */
+/**
+ * Checks that the mutants still match the sources. To check that the simulation catches them, run
+ * {@code -Dsim.mutants=all}.
+ */
 class MutantsTest {
     @Test
     void everyMutantChangesSomethingThatIsThere() {

@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** What is broken on purpose in Multi-Paxos, and in what both algorithms share. Names are as in {@link Mutants}. */
+/**
+ * Mutants of Multi-Paxos and of the code that both algorithms share. Names follow the convention of {@link Mutants}.
+ */
 public final class PaxosMutants {
     private static final String LOG = "consensus/paxos/PaxosLog";
     private static final String PROPOSER = "consensus/paxos/Proposer";
@@ -15,7 +17,7 @@ public final class PaxosMutants {
     private static final String LEAVES_NOW =
             "        @Override\n        public When when() {\n            return When.NOW;\n        }\n\n";
 
-    /** Any of these may be the first to see that two peers decided differently. */
+    /** Any of these checkers may be the first to detect that two peers decided differently. */
     private static final String DISAGREEMENT =
             "chosen for good, chosen by a quorum, leader completeness, delivered prefix, one value a ballot, "
                     + "committed is durable, replica invariant";
@@ -180,7 +182,7 @@ public final class PaxosMutants {
     private static final Set<String> OF_ZAB_ALONE =
             Set.of("epoch before history", "uncommitted tail applied at restart");
 
-    /** Those of Multi-Paxos itself first. */
+    /** All mutants for Multi-Paxos, with those of the algorithm itself first. */
     public static final List<Mutant> ALL = Stream.concat(
                     Stream.of(DURABILITY, AGREEMENT, RepairMutants.OF_PAXOS).flatMap(List::stream),
                     Mutants.ALL.stream().filter(PaxosMutants::isShared).map(PaxosMutants::withOurCheckers))
@@ -193,7 +195,7 @@ public final class PaxosMutants {
                 && mutant.edits().stream().noneMatch(edit -> edit.file().startsWith("consensus/zab/"));
     }
 
-    /** Where peers disagree, a checker of slots may see it first. */
+    /** Adds the slot checkers, which may be the first to detect a disagreement between peers. */
     private static Mutant withOurCheckers(Mutant mutant) {
         if (!mutant.checkers().contains("committed is durable")) {
             return mutant;

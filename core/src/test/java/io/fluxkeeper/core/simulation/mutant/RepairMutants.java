@@ -3,7 +3,7 @@ package io.fluxkeeper.core.simulation.mutant;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Broken rules of the repair of state files and journals. */
+/** Mutants of state file and journal repair. */
 final class RepairMutants {
 
     private static final String HEALS = "damage heals";

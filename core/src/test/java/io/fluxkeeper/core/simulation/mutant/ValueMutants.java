@@ -3,7 +3,7 @@ package io.fluxkeeper.core.simulation.mutant;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Broken rules of the values that stay in the journal. */
+/** Mutants of blob storage. */
 final class ValueMutants {
     private static final String LOST = "values are kept, durable is kept";
     private static final String HEALS = "damage heals";
