@@ -19,25 +19,27 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * What every algorithm behind {@link AtomicBroadcast} does, told without a word of any: order, durability, what becomes
- * of leaders, followers and those who forgot. An algorithm's own rules are in its own tests.
+ * The algorithm-independent contract of {@link AtomicBroadcast}: ordering, durability, and the behaviour of leaders,
+ * followers and peers that lost data. Algorithm-specific rules have their own tests.
  */
 public abstract class AtomicBroadcastContract {
-    /** An algorithm's waits in these tests. */
+    /** The timeouts used in these tests. */
     protected static final int PING_TICKS = 2;
 
     protected static final int HAND_OVER_TICKS_MAX = 20;
 
-    /** Not started; a leader pings each {@link #PING_TICKS}, and gives up a hand-over after its time. */
+    /**
+     * Creates a stopped cluster whose leader pings every {@link #PING_TICKS} and abandons a leader transfer on timeout.
+     */
     protected final BroadcastCluster cluster(int peers) {
         return cluster(peers, 1000, 1000);
     }
 
     /**
-     * Likewise.
+     * Creates a stopped cluster with the given limits.
      *
-     * @param historyEntriesKept beyond that, who lacks entries gets a state
-     * @param inFlightEntriesMax beyond that, proposals are refused
+     * @param historyEntriesKept a follower that lags by more entries gets a snapshot
+     * @param inFlightEntriesMax further proposals are rejected
      */
     protected abstract BroadcastCluster cluster(int peers, int historyEntriesKept, int inFlightEntriesMax);
 
@@ -58,9 +60,9 @@ public abstract class AtomicBroadcastContract {
                 () -> cluster.hosts().stream().filter(host -> host != down).allMatch(serves));
     }
 
-    // ---- what things cost
+    // ---- message and fsync counts
 
-    /** What is sent to peers by name, and how many batches go to disks, over all peers. */
+    /** The messages sent, by type, and the batches written to disk, summed over all peers. */
     public record Cost(Map<String, Integer> messages, long fsyncs) {}
 
     private static Cost costOf(BroadcastCluster cluster, Runnable what) {
@@ -114,7 +116,7 @@ public abstract class AtomicBroadcastContract {
         assertThat(cost.fsyncs()).isEqualTo(3);
     }
 
-    /** Of three, the leader dies: everything until both others serve. */
+    /** The cost of a failover among three peers, from the leader's crash until both others serve. */
     protected final Cost costOfAFailOver() {
         BroadcastCluster cluster = serving(3);
         cluster.commit("a");
@@ -213,7 +215,7 @@ public abstract class AtomicBroadcastContract {
                 .isEqualTo(2);
     }
 
-    /** Of a peer alone, which has them all to deliver again. */
+    /** Uses a single peer, which must deliver all entries again after the restart. */
     private int mostDeliveredAtOnceAfterRestart(int entries, String payload) {
         BroadcastCluster cluster = cluster(1, 2 * entries, 2 * entries);
         cluster.serve();
@@ -281,7 +283,7 @@ public abstract class AtomicBroadcastContract {
                 .toList();
     }
 
-    // ---- leaders come and go
+    // ---- leader changes
 
     @Test
     void afterTheLeaderCrashesTheOthersElectANewOneAndGoOn() {
@@ -458,7 +460,7 @@ public abstract class AtomicBroadcastContract {
         assertThat(leader.broadcast().hasDiskRoom()).isFalse();
     }
 
-    /** It is no use to its leader then, but it would fill its disk, and could not even start again. */
+    /** The follower is then useless to its leader, but a full disk would prevent it from even restarting. */
     @Test
     void aFollowerWithoutRoomTakesNothingUntilThereIsSome() {
         BroadcastCluster cluster = serving(3);
@@ -489,7 +491,7 @@ public abstract class AtomicBroadcastContract {
         assertThat(full.applied()).hasSize(3);
     }
 
-    /** The state that it would fetch goes to the same disk. */
+    /** The snapshot would be written to the same disk. */
     @Test
     void aFollowerWithoutRoomFetchesNoStateUntilThereIsSome() {
         BroadcastCluster cluster = cluster(3, 2, 1000);
@@ -512,7 +514,7 @@ public abstract class AtomicBroadcastContract {
         assertThat(away.applied()).hasSize(10);
     }
 
-    /** Whatever made the transfer fail is still there a moment later. */
+    /** The cause of the failure is likely to persist for a while. */
     @Test
     void afterATransferThatFailedAFollowerRests() {
         BroadcastCluster cluster = cluster(3, 2, 1000);
@@ -530,7 +532,7 @@ public abstract class AtomicBroadcastContract {
         assertThat(away.applied()).hasSize(10);
     }
 
-    /** What writes outran once, they would outrun for ever. */
+    /** Otherwise writes that outran one snapshot transfer would outrun every retry. */
     @Test
     void writesWaitForAStateTransferThatTheyOutranBefore() {
         BroadcastCluster cluster = cluster(3, 2, 1000);
@@ -609,7 +611,7 @@ public abstract class AtomicBroadcastContract {
                 .anyMatch(closed -> closed.reason().equals("snapshot transfer aborted: the log retained for it grew too large"));
     }
 
-    /** A follower that is cut off while ten writes are committed, and needs the state when it is back. */
+    /** A follower is partitioned while ten writes are committed, and needs a snapshot when it returns. */
     @ParameterizedTest
     @CsvSource({"CONSISTENT, false, false", "UNKNOWN, false, true", "CONSISTENT, true, true"})
     void anOldStateIsKeptUnlessNothingCanHaveBeenLost(Lineage found, boolean lossAccepted, boolean kept) {
@@ -637,7 +639,7 @@ public abstract class AtomicBroadcastContract {
         away.fetchHeld = true;
         cluster.restart(away);
         cluster.ticks(20);
-        cluster.crash(away); // it has stored the new members, and has no new state yet
+        cluster.crash(away); // it has stored the new configuration but not yet the snapshot
         away.fetchHeld = false;
 
         cluster.restart(away);
@@ -825,7 +827,7 @@ public abstract class AtomicBroadcastContract {
         assertThat(leader.broadcast().quorumHeardTick()).isBetween(heard, heard + PING_TICKS);
     }
 
-    // ---- who was away
+    // ---- catching up
 
     @Test
     void aPeerThatWasAwayGetsWhatItLacks() {
@@ -905,7 +907,7 @@ public abstract class AtomicBroadcastContract {
         assertThat(host.traced(Effect.ReleaseState.class)).containsExactly(new Effect.ReleaseState(9));
     }
 
-    // ---- how an ensemble is born, and who forgot
+    // ---- bootstrap and data loss
 
     @Test
     void anEnsembleIsNotFoundedBeforeAllConfiguredPeersHaveAgreed() {
@@ -939,7 +941,7 @@ public abstract class AtomicBroadcastContract {
         cluster.startAll();
         cluster.ticks(5);
 
-        // Peer 2 has said FOUNDING to its disk, which has not answered: nobody may hear it.
+        // Peer 2's FOUNDING record is not durable yet, so no other peer may learn of it.
         assertThat(cluster.host(1).status().membership()).isEqualTo(Membership.FOUNDING);
         assertThat(cluster.host(3).status().membership()).isEqualTo(Membership.FOUNDING);
         assertThat(cluster.host(3).status().note()).isEqualTo("bootstrapping an ensemble; waiting for agreement from: 2");
@@ -1057,7 +1059,7 @@ public abstract class AtomicBroadcastContract {
         cluster.crash(wiped);
         wiped.wipe();
         wiped.trace.clear();
-        // The leader and the wiped one alone are no quorum: the wiped one has forgotten what it acknowledged.
+        // The leader and the wiped peer are not a quorum, because the wiped peer has lost what it acknowledged.
         cluster.crash(other);
         cluster.restart(wiped);
         cluster.ticks(60);

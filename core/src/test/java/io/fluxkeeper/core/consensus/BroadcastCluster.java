@@ -18,9 +18,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An ensemble in memory, of whatever algorithm: links with two ordered lanes, disks that lose what is not durable, state
- * transfers. Nothing happens by itself; {@link #settle} lets everything under way arrive, {@link #tick} lets time
- * pass. Every delivery and every leadership is checked as it happens.
+ * An in-memory ensemble for any algorithm, with links of two ordered lanes, disks that lose unsynced data, and snapshot
+ * transfers. The test drives it: {@link #settle} delivers all in-flight messages and {@link #tick} advances time. Every
+ * delivery and every new leader is checked immediately.
  */
 public class BroadcastCluster {
     private static final int SETTLE_STEPS_MAX = 200_000;
@@ -31,27 +31,27 @@ public class BroadcastCluster {
     private final TreeMap<Pair, Link> links = new TreeMap<>();
     private final TreeSet<Pair> cuts = new TreeSet<>();
     private final TreeMap<Long, PeerId> establishedLeaders = new TreeMap<>();
-    /** Everything ever delivered anywhere, in order: what every peer's deliveries must be a prefix of. */
+    /** All entries delivered on any peer, in order; each peer's deliveries must be a prefix of this list. */
     private final List<Entry> canonical = new ArrayList<>();
 
     private long linkNumber;
-    /** Who founds the ensemble; by default all. */
+    /** The peers that bootstrap the ensemble; all by default. */
     public Set<PeerId> founders;
 
-    /** Whether peers greet one another, as all but the first releases do. */
+    /** Whether peers exchange their membership state, as all but the first releases do. */
     public boolean greets;
 
     private int startBits;
 
-    /** What is lost on the way; by default nothing is. */
+    /** Selects the messages to drop; none by default. */
     public BiPredicate<PeerId, PeerMessage> swallowed = (to, message) -> false;
 
-    /** Looks on; by default nobody does. */
+    /** Does nothing by default. */
     public Observer observer = new Observer() {};
 
-    /** Is told what happens anywhere, in the order in which it happens. */
+    /** Receives the events of all peers, in order. */
     public interface Observer {
-        /** A message leaves by an open link, once what it promises is durable. */
+        /** A message is sent on an open link, after the state that it vouches for has become durable. */
         default void left(PeerId from, PeerId to, PeerMessage message) {}
 
         /** A batch became durable. */
@@ -60,12 +60,12 @@ public class BroadcastCluster {
         default void emitted(PeerId peer, Effect effect) {}
     }
 
-    /** Makes one peer's broadcast of what its disk says. */
+    /** Creates a peer's broadcast from its disk contents. */
     public interface Maker {
         AtomicBroadcast make(Ensemble ensemble, RecoveredLog recovered, SortedSet<PeerId> founders, long freshId);
     }
 
-    /** Two peers, the lower first. */
+    /** Two peers, with the lower id first. */
     public record Pair(PeerId low, PeerId high) implements Comparable<Pair> {
         static Pair of(PeerId a, PeerId b) {
             return a.compareTo(b) < 0 ? new Pair(a, b) : new Pair(b, a);
@@ -82,7 +82,7 @@ public class BroadcastCluster {
         }
     }
 
-    /** A link and what is on its way by it: a queue for each direction and lane. */
+    /** A link and its in-flight messages, with one queue per direction and lane. */
     public final class Link {
         public final Pair pair;
         public final long number;
@@ -98,7 +98,7 @@ public class BroadcastCluster {
                     .add(message);
         }
 
-        /** Lets the first message of a lane arrive; false when there is none. */
+        /** Delivers the first message of a lane; returns false if there is none. */
         public boolean deliverOne(PeerId from, PeerMessage.Lane lane) {
             PeerMessage message = loseOne(from, lane);
             if (message == null) {
@@ -111,14 +111,14 @@ public class BroadcastCluster {
             return true;
         }
 
-        /** The first message of a lane goes and does not arrive; null when there is none. */
+        /** Drops and returns the first message of a lane; returns null if there is none. */
         public @Nullable PeerMessage loseOne(PeerId from, PeerMessage.Lane lane) {
             List<PeerMessage> queue = queues.get(from + "/" + lane);
             return queue == null || queue.isEmpty() ? null : queue.remove(0);
         }
     }
 
-    @SuppressWarnings("this-escape") // the hosts keep it for later; newer JDKs warn
+    @SuppressWarnings("this-escape") // the hosts only store the reference; newer JDKs warn about it
     public BroadcastCluster(int peers, Maker maker) {
         this.maker = maker;
         ids = IntStream.rangeClosed(1, peers).mapToObj(PeerId::new).toList();
@@ -126,7 +126,7 @@ public class BroadcastCluster {
         ids.forEach(id -> hosts.put(id, new BroadcastHost(this, new Ensemble(id, ids))));
     }
 
-    /** It is founded, has a leader and serves everywhere. */
+    /** Runs until the ensemble is bootstrapped, has a leader and serves on all peers. */
     public void serve() {
         startAll();
         runUntil("all serve", this::allServe);
@@ -142,7 +142,7 @@ public class BroadcastCluster {
         return ++startBits;
     }
 
-    /** Called for each message that leaves, when it does: the algorithm's own rules may look at the disk. */
+    /** Called when a message is sent, so that a subclass can check it against the sender's disk. */
     protected void audit(BroadcastHost from, PeerMessage message) {}
 
     // ---- peers
@@ -159,7 +159,7 @@ public class BroadcastCluster {
         return List.copyOf(hosts.values());
     }
 
-    /** The serving leader of the highest epoch; fails when there is none. */
+    /** The serving leader with the highest epoch; fails if there is none. */
     public BroadcastHost leader() {
         return hosts().stream()
                 .filter(host -> host.isUp() && host.isServing() && host.role() == Role.LEADING)
@@ -167,7 +167,7 @@ public class BroadcastCluster {
                 .orElseThrow(() -> new AssertionError("no leader: " + hosts()));
     }
 
-    /** The lowest id that is not the leader's. */
+    /** The non-leader with the lowest id. */
     public BroadcastHost follower() {
         return followers().get(0);
     }
@@ -247,7 +247,7 @@ public class BroadcastCluster {
         connectAll();
     }
 
-    /** What is on its way is lost; both ends learn of it at once. */
+    /** Drops the link's in-flight messages and notifies both ends immediately. */
     public void closeLink(Pair pair) {
         Link link = links.remove(pair);
         if (link != null) {
@@ -274,7 +274,7 @@ public class BroadcastCluster {
         }
     }
 
-    /** Null when there is none now. */
+    /** Returns null if the peers are not connected. */
     public @Nullable Link link(PeerId a, PeerId b) {
         return links.get(Pair.of(a, b));
     }
@@ -285,7 +285,7 @@ public class BroadcastCluster {
 
     // ---- time
 
-    /** Lets everything under way arrive, and every disk catch up that is not held. */
+    /** Delivers all in-flight messages and completes all writes to disks that are not held. */
     public void settle() {
         for (int steps = 0; steps < SETTLE_STEPS_MAX; steps++) {
             if (!settleOnce()) {
@@ -310,7 +310,7 @@ public class BroadcastCluster {
         return moved;
     }
 
-    /** One tick everywhere; broken links are made anew; everything settles. */
+    /** Ticks every peer, reconnects broken links and settles. */
     public void tick() {
         hosts().stream().filter(BroadcastHost::isUp).forEach(host -> host.handle(new Input.Tick()));
         connectAll();
@@ -334,14 +334,14 @@ public class BroadcastCluster {
         throw new AssertionError("not within 400 ticks: " + goal + "; " + hosts());
     }
 
-    // ---- work and its checks
+    // ---- proposals and checks
 
-    /** Proposes at the leader, without letting anything arrive. */
+    /** Proposes at the leader without delivering any messages. */
     public Zxid propose(String payload) {
         return leader().propose(payload);
     }
 
-    /** Proposes at the leader and lets it be delivered everywhere. */
+    /** Proposes at the leader and runs until all peers have delivered the entry. */
     public Zxid commit(String payload) {
         Zxid zxid = propose(payload);
         settle();
@@ -352,7 +352,7 @@ public class BroadcastCluster {
         return canonical;
     }
 
-    /** Called for each delivery: the n-th is the same everywhere. */
+    /** Checks that the n-th delivery is the same on every peer. */
     public void delivered(BroadcastHost host, int index, Entry entry) {
         if (index == canonical.size()) {
             canonical.add(entry);
@@ -371,7 +371,7 @@ public class BroadcastCluster {
                 .isEqualTo(host.id());
     }
 
-    /** Every peer has delivered everything that was ever delivered. */
+    /** Whether every peer has delivered every entry that any peer has. */
     public boolean allDelivered() {
         return hosts().stream().allMatch(host -> host.isUp() && host.applied().size() == canonical.size());
     }

@@ -9,9 +9,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
 
-/** A peer's disk: batches of records that become durable one by one, and files of states. */
+/** A peer's disk: batches of records that become durable one at a time, and state files. */
 public final class BroadcastDisk {
-    /** A state: what was applied, in order, and the chain there. */
+    /** A state: the applied entries in order, and the chain hash of the last one. */
     public record State(Zxid zxid, long chain, List<Entry> applied) {
         public static final State EMPTY = new State(Zxid.ZERO, 0, List.of());
 
@@ -30,7 +30,7 @@ public final class BroadcastDisk {
     private List<DurableRecord> open = new ArrayList<>();
     private long openNumber = 1;
 
-    // durable
+    // ---- durable contents
     private final TreeMap<String, State> files = new TreeMap<>();
     private State state = State.EMPTY;
     private Membership membership = Membership.NONE;
@@ -39,7 +39,7 @@ public final class BroadcastDisk {
     private History history = new History(Zxid.ZERO, 0, List.of());
     private final AcceptedTail accepted = new AcceptedTail();
     private EnsembleMemory memory = EnsembleMemory.NONE;
-    /** What the operator says at the next start. */
+    /** Whether the next start uses --accept-loss. */
     boolean acceptsLoss;
 
     private boolean counts;
@@ -53,12 +53,12 @@ public final class BroadcastDisk {
         open.add(record);
     }
 
-    /** The batch that the last record emitted is in. */
+    /** The number of the batch that contains the last emitted record. */
     public long lastEmitted() {
         return open.isEmpty() ? openNumber - 1 : openNumber;
     }
 
-    /** Ends the open batch, if anything is in it. */
+    /** Closes the open batch, unless it is empty. */
     public void close(Zxid committedNow) {
         if (!open.isEmpty()) {
             pending.add(new Batch(openNumber++, committedNow, open));
@@ -70,12 +70,12 @@ public final class BroadcastDisk {
         return pending.isEmpty() && open.isEmpty();
     }
 
-    /** What the oldest waiting batch holds; nothing when none waits. */
+    /** The records of the oldest pending batch; empty if there is none. */
     public List<DurableRecord> next() {
         return pending.isEmpty() ? List.of() : List.copyOf(pending.getFirst().records());
     }
 
-    /** The number of the batch that became durable; 0 when none was waiting. */
+    /** Makes the oldest pending batch durable and returns its number; 0 if there is none. */
     public long persistOne() {
         Batch batch = pending.poll();
         if (batch == null) {
@@ -118,7 +118,7 @@ public final class BroadcastDisk {
         }
     }
 
-    /** What was accepted up to there joins the history, as far as it is there. */
+    /** Moves the accepted values up to that zxid into the decided log, as far as they are present. */
     private void decide(Zxid last) {
         Zxid end = Zxid.min(last, accepted.contiguousAfter(history.last()));
         List<Entry> entries = accepted.chained(history.last(), history.lastChain(), end);
@@ -128,7 +128,7 @@ public final class BroadcastDisk {
         }
     }
 
-    /** Whether that entry is durable here, decided or not. */
+    /** Whether that entry is durable here, whether or not it is decided. */
     public boolean holds(Entry entry) {
         DurableRecord.Accepted vote = accepted.at(entry.zxid());
         return vote == null
@@ -136,7 +136,7 @@ public final class BroadcastDisk {
                 : Arrays.equals(vote.payload(), entry.payload());
     }
 
-    /** The state store commits: the journal begins after it now. */
+    /** Writes a checkpoint and trims the journal up to it. */
     public void commitState(State stored) {
         decide(stored.zxid());
         if (history.holds(stored.zxid(), stored.chain())) {
@@ -182,14 +182,14 @@ public final class BroadcastDisk {
         return membership;
     }
 
-    /** A start of a peer that is configured with these. */
+    /** Records the start of a peer that is configured with these peers. */
     void begin(Collection<PeerId> configured, int startBits) {
         EnsembleMemory known = membership == Membership.FOUNDED ? memory.belongingTo(configured) : memory;
         counts = acceptsLoss && !known.lossAccepted();
         memory = known.with(known.starts().next(startBits)).withLossAccepted(known.lossAccepted() && acceptsLoss);
     }
 
-    /** As data of the first releases are. */
+    /** Removes the configuration, as in data written by the first releases. */
     void forgetMembers() {
         memory = EnsembleMemory.NONE;
     }
@@ -198,7 +198,7 @@ public final class BroadcastDisk {
         return memory;
     }
 
-    /** What is durable on it. */
+    /** Copies the durable contents. */
     BroadcastDisk copy() {
         BroadcastDisk copy = new BroadcastDisk();
         copy.openNumber = openNumber;
@@ -217,7 +217,7 @@ public final class BroadcastDisk {
         return copy;
     }
 
-    /** What was not durable is gone. */
+    /** Discards everything that is not durable. */
     public void crash() {
         pending.clear();
         open.clear();
@@ -240,18 +240,18 @@ public final class BroadcastDisk {
                 "");
     }
 
-    /** The mark on the disk is another one: an older one, or the one that recovery sets when it finds damage. */
+    /** Replaces the membership mark with an older one, or with the one that recovery sets when it finds damage. */
     public void forget(Membership mark) {
         membership = mark;
     }
 
-    /** An empty disk of a founded ensemble. */
+    /** Initializes an empty disk of a bootstrapped ensemble. */
     public void found(long id) {
         membership = Membership.FOUNDED;
         ensembleId = id;
     }
 
-    /** A disk with this much on it: a promise, a decided history, and votes after it. */
+    /** Fills the disk with a promise, a decided log, and votes for later slots. */
     public void hold(long ballot, List<Entry> decided, List<DurableRecord.Accepted> votes) {
         epochs = new DurableRecord.Epochs(ballot, 0);
         history = new History(Zxid.ZERO, 0, decided);
@@ -259,7 +259,7 @@ public final class BroadcastDisk {
         committed = history.last();
     }
 
-    /** A disk with this much on it, and nothing applied. */
+    /** Fills the disk with these epochs and entries, none of which is applied. */
     public void hold(long acceptedEpoch, long currentEpoch, Entry... entries) {
         epochs = new DurableRecord.Epochs(acceptedEpoch, currentEpoch);
         history = new History(Zxid.ZERO, 0, List.of(entries));

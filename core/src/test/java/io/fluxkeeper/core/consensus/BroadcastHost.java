@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** One peer of a {@link BroadcastCluster}: runs its broadcast, holds back what is not durable, keeps its disk and its state. */
+/**
+ * One peer of a {@link BroadcastCluster}: runs its broadcast, holds messages until their records are durable, and owns
+ * its disk and state.
+ */
 public final class BroadcastHost implements Effects {
     private final BroadcastCluster cluster;
     private Ensemble ensemble;
@@ -28,23 +31,23 @@ public final class BroadcastHost implements Effects {
     private final ArrayDeque<Effect.FetchState> fetches = new ArrayDeque<>();
     private int files;
 
-    /** While set, nothing becomes durable by {@link BroadcastCluster#settle}. */
+    /** While set, {@link BroadcastCluster#settle} makes nothing durable. */
     public boolean diskHeld;
-    /** While set, states are not fetched by settling. */
+    /** While set, settling does not fetch snapshots. */
     public boolean fetchHeld;
-    /** While set, every fetch of a state fails. */
+    /** While set, every snapshot fetch fails. */
     public boolean fetchesFail;
 
-    /** What the host finds when it compares a fetched state with its own. */
+    /** The result that the host reports when it compares a fetched snapshot with its own state. */
     public Lineage lineage = Lineage.GOES_ON;
-    /** Everything emitted since it was last cleared. */
+    /** All effects emitted since the trace was last cleared. */
     public final List<Effect> trace = new ArrayList<>();
-    /** Most entries delivered between two ends of a drain. */
+    /** The largest number of entries delivered in one batch. */
     public int mostDeliveredAtOnce;
 
     private int deliveredInThisDrain;
 
-    /** @param batch that must be durable before it leaves */
+    /** @param batch the batch that must be durable before the message is sent */
     private record Held(PeerId to, long link, PeerMessage message, long batch) {}
 
     BroadcastHost(BroadcastCluster cluster, Ensemble ensemble) {
@@ -92,7 +95,7 @@ public final class BroadcastHost implements Effects {
         return trace.stream().filter(kind::isInstance).map(kind::cast).toList();
     }
 
-    /** Messages of a kind emitted since the trace was cleared. */
+    /** The messages of that type emitted since the trace was cleared. */
     public <T> List<T> sent(Class<T> kind) {
         return traced(Effect.Send.class).stream()
                 .map(Effect.Send::message)
@@ -101,9 +104,9 @@ public final class BroadcastHost implements Effects {
                 .toList();
     }
 
-    // ---- life
+    // ---- lifecycle
 
-    /** The peers that it is configured with from its next start on; it is one of them. */
+    /** Sets the peer list for the next start; it must include this peer. */
     public void configure(Collection<PeerId> peers) {
         ensemble = new Ensemble(id(), peers);
     }
@@ -112,12 +115,12 @@ public final class BroadcastHost implements Effects {
         return ensemble.peers().contains(other);
     }
 
-    /** The disk as it is, put aside. */
+    /** Returns a copy of the disk. */
     public BroadcastDisk copyOfDisk() {
         return disk.copy();
     }
 
-    /** That copy takes the place of the disk, while the peer is down. */
+    /** Replaces the disk with that copy; the peer must be down. */
     public void restore(BroadcastDisk copy) {
         assertThat(isUp()).isFalse();
         disk = copy.copy();
@@ -144,13 +147,13 @@ public final class BroadcastHost implements Effects {
         fetches.clear();
     }
 
-    /** The disk is replaced by an empty one, while the peer is down. */
+    /** Replaces the disk with an empty one; the peer must be down. */
     public void wipe() {
         assertThat(isUp()).isFalse();
         disk = new BroadcastDisk();
     }
 
-    /** One input and the end of the drain. */
+    /** Handles one input and ends the batch. */
     public void handle(Input input) {
         if (broadcast == null) {
             return;
@@ -159,7 +162,7 @@ public final class BroadcastHost implements Effects {
         endOfDrain();
     }
 
-    /** One input, the drain goes on. */
+    /** Handles one input without ending the batch. */
     public void handleWithoutEnd(Input input) {
         broadcast().handle(input, this);
     }
@@ -189,7 +192,7 @@ public final class BroadcastHost implements Effects {
 
     // ---- disk
 
-    /** The oldest waiting batch becomes durable, unless the disk is held. */
+    /** Makes the oldest pending batch durable, unless the disk is held. */
     public boolean persistOne() {
         return !diskHeld && persistOneEvenIfHeld();
     }
@@ -210,7 +213,7 @@ public final class BroadcastHost implements Effects {
         return true;
     }
 
-    /** The state store commits what is applied, and the journal before it goes. */
+    /** Checkpoints the applied state and trims the journal up to it. */
     public void checkpoint() {
         disk.commitState(new BroadcastDisk.State(appliedZxid(), appliedChain, applied));
         handle(new Input.StateCommitted(disk.state().zxid()));
@@ -256,7 +259,7 @@ public final class BroadcastHost implements Effects {
         release();
     }
 
-    /** A lane's messages leave in order, each once its batch is durable. */
+    /** Sends each lane's messages in order, each as soon as its batch is durable. */
     private void release() {
         for (ArrayDeque<Held> lane : held.values()) {
             while (!lane.isEmpty() && lane.getFirst().batch() <= durableBatch) {
@@ -298,7 +301,7 @@ public final class BroadcastHost implements Effects {
         }
     }
 
-    /** Something between the peer and its host happens: a link closed by it, a state pinned or fetched. */
+    /** Completes one pending host action: closing a link, or pinning or fetching a snapshot. */
     public boolean transferOne() {
         if (broadcast == null) {
             return false;

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs the real {@link Founding} of three peers for every combination of directories, and every order in which they hear each
- * other and restart. A restored backup never ends up in an ensemble that lacks it, and compatible directories always bootstrap.
+ * Runs the real {@link Founding} of three peers for every combination of directories and every order of messages and
+ * restarts. A restored backup never ends up in an ensemble that lacks it, and compatible directories always bootstrap.
  */
 class EveryBootstrapTest {
     private static final List<PeerId> IDS = Stream.of(1, 2, 3).map(PeerId::new).toList();
@@ -28,7 +28,7 @@ class EveryBootstrapTest {
         OTHER_BACKUP(new InitialState(2, 1_500)),
         OLD(null);
 
-        @SuppressWarnings("ImmutableEnumChecker") // a record of two numbers
+        @SuppressWarnings("ImmutableEnumChecker") // an immutable record of two numbers
         final @Nullable InitialState backup;
 
         Directory(@Nullable InitialState backup) {
@@ -36,7 +36,7 @@ class EveryBootstrapTest {
         }
     }
 
-    /** @param from whom the peer hears; the peer itself for a restart */
+    /** @param from the peer whose message arrives; the peer itself for a restart */
     private record Step(int peer, int from) {}
 
     @Test

@@ -17,16 +17,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * In whatever order peers go on alone, elect, follow, stop and meet: a generation that has given way never decides again, and
- * once all have met, no two decide. One can, unless somebody gave way to peers that had just lost their majority: then an
- * operator has to say which history is wanted. {@code -Dorders.full=true} allows one more election.
+ * Model-checks forced configurations, for every order in which peers force one, elect, follow, stop and reconnect. A
+ * generation that has yielded never commits again, and once all peers have met, at most one generation can commit. One
+ * always can, unless a peer yielded to peers that had just lost their majority; an operator must then choose a history.
+ * {@code -Dorders.full=true} allows one more election.
  */
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class EveryMeetingTest {
     private static final boolean FULL = Boolean.getBoolean("orders.full");
     private static final long LEAP = 1_000;
 
-    /** How a state was reached first. */
+    /** The step by which a state was first reached. */
     private record Way(@Nullable Meetings before, String step) {}
 
     private final Map<Meetings, Way> seen = new HashMap<>();
@@ -42,7 +43,7 @@ class EveryMeetingTest {
             state.all().forEach(self -> {
                 greetings(state, self);
                 serving(state, self);
-                if (self <= aloneMax && state.wentAlone() < aloneMax) { // which ones makes no difference
+                if (self <= aloneMax && state.wentAlone() < aloneMax) { // by symmetry, it does not matter which peers
                     goOnAlone(state, self);
                 }
                 if (state.elections() < electionsMax + (FULL ? 1 : 0)) {
@@ -64,7 +65,7 @@ class EveryMeetingTest {
         }
     }
 
-    // ---- what can happen
+    // ---- transitions
 
     private void greetings(Meetings state, int self) {
         state.all()
@@ -72,7 +73,7 @@ class EveryMeetingTest {
                 .forEach(from -> meet(state.hears(self, from), state, self + " hears " + from));
     }
 
-    /** It takes half a minute without a leader, in which all notice that have lost their quorum. */
+    /** Forcing a configuration takes 30 s without a leader, long enough for every peer to notice a lost quorum. */
     private void goOnAlone(Meetings state, int self) {
         Peer peer = state.peer(self);
         boolean allNoticed = state.peers().stream()
@@ -137,7 +138,7 @@ class EveryMeetingTest {
         }
     }
 
-    /** A peer that went on alone gives the others their votes again. */
+    /** A peer that forced a configuration makes the other peers voters again. */
     private void change(Meetings state, int leader, Term term) {
         Peer peer = state.peer(leader);
         Members members = peer.members();
@@ -159,7 +160,7 @@ class EveryMeetingTest {
         }
     }
 
-    // ---- what must hold
+    // ---- invariants
 
     private void check(Meetings state) {
         state.all()

@@ -7,19 +7,19 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What a peer says of its ensemble while nobody serves. */
+/** The status that a peer reports about its ensemble while no peer serves. */
 class FoundingTest {
     private static final TreeSet<PeerId> PEERS =
             new TreeSet<>(Stream.of(1, 2, 3).map(PeerId::new).toList());
 
     private static final Quorum QUORUM = new Quorum(PEERS);
 
-    /** Nobody in it can be elected, and nothing but the operator's word changes that. */
+    /** No peer of this ensemble can be elected until an operator intervenes. */
     @Test
     void aLonePeersDataBesideTwoPeersWithoutAnySayWhatIsMissing() {
         Founding founding = founding(Membership.FOUNDED);
         hear(founding, 2, Membership.LEARNER);
-        assertThat(founding.note("", QUORUM, () -> "")).isNull(); // peer 3 may have a vote
+        assertThat(founding.note("", QUORUM, () -> "")).isNull(); // peer 3 might be a voter
         hear(founding, 3, Membership.LEARNER);
         assertThat(founding.note("", QUORUM, () -> ""))
                 .startsWith(

@@ -16,7 +16,7 @@ class HistoryRetentionTest {
     private final HistoryRetention retention = new HistoryRetention(history, Zxid.ZERO, 4, Long.MAX_VALUE, PINNED_MAX);
     private long tick;
 
-    /** Written, and in the state store at once. */
+    /** Appends entries and checkpoints them immediately. */
     private void write(int count) {
         for (int i = 0; i < count; i++) {
             history.append(Zxid.of(1, history.last().counter() + 1), new byte[PAYLOAD_BYTES]);
@@ -51,7 +51,7 @@ class HistoryRetentionTest {
         write(1);
         assertThat(history.base()).isEqualTo(at(15));
 
-        // It is always ten behind, and much is written while it is: neither is it lost nor is anybody slowed.
+        // The follower stays ten entries behind during many writes: it is not dropped, and writes are not throttled.
         for (int i = 0; i < 50; i++) {
             write(10);
             Zxid sent = at((int) history.last().counter() - 10);

@@ -21,7 +21,7 @@ class HistoryTest {
         assertThat(history.base()).isEqualTo(Zxid.of(1, 30));
     }
 
-    /** However few the entries are: with large ones the number alone would be no bound of memory. */
+    /** An entry count alone would not bound memory when entries are large. */
     @Test
     void keepsNoMoreBytesThanItIsTold() {
         append(40);
@@ -33,7 +33,7 @@ class HistoryTest {
         assertThat(history.bytesAfter(history.base())).isEqualTo(10 * each);
     }
 
-    /** As G1 takes large arrays: of two regions where one does not do. */
+    /** G1 rounds large arrays up to whole regions, so an entry slightly larger than one region takes two. */
     @Test
     void countsWhatAnEntryTakesOfTheHeap() {
         history.append(Zxid.of(1, 1), new byte[600_000]);
@@ -59,11 +59,11 @@ class HistoryTest {
 
         retention.delivered(Zxid.of(1, 33));
 
-        assertThat(history.packedCount()).isEqualTo(32); // in blocks of a fourth of 8
+        assertThat(history.packedCount()).isEqualTo(32); // packed in blocks of 8 / 4 entries
         assertThat(history.base()).isEqualTo(Zxid.ZERO);
     }
 
-    /** What is packed answers as if it were not. */
+    /** Packing entries does not change any result. */
     @Test
     void saysOfPackedEntriesWhatItSaidBefore() {
         History plain = new History(Zxid.ZERO, ChainHash.EMPTY, List.of());
@@ -72,7 +72,7 @@ class HistoryTest {
 
         history.pack(Zxid.of(1, 33), 50, Long.MAX_VALUE);
 
-        assertThat(history.packedCount()).isEqualTo(24); // of the 33, in blocks of a fourth of 50
+        assertThat(history.packedCount()).isEqualTo(24); // 24 of 33, packed in blocks of 50 / 4 entries
 
         assertThat(history.base()).isEqualTo(Zxid.ZERO);
         for (int counter = 0; counter <= 41; counter++) {
@@ -90,7 +90,7 @@ class HistoryTest {
         }
     }
 
-    /** Whatever was asked before: a search begins where the last one ended. */
+    /** A search starts where the previous one ended, so every starting point is tested. */
     @Test
     void findsEachPositionFromAnyOther() {
         append(40);
@@ -124,7 +124,7 @@ class HistoryTest {
         }
     }
 
-    /** Position by position as its state is stored, and never more than a part too much of it. */
+    /** Entries are dropped as checkpoints advance, and the log exceeds its limit by at most one block. */
     @Test
     void forgetsInPartsThatAreSmallBesideWhatItKeeps() {
         for (int i = 1; i <= 200; i++) {

@@ -16,25 +16,25 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One state of peers of which some go on alone, as far as it matters for whose generation counts. What a peer makes of
- * another's greeting is decided by the real {@link Electorate}. Peers are numbered from 1.
+ * One state of the model of forced configurations, reduced to the data that decides which generation wins. The real
+ * {@link Electorate} handles the membership messages. Peers are numbered from 1.
  *
- * @param voters how many of them should vote; the others are observers
- * @param elections how many leaders there have been
- * @param wentAlone how many peers have gone on alone
- * @param givenUp generations whose own peer has given way
- * @param misled whether somebody gave way to a peer that had yet to notice that its majority was gone
+ * @param voters the number of intended voters; the other peers are observers
+ * @param elections the number of leaders so far
+ * @param wentAlone the number of peers that have forced a configuration
+ * @param givenUp the generations whose originating peer has yielded
+ * @param misled whether a peer yielded to one that had not yet noticed the loss of its majority
  */
 record Meetings(List<Peer> peers, int voters, int elections, int wentAlone, Set<MemberSet> givenUp, boolean misled) {
-    /** Few greetings differ, and each is met in many states. */
+    /** A cache: there are few distinct messages, and each occurs in many states. */
     private static final Map<Hearing, Heard> HEARD = new ConcurrentHashMap<>();
 
-    /** @param leader its number */
+    /** @param leader the leader's peer number */
     record Term(int leader, long epoch) {}
 
     /**
-     * @param serves null if it does not
-     * @param history the generation whose writes it has, if no majority has agreed to that yet
+     * @param serves the term in which the peer serves; null if it is not serving
+     * @param history the generation whose writes the peer has, if no majority has agreed to it yet
      */
     record Peer(
             Members members,
@@ -95,7 +95,7 @@ record Meetings(List<Peer> peers, int voters, int elections, int wentAlone, Set<
         return new Meetings(peers, voters, elections + moreElections, wentAlone + moreAlone, givenUp, misled);
     }
 
-    /** Whether those peers, as far as they vote, are a quorum in the eyes of that one. */
+    /** Whether the voters among {@code those} form a quorum in the configuration of peer {@code of}. */
     boolean isQuorum(int of, IntPredicate those) {
         Members members = peer(of).members();
         return isMajority(members.settled(), those) && members.begun().stream().allMatch(set -> isMajority(set, those));
@@ -109,7 +109,7 @@ record Meetings(List<Peer> peers, int voters, int elections, int wentAlone, Set<
         return 2 * count > set.peers().size();
     }
 
-    /** Whether it leads, and a quorum still follows. */
+    /** Whether the peer leads and a quorum still follows it. */
     boolean decides(int leader) {
         Term term = peer(leader).serves();
         return term != null && term.leader() == leader && isQuorum(leader, each -> follows(each, term));
@@ -124,7 +124,7 @@ record Meetings(List<Peer> peers, int voters, int elections, int wentAlone, Set<
         return term.equals(peer(number).serves());
     }
 
-    /** Whether both have heard all that the other has to say, and the first would follow the second. */
+    /** Whether both peers know each other's membership state, and the first would follow the second. */
     boolean mayFollow(int follower, int leader) {
         return heard(follower, leader).mayLead && hasHeard(follower, leader) && hasHeard(leader, follower);
     }
@@ -155,7 +155,7 @@ record Meetings(List<Peer> peers, int voters, int elections, int wentAlone, Set<
 
     private record Hearing(int self, Peer peer, int from, Peer sender) {}
 
-    /** What becomes of a peer that gets a greeting. */
+    /** The effect of a membership message on its receiver. */
     private static final class Heard implements Electorate.Port {
         private final boolean mayLead;
         private Peer peer;

@@ -9,11 +9,11 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Whose majorities decide while operators change who is configured, whatever the algorithm. */
+/** The algorithm-independent contract for quorums during membership changes. */
 public abstract class MembersContract {
     protected abstract BroadcastCluster cluster(int peers);
 
-    /** How long peers wait before one of them leads, when the link to their leader has closed. */
+    /** The longest that peers wait to elect a leader after the link to their leader has closed. */
     protected abstract int electionTicksMax();
 
     private static TreeSet<PeerId> peers(int... ids) {
@@ -34,7 +34,7 @@ public abstract class MembersContract {
         cluster.restart(cluster.host(id));
     }
 
-    /** Serving, of so many peers; further ones are down and empty. */
+    /** Creates a serving ensemble of {@code members} peers; the remaining peers are down and empty. */
     private BroadcastCluster serving(int peers, int members) {
         BroadcastCluster cluster = cluster(peers);
         cluster.greets = true;
@@ -68,7 +68,7 @@ public abstract class MembersContract {
                 .isEqualTo(cluster.canonical().size());
     }
 
-    /** As peers read it in the tree. */
+    /** Passes a member list to these peers, as if they had read it from the tree. */
     private static void write(BroadcastCluster cluster, TreeSet<PeerId> voters, int... readers) {
         TreeMap<PeerId, String> places = new TreeMap<>();
         voters.forEach(peer -> places.put(peer, "peer" + peer + ":1:2"));
@@ -218,7 +218,7 @@ public abstract class MembersContract {
         assertThat(cluster.host(2).isServing()).isFalse();
     }
 
-    /** They tell it nothing of its starts, of which they remember some all the same. */
+    /** Peers of the first releases remember some of a peer's boots but do not report them to it. */
     @Test
     void aNewVoteThatPeersOfTheFirstReleasesGaveCountsWhenTheyAreUpgraded() {
         BroadcastCluster cluster = serving(3, 3);
@@ -255,7 +255,7 @@ public abstract class MembersContract {
         assertThat(cluster.hosts()).allMatch(host -> host.disk().membership() == Membership.FOUNDED);
     }
 
-    /** 1 lacks what 2 and 3 have acknowledged; 3 comes back as it was before that. */
+    /** Peer 1 lacks entries that 2 and 3 have acknowledged; 3 returns with a disk from before those entries. */
     @Test
     void aDiskThatWasSetBackDoesNotVote() {
         BroadcastCluster cluster = serving(3, 3);
@@ -282,7 +282,7 @@ public abstract class MembersContract {
         assertThat(cluster.canonical()).hasSize(2);
     }
 
-    /** The directories of 2 and 3 were copied, peer 1 is linked with the first processes, and tells the second ones. */
+    /** The directories of 2 and 3 were copied. Peer 1 is connected to the originals and reports that to the copies. */
     @Test
     void copiesElectNobodyWhileTheOnesTheyWereMadeOfRun() {
         BroadcastCluster cluster = serving(3, 3);
@@ -335,7 +335,7 @@ public abstract class MembersContract {
         assertThat(cluster.host(3).applied()).hasSize(2);
     }
 
-    /** As the first releases want it: their data do not say that peer 1 was alone. */
+    /** The procedure for the first releases, whose data does not record that peer 1 was the only member. */
     @Test
     void anEmptyPeerWhoseOperatorAcceptsLossLetsTheOneWithDataGoOn() {
         BroadcastCluster cluster = serving(3, 1);

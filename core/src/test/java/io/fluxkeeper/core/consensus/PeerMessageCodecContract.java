@@ -14,21 +14,21 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What a family of messages promises of its bytes. */
+/** The contract for the binary encoding of a message family. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 public abstract class PeerMessageCodecContract {
     private final PeerMessageCodec codec;
     private final int firstTag;
     private final int lastTag;
 
-    /** @param lastTag the last of the family, whether or not there is a message with it */
+    /** @param lastTag the last tag of the family's range, even if no message uses it */
     protected PeerMessageCodecContract(PeerMessageCodec codec, int firstTag, int lastTag) {
         this.codec = codec;
         this.firstTag = firstTag;
         this.lastTag = lastTag;
     }
 
-    /** Every kind of message, some in more than one form. */
+    /** Samples of every message type, some in several variants. */
     protected abstract Stream<PeerMessage> messages();
 
     /** The sealed interface of the family. */

@@ -50,7 +50,7 @@ class QuorumTest {
         assertThat(of(each.length).highest(voter -> each[voter.value() - 1])).isEqualTo(highest);
     }
 
-    /** By the definition: a majority is as far as that, and none is further. */
+    /** Checks the definition: a majority has reached the result, and no majority has reached a higher value. */
     @Test
     void theHighestIsWhatItSaysForAnyValues() {
         SplittableRandom random = new SplittableRandom(11);

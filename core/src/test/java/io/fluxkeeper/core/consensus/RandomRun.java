@@ -6,11 +6,11 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /**
- * A random run of a whole ensemble: messages of different lanes and links overtake one another, disks lag, links break,
- * peers crash and lose what was not durable, a disk is wiped now and then. First anything may go wrong and nothing
- * may be lost; then everything is healed and all must agree and serve.
+ * A random run of a whole ensemble: messages on different lanes and links are reordered, disks lag, links break, peers
+ * crash and lose unsynced data, and occasionally a disk is wiped. During the faults nothing committed may be lost;
+ * after healing, all peers must agree and serve.
  *
- * <p>Its faults and their rates are drawn from the seed.
+ * <p>The seed determines the faults and their rates.
  */
 public final class RandomRun {
     private static final int STEPS = 1500;
@@ -24,7 +24,7 @@ public final class RandomRun {
     private int proposals;
     private long reads;
 
-    /** Makes an ensemble of that many peers; whatever bounds it draws, it draws small. */
+    /** Creates an ensemble of that many peers, with small random limits. */
     public interface ClusterMaker {
         BroadcastCluster make(int peers, SplittableRandom random);
     }
@@ -39,7 +39,7 @@ public final class RandomRun {
         wipes = random.nextInt(4) == 0;
     }
 
-    /** Says how it ended; what was wrong is an error. */
+    /** Returns a summary of the run; throws on a violation. */
     public String go() {
         cluster.serve();
         for (int step = 0; step < STEPS; step++) {

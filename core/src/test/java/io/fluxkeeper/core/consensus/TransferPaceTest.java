@@ -65,7 +65,7 @@ class TransferPaceTest {
         assertThat(pace.hasRoom(BYTES_MAX)).isFalse();
     }
 
-    /** However it ended: a peer that falls behind again and again would slow the others for ever. */
+    /** Regardless of its outcome; otherwise a peer that keeps falling behind would throttle writes forever. */
     @Test
     void oneThatWritesWereSlowedForCountsToo() {
         outrun();
@@ -80,7 +80,7 @@ class TransferPaceTest {
         assertThat(pace.hasRoom(BYTES_MAX)).isTrue();
     }
 
-    /** A peer that cannot keep up even so is a matter of its own. */
+    /** A peer that cannot keep up even with throttled writes must not hold back the ensemble. */
     @Test
     void writesAreNotSlowedForEver() {
         for (int i = 0; i <= TransferPace.SLOWED_MAX; i++) {
@@ -104,7 +104,7 @@ class TransferPaceTest {
         assertThat(pace.hasRoom(BYTES_MAX)).isTrue();
     }
 
-    /** A follower that gains on slowed writes only would never have caught up, and slow them for ever. */
+    /** Otherwise a follower that gains only while writes are throttled would keep them throttled forever. */
     @Test
     void theTimeOfOneTransferIsNotBegunAgain() {
         outrun();

@@ -1,9 +1,12 @@
 package io.fluxkeeper.core.consensus.everyorder;
 
-/** Where Zab and Multi-Paxos differ. */
+/** The rules in which Zab and Multi-Paxos differ. */
 enum Algorithm {
     ZAB {
-        /** Two may try the same epoch, and a promise counts for one of them. The next one is for who has heard of it. */
+        /**
+         * Two candidates may try the same epoch, but a promise counts for only one. An epoch is available once the one
+         * before it has been tried.
+         */
         @Override
         boolean isFree(World world, int epoch) {
             return world.peers().stream().anyMatch(peer -> peer.promised() >= epoch - 1);
@@ -14,7 +17,7 @@ enum Algorithm {
             return stood | stood + 1;
         }
 
-        /** A leader gives way to whoever has the greater history. */
+        /** A candidate yields to a peer with a more recent log. */
         @Override
         boolean givesWay(Peer candidate, Peer asked) {
             return asked.current() > candidate.current()
@@ -67,13 +70,13 @@ enum Algorithm {
             return false;
         }
 
-        /** Each acceptance has its own ballot. */
+        /** Unused in Multi-Paxos, where each accepted value carries its own ballot. */
         @Override
         int current(int ballot) {
             return 0;
         }
 
-        /** For each place the value of the highest ballot. */
+        /** For each slot, picks the value with the highest ballot. */
         @Override
         int learn(int known, int reported) {
             int best = known;
@@ -95,7 +98,7 @@ enum Algorithm {
             return proposed;
         }
 
-        /** What was accepted after the end of the proposals stays. */
+        /** Values accepted in slots beyond the proposed ones are kept. */
         @Override
         int accept(int held, int proposed) {
             int replaced = (1 << 8 * History.length(proposed)) - 1;
@@ -105,15 +108,15 @@ enum Algorithm {
 
     abstract boolean isFree(World world, int epoch);
 
-    /** Adds one to the candidates there have been, a bit each. */
+    /** Adds a candidacy to the bit set of past candidacies. */
     abstract int stand(int stood, int epoch);
 
     abstract boolean givesWay(Peer candidate, Peer asked);
 
-    /** What a peer remembers of the epoch whose history it holds. */
+    /** The current epoch that a peer records when it accepts the log of that epoch's leader. */
     abstract int current(int epoch);
 
-    /** What a candidate would propose after a report. */
+    /** The log that a candidate would propose after a peer has reported its log. */
     abstract int learn(int known, int reported);
 
     abstract int propose(int known, int epoch);

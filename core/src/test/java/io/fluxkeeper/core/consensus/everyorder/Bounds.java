@@ -1,12 +1,12 @@
 package io.fluxkeeper.core.consensus.everyorder;
 
 /**
- * Where a search ends.
+ * The bounds of a search.
  *
- * @param leaders how many may try to lead, and so how many epochs or ballots there are; at most 3
- * @param writes how many there may be; at most 3
- * @param changes how many sets may be begun; at most 3
- * @param disks how many may be lost
- * @param steps how many may follow each other
+ * @param leaders maximum number of candidacies, and so of epochs or ballots; at most 3
+ * @param writes maximum number of writes; at most 3
+ * @param changes maximum number of membership changes started; at most 3
+ * @param disks maximum number of lost disks
+ * @param steps maximum search depth
  */
 record Bounds(int leaders, int writes, int changes, int disks, int steps) {}

@@ -5,7 +5,7 @@ import static io.fluxkeeper.core.consensus.everyorder.Names.names;
 
 import org.jspecify.annotations.Nullable;
 
-/** How the set of voters changes: begun, known to majorities, settled. */
+/** The steps of a membership change: the leader starts it, majorities persist it, and the leader commits it. */
 final class Changes {
     private final Scenario scenario;
     private final Quorums quorums;
@@ -44,7 +44,7 @@ final class Changes {
         }
     }
 
-    /** Just enough followers write the newest begun set to make majorities; then it may be settled. */
+    /** A minimal quorum persists the newest pending voter set, after which the leader may commit it. */
     private void settle(World world, int leader, Leadership leadership, Steps steps) {
         Memory memory = leadership.memory();
         int voters = world.voters();
@@ -74,7 +74,7 @@ final class Changes {
         }
     }
 
-    /** One that is new to the leader has at least the history with which that began. */
+    /** A peer that is new to the leader first receives the log with which the leader started. */
     private World inform(World world, int leader, int some) {
         World next = world;
         for (int peer = 0; peer < scenario.peers(); peer++) {

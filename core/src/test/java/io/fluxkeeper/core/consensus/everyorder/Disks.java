@@ -4,7 +4,7 @@ import static io.fluxkeeper.core.consensus.everyorder.Names.name;
 
 import org.jspecify.annotations.Nullable;
 
-/** How a disk is lost, and how its peer, or a new one, gets a vote. */
+/** The steps in which a peer loses its disk, and in which that peer or a new one is promoted to voter. */
 final class Disks {
     private final Scenario scenario;
     private final Quorums quorums;
@@ -53,7 +53,7 @@ final class Disks {
         }
     }
 
-    /** Those that follow, or come to follow, answer a ping after the learner had everything. */
+    /** Current or newly joined followers answer a ping sent after the learner has caught up. */
     private void confirm(World world, int leader, Leadership leadership, int learner, Steps steps) {
         int voters = world.voters();
         int confirmed = leadership.confirmed(learner) & voters;

@@ -2,7 +2,7 @@ package io.fluxkeeper.core.consensus.everyorder;
 
 import static io.fluxkeeper.core.consensus.everyorder.Names.name;
 
-/** Who wants to lead, and who promises to follow. */
+/** The steps of leader election: candidacies and promises. */
 final class Elections {
     private final Scenario scenario;
     private final Following following;
@@ -49,7 +49,7 @@ final class Elections {
         }
     }
 
-    /** An answer that is lost only keeps its peer from answering others. */
+    /** A lost response is not modelled, because it could only prevent the peer from promising to other candidates. */
     private void promise(World world, int candidate, int epoch, int self, Steps steps) {
         for (Following.Outcome left : following.leave(world, self, epoch)) {
             Peer peer = left.world().peer(self);

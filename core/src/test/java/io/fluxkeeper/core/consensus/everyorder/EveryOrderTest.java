@@ -11,14 +11,15 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Whatever happens in whatever order while the set of voters changes, what is committed stays, there is one leader per
- * epoch, and the peers can go on. {@code -Dorders.full=true} tries more; {@code docs/testing.md} has the command.
+ * Model-checks membership changes: in every order of events, committed entries survive, each epoch has one leader, and
+ * the ensemble can make progress. {@code -Dorders.full=true} uses larger bounds; {@code docs/testing.md} has the
+ * command.
  */
 class EveryOrderTest {
     private static final boolean FULL = Boolean.getBoolean("orders.full");
     private static final int ANY = Integer.MAX_VALUE;
 
-    /** Sets, new peers, and how far to go: usually, and at full length. */
+    /** The voter sets and learners of a scenario, with the bounds for a quick and for a full search. */
     private record Tried(List<String> sets, String learners, Bounds quick, Bounds full) {}
 
     private static final List<Tried> TRIED = List.of(

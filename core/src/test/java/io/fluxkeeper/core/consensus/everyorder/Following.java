@@ -9,11 +9,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What peers take from leaders. Nobody can tell when a peer did so until it turns to another or is one of a majority; so
- * that is when it happens here, and all orders that differ only in this are tried as one.
+ * The steps in which followers accept data from leaders. Such a step is unobservable until the follower switches
+ * leaders or counts towards a majority, so the model delays it until then. This merges all orders that differ only in
+ * its timing.
  */
 final class Following {
-    /** What may have become of a peer, and how. */
+    /** A possible resulting state, with a description of the steps that led to it. */
     record Outcome(World world, Supplier<String> words) {}
 
     private final Scenario scenario;
@@ -24,7 +25,7 @@ final class Following {
         writesBegun = broken != Rule.BEGUN_SETS_ARE_WRITTEN;
     }
 
-    /** A peer, which may be the leader, writes the first places of the leader's history, and acknowledges them. */
+    /** A peer, possibly the leader itself, persists and acknowledges a prefix of the leader's log. */
     World hold(World world, int leader, int self, int length) {
         Leadership leadership = leadership(world, leader);
         Peer peer = world.peer(self);
@@ -36,7 +37,7 @@ final class Following {
                 .leadBy(leader, leadership.hear(peer.memory()).ackedBy(self, length));
     }
 
-    /** A peer writes what the leader knows of the sets, and acknowledges it. */
+    /** A peer persists and acknowledges the leader's configuration. */
     World remember(World world, int leader, int self) {
         Leadership leadership = leadership(world, leader);
         Peer peer = world.peer(self);
@@ -45,7 +46,7 @@ final class Following {
         return world.with(self, peer.remember(written)).leadBy(leader, leadership.informedBy(self));
     }
 
-    /** All ways in which some peers come to follow a leader, if they do not yet. */
+    /** All ways in which the given peers can become followers of a leader, unless they already are. */
     List<Outcome> join(World world, int leader, int some) {
         List<Outcome> outcomes = List.of(new Outcome(world, () -> ""));
         int epoch = leadership(world, leader).epoch();
@@ -67,14 +68,16 @@ final class Following {
         return outcomes;
     }
 
-    /** Whoever is new to a leader tells it what it remembers of the sets. */
+    /** A new follower reports its known configuration to the leader. */
     private static World follow(World world, int leader, int self) {
         Leadership leadership = leadership(world, leader);
         Peer peer = world.peer(self);
         return world.with(self, peer.promise(leadership.epoch())).leadBy(leader, leadership.hear(peer.memory()));
     }
 
-    /** All that a peer may have taken from leaders of lower epochs, one after the other, before it promises this one. */
+    /**
+     * All states that a peer can reach by following leaders of lower epochs, in order, before it promises this epoch.
+     */
     List<Outcome> leave(World before, int self, int epoch) {
         List<Outcome> outcomes = new ArrayList<>();
         World world = confirm(before, self);
@@ -125,7 +128,7 @@ final class Following {
         outcomes.add(new Outcome(world, () -> before.words().get() + words.get() + "; "));
     }
 
-    /** Whoever follows until now has answered the pings of its leader. */
+    /** A follower is assumed to have answered all pings of its leader so far. */
     private World confirm(World before, int self) {
         World world = before;
         for (int leader = 0; leader < scenario.peers(); leader++) {

@@ -1,6 +1,6 @@
 package io.fluxkeeper.core.consensus.everyorder;
 
-/** Takes out of a state what can make no difference any more, so that more states are the same. */
+/** Removes data that can no longer affect the outcome from a state, so that more states compare equal. */
 final class Forgetting {
     private final Scenario scenario;
     private final Quorums quorums;
@@ -24,7 +24,7 @@ final class Forgetting {
         return world;
     }
 
-    /** Whoever follows the last leader there can be will not report to another. */
+    /** A follower of the last possible leader will never report to another candidate. */
     private boolean isReadByNobody(Peer peer) {
         return peer.promised() == scenario.bounds().leaders()
                 && peer.leads() == null
@@ -32,8 +32,9 @@ final class Forgetting {
     }
 
     /**
-     * Promises only rise while no disk is lost. So a leader that too few can still follow will never have a majority, and
-     * what it knows of its followers makes no difference. While a set is begun it might hear that another is settled.
+     * Promises only increase unless a disk is lost. A leader that too few peers can still follow therefore never gets a
+     * majority, and its follower state is irrelevant. During a membership change, however, it may still learn of
+     * another committed configuration.
      */
     private boolean isHopeless(World world, Leadership leadership) {
         int possible = leadership.answered() | leadership.withHistory(0);

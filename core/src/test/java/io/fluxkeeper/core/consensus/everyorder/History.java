@@ -1,8 +1,8 @@
 package io.fluxkeeper.core.consensus.everyorder;
 
 /**
- * A history as one number, a byte a place: who proposed the value first, which tells it from every other value for that
- * place, and above that the epoch or ballot in which it was accepted last.
+ * A log packed into one int, one byte per slot. The low bits of a byte identify the value by its first proposer; the
+ * high bits hold the epoch or ballot in which it was last accepted.
  */
 final class History {
     static final int EMPTY = 0;
@@ -13,7 +13,7 @@ final class History {
         return (Integer.SIZE - Integer.numberOfLeadingZeros(history) + 7) / 8;
     }
 
-    /** 0 when there is none. */
+    /** Returns 0 for an empty slot. */
     static int value(int history, int place) {
         return history >> 8 * place & 0xf;
     }

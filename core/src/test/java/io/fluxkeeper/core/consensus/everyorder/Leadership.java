@@ -1,18 +1,18 @@
 package io.fluxkeeper.core.consensus.everyorder;
 
 /**
- * What a peer knows while it leads or wants to. None of it is on disk.
+ * The volatile state of a leader or candidate.
  *
  * @param epoch its epoch or ballot
- * @param phase how far it has come
- * @param history what it proposes, from the first place on
- * @param memory all it has heard of who votes
- * @param answered the peers whose promise counts, a bit each
- * @param acked for each peer 0, or one more than the length of the history that it has acknowledged in this epoch
- * @param informed the peers that have acknowledged in this epoch that all of {@code memory} is on their disk
- * @param before how much history there was when the newest set was begun or heard of
- * @param changes how many it has begun
- * @param confirmed for each peer without a vote those that have confirmed the leader since that peer had everything
+ * @param phase its current phase
+ * @param history the log that it proposes, from the first slot on
+ * @param memory the configurations that it knows of
+ * @param answered bit set of the peers whose promise counts
+ * @param acked per peer: 0, or 1 + the log length that the peer has acknowledged in this epoch
+ * @param informed the peers that have acknowledged, in this epoch, persisting all of {@code memory}
+ * @param before the log length when the leader started or learned of the newest change
+ * @param changes the number of membership changes that it has started
+ * @param confirmed per learner: the peers that have confirmed the leader since that learner caught up
  */
 record Leadership(
         int epoch,
@@ -26,11 +26,11 @@ record Leadership(
         int changes,
         int confirmed) {
     enum Phase {
-        /** Asks for promises. */
+        /** Collecting promises. */
         ASKING,
-        /** Has them, and asks others to take its history. */
+        /** Has a quorum of promises and is replicating its initial log. */
         LEADING,
-        /** The history is held by majorities: it takes writes. */
+        /** A quorum has the initial log; the leader accepts writes. */
         ESTABLISHED
     }
 
@@ -53,7 +53,7 @@ record Leadership(
         return acked >> ACK_BITS * peer & ACK_MASK;
     }
 
-    /** The peers that have acknowledged so much of the history. */
+    /** The peers that have acknowledged at least this log length. */
     int withHistory(int length) {
         int peers = 0;
         for (int peer = 0; peer < World.PEERS_MAX; peer++) {
@@ -66,7 +66,7 @@ record Leadership(
         return confirmed >> World.PEERS_MAX * learner & World.ALL;
     }
 
-    /** How much there was before it took writes itself. */
+    /** The log length before this leader accepted any writes. */
     int historyAtFirst() {
         int length = 0;
         while (length < History.length(history) && History.value(history, length) != epoch) {
@@ -111,7 +111,7 @@ record Leadership(
         return new Leadership(epoch, phase, history, memory, answered, all, informed, before, changes, confirmed);
     }
 
-    /** A set heard of later counts from now on. */
+    /** Merges another peer's configurations; newly learned voter sets count from now on. */
     Leadership hear(Memory theirs) {
         Memory both = memory.and(theirs);
         if (both.equals(memory)) {
@@ -125,7 +125,7 @@ record Leadership(
         return memory.begun() == 0 ? 0 : History.length(history);
     }
 
-    /** Only who knows of a begun set is counted. */
+    /** Records that a peer has persisted the pending configuration; only such peers count towards committing it. */
     Leadership informedBy(int peer) {
         if (memory.begun() == 0) {
             return this;
@@ -149,7 +149,7 @@ record Leadership(
         return new Leadership(epoch, phase, history, memory, answered, acked, informed, before, changes, more);
     }
 
-    /** For every peer that waits for it. */
+    /** Records the peer's confirmation for every learner that awaits promotion. */
     Leadership confirmedBy(int peer) {
         Leadership all = this;
         for (int learner = 0; learner < World.PEERS_MAX; learner++) {
@@ -158,18 +158,18 @@ record Leadership(
         return all;
     }
 
-    /** Its confirmations are no longer of interest. */
+    /** Discards the confirmations collected for a promoted learner. */
     Leadership admitted(int learner) {
         int fewer = confirmed & ~(World.ALL << World.PEERS_MAX * learner);
         return new Leadership(epoch, phase, history, memory, answered, acked, informed, before, changes, fewer);
     }
 
-    /** It will never have a majority again. */
+    /** Discards the follower state of a leader that can never get a majority again. */
     Leadership hopeless() {
         return new Leadership(epoch, phase, history, memory, 0, 0, 0, 0, changes, 0);
     }
 
-    /** The link to a peer is down: whatever it has said does not count any more. */
+    /** The link to a peer is down, so its promise and acknowledgements no longer count. */
     Leadership without(int peer) {
         int confirmations = confirmed & ~(World.ALL << World.PEERS_MAX * peer);
         for (int learner = 0; learner < World.PEERS_MAX; learner++) {

@@ -1,11 +1,12 @@
 package io.fluxkeeper.core.consensus.everyorder;
 
 /**
- * What is known of who votes. A change is a number made of the epoch of the leader that began it, its running number in
- * that epoch, and the set it changes to, so that newer changes have higher numbers; 0 is the set of the beginning.
+ * The configurations that a peer knows of. A change is encoded as a number from the epoch of the leader that started
+ * it, its sequence number in that epoch and its target set, so newer changes have higher numbers; 0 is the initial
+ * configuration.
  *
- * @param settled the change that is known to be complete
- * @param begun a bit for each newer change that may have been begun
+ * @param settled the newest change known to be committed
+ * @param begun bit set of the newer changes that may have been started
  */
 record Memory(int settled, long begun) {
     static final Memory FIRST = new Memory(0, 0);
@@ -22,7 +23,7 @@ record Memory(int settled, long begun) {
         return change % SETS;
     }
 
-    /** The newest settled change of both, and every begun one that is newer. */
+    /** Merges two: the newer committed change, and every pending change that is newer still. */
     Memory and(Memory other) {
         int newest = Math.max(settled, other.settled);
         return new Memory(newest, (begun | other.begun) & -2L << newest);

@@ -1,6 +1,6 @@
 package io.fluxkeeper.core.consensus.everyorder;
 
-/** Peers as a trace names them. */
+/** Formats peer names for traces. */
 final class Names {
     private Names() {}
 

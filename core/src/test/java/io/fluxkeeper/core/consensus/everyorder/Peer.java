@@ -3,14 +3,14 @@ package io.fluxkeeper.core.consensus.everyorder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One peer.
+ * The state of one peer.
  *
- * @param votes false for a new peer, or one that has lost its disk, until a leader has admitted it
- * @param promised the highest epoch or ballot it has promised
- * @param current Zab: the epoch whose leader's history it holds
- * @param history see {@link History}
- * @param memory of who votes
- * @param leads null when it follows; not on disk, unlike the rest
+ * @param votes false for a new peer, or one that has lost its disk, until a leader promotes it
+ * @param promised the highest epoch or ballot that it has promised
+ * @param current Zab only: the epoch of the leader whose log it holds
+ * @param history its log; see {@link History}
+ * @param memory the configurations that it knows of
+ * @param leads null for a follower; the only component that is not on disk
  */
 record Peer(
         boolean votes,
@@ -26,7 +26,7 @@ record Peer(
         return new Peer(votes, promised, current, history, memory, leadership);
     }
 
-    /** Whoever promises another more leads no longer. */
+    /** A peer that promises a higher epoch stops leading. */
     Peer promise(int epoch) {
         return new Peer(votes, epoch, current, history, memory, null);
     }
@@ -39,7 +39,7 @@ record Peer(
         return new Peer(votes, promised, current, history, newer, leads);
     }
 
-    /** Of what it holds; not of what it has promised. */
+    /** Discards the peer's log and known configurations but keeps its promise. */
     Peer forget() {
         return new Peer(votes, promised, current, History.EMPTY, Memory.FIRST, leads);
     }

@@ -3,8 +3,8 @@ package io.fluxkeeper.core.consensus.everyorder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What follows from a step at once, and what must hold then: a leader is established, and commits, as soon as it may.
- * To do so later would only be easier.
+ * Applies the immediate consequences of a step and checks the invariants. A leader is established, and commits, as
+ * early as allowed, because doing so later could only be safer.
  */
 final class Promises {
     private final Scenario scenario;
@@ -33,7 +33,7 @@ final class Promises {
         return world;
     }
 
-    /** Whoever would have answered later joins later. */
+    /** Peers that would have answered later join later as followers. */
     private World lead(World world, int candidate, Leadership leadership, int voters) {
         if (!quorums.isReachedBy(leadership.answered() & voters, leadership.memory())) {
             return world;
@@ -81,7 +81,7 @@ final class Promises {
         return committed == world.committed() ? world : held(world.commit(committed));
     }
 
-    /** Whatever is committed is in the history of every leader that was established later. */
+    /** Checks that every committed entry is in the log of every leader established later. */
     private World held(World world) {
         for (Peer peer : world.peers()) {
             Leadership leadership = peer.leads();
@@ -98,14 +98,14 @@ final class Promises {
         return world;
     }
 
-    /** Null when all is well. */
+    /** Returns null if no invariant is violated. */
     @Nullable String broken(World world) {
         return world.wrong() == null && world.lost() == 0 && !canGoOn(world)
                 ? "nobody can lead any more, though all peers are up"
                 : world.wrong();
     }
 
-    /** Whether somebody can lead when all peers are up and answer: majorities of all sets must have votes. */
+    /** Whether a leader can be elected when all peers are up: a majority of every voter set must be able to vote. */
     private boolean canGoOn(World world) {
         Memory all = Memory.FIRST;
         for (Peer peer : world.peers()) {

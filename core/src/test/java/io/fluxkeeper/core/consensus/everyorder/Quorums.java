@@ -3,7 +3,7 @@ package io.fluxkeeper.core.consensus.everyorder;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Whose majorities are asked for. */
+/** Quorum rules for single and joint configurations. */
 final class Quorums {
     private final List<Integer> sets;
     private final boolean begunCount;
@@ -13,7 +13,7 @@ final class Quorums {
         begunCount = broken != Rule.BEGUN_SETS_COUNT;
     }
 
-    /** Whether they are a majority of the settled set and of each begun one. */
+    /** Whether the peers are a majority of the committed voter set and of each pending one. */
     boolean isReachedBy(int peers, Memory memory) {
         if (!isMajority(peers, Memory.setOf(memory.settled()))) {
             return false;
@@ -26,7 +26,7 @@ final class Quorums {
         return true;
     }
 
-    /** Whether they are a majority of any set at all. */
+    /** Whether the peers are a majority of at least one voter set. */
     boolean isReachedInAnyBy(int peers) {
         for (int set = 0; set < sets.size(); set++) {
             if (isMajority(peers, set)) {
@@ -36,7 +36,7 @@ final class Quorums {
         return false;
     }
 
-    /** Whether some more are enough, and all of them needed. */
+    /** Whether adding {@code more} forms a quorum, and no smaller addition would. */
     boolean isJustReachedBy(int peers, int more, Memory memory) {
         if (!isReachedBy(peers | more, memory)) {
             return false;

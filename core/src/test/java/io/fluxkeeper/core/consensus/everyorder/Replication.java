@@ -3,7 +3,9 @@ package io.fluxkeeper.core.consensus.everyorder;
 import static io.fluxkeeper.core.consensus.everyorder.Names.name;
 import static io.fluxkeeper.core.consensus.everyorder.Names.names;
 
-/** A leader's history goes to majorities, with or without its own disk, and grows. */
+/**
+ * The steps of log replication: a leader appends entries and replicates them to a quorum, with or without its own disk.
+ */
 final class Replication {
     private final Scenario scenario;
     private final Quorums quorums;
@@ -28,7 +30,7 @@ final class Replication {
         }
     }
 
-    /** Just enough followers take all that the leader has to make majorities. */
+    /** A minimal quorum of followers accepts the leader's whole log. */
     private void replicate(World world, int leader, Leadership leadership, Steps steps) {
         int length = History.length(leadership.history());
         int voters = world.voters();

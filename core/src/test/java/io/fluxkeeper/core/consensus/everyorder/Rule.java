@@ -1,6 +1,6 @@
 package io.fluxkeeper.core.consensus.everyorder;
 
-/** The rules that are tried without, one at a time: each must turn out to be needed. */
+/** The protocol rules. The test disables one at a time and expects a violation, which shows that each is necessary. */
 enum Rule {
     BEGUN_SETS_COUNT,
     BEGUN_SETS_ARE_WRITTEN,

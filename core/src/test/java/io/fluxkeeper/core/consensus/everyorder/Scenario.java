@@ -4,14 +4,14 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What is tried. Peers are numbered from 0; a set of them has a bit for each.
+ * The input of a search. Peers are numbered from 0, and sets of peers are bit sets.
  *
- * @param sets the first is that of the beginning; a leader may wish for any of them at any time
- * @param learners new peers, without a vote
+ * @param sets the voter sets; the first is the initial one, and a leader may propose any of them at any time
+ * @param learners new peers that have no vote yet
  */
 record Scenario(Algorithm algorithm, List<Integer> sets, int learners, Bounds bounds) {
     /**
-     * Peers are letters here.
+     * Creates a scenario from sets written as strings, one letter per peer.
      *
      * @param learners may be empty
      */

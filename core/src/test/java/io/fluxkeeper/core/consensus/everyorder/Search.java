@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Visits every state that can be reached, those after fewer steps first, until one breaks a promise. */
+/** Breadth-first search of all reachable states; stops at the first violated invariant. */
 final class Search {
     /**
-     * What came of it.
+     * The result of a search.
      *
-     * @param states how many were visited
-     * @param violation null, or the shortest way to one, a line a step
+     * @param states the number of states visited
+     * @param violation the shortest trace to a violation, one line per step; null if there is none
      */
     record Result(int states, @Nullable String violation) {}
 
@@ -29,7 +29,7 @@ final class Search {
 
     private final Seen seen = new Seen();
     private final ArrayDeque<World> open = new ArrayDeque<>();
-    /** For each state, in the order in which they were met, that before it, and which of its steps led on. */
+    /** For each state, in order of discovery: its predecessor and the index of the step that led to it. */
     private int[] parents = new int[1 << 16];
 
     private short[] steps = new short[1 << 16];
@@ -95,7 +95,7 @@ final class Search {
         open.add(world);
     }
 
-    /** Goes the way again, to hear it in words. */
+    /** Replays the path to a state to describe its steps. */
     private String wayTo(int last, int lastStep) {
         List<Integer> way = new ArrayList<>();
         way.add(lastStep);

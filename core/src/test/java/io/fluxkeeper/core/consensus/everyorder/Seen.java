@@ -1,6 +1,6 @@
 package io.fluxkeeper.core.consensus.everyorder;
 
-/** The states that were met, each as a number of 64 bits; two with the same are taken for one, which hardly ever happens. */
+/** The set of visited states, stored as 64-bit hashes. A hash collision would skip a state, but is very unlikely. */
 final class Seen {
     private long[] table = new long[1 << 16];
     private int size;

@@ -2,8 +2,8 @@ package io.fluxkeeper.core.consensus.everyorder;
 
 import java.util.function.Supplier;
 
-/** Takes whatever can happen next. */
+/** Receives the possible successors of a state. */
 interface Steps {
-    /** @param words what happens, for the trace of a violation */
+    /** @param words describes the step, for the trace of a violation */
     void add(World next, Supplier<String> words);
 }

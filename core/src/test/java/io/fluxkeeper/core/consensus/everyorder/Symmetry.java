@@ -3,12 +3,12 @@ package io.fluxkeeper.core.consensus.everyorder;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A number for each state, the same for all that differ only in which of several equal peers is which. */
+/** Symmetry reduction: hashes a state so that permuting interchangeable peers does not change the hash. */
 final class Symmetry {
     private final int peers;
-    /** Each says for a place which peer stands there. */
+    /** The permutations; each maps a position to a peer. */
     private final int[][] orders;
-    /** For each order and each set of peers, that set as the order has it. */
+    /** For each permutation and each set of peers, the permuted set. */
     private final int[][] masks;
 
     Symmetry(Scenario scenario) {

@@ -5,15 +5,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One state of everything, and what must never be forgotten.
+ * One global state of the model, with the history variables that the invariants need.
  *
- * @param committed for each place the value that was committed, with the lowest epoch that did it, as a {@link History}
- * @param established the epochs that have had an established leader, a bit each
- * @param stood the candidates there have been, a bit each
- * @param writes how many there have been
- * @param changes how many sets were begun
- * @param lost how many disks were lost
- * @param wrong null unless a promise has been broken
+ * @param committed per slot, the committed value and the lowest epoch that committed it, as a {@link History}
+ * @param established bit set of the epochs that have had an established leader
+ * @param stood bit set of past candidacies
+ * @param writes the number of writes so far
+ * @param changes the number of membership changes started
+ * @param lost the number of lost disks
+ * @param wrong the violated invariant; null if there is none
  */
 record World(
         List<Peer> peers,
@@ -65,14 +65,14 @@ record World(
         return new World(peers, committed, established, stood, writes, changes + 1, lost, wrong);
     }
 
-    /** A new disk in place of the old one: every link of that peer has been down. */
+    /** Replaces a peer's disk with an empty one, which also drops all links of that peer. */
     World loseDisk(int self, boolean votes) {
         List<Peer> rest = withoutWordOf(self);
         rest.set(self, votes ? Peer.VOTER : Peer.EMPTY);
         return new World(List.copyOf(rest), committed, established, stood, writes, changes, lost + 1, wrong);
     }
 
-    /** A peer gets a vote. What it has acknowledged to others than this leader does not become a vote of theirs. */
+    /** Promotes a learner to voter. Its earlier acknowledgements to other leaders do not become votes. */
     World admit(int self, int leader, boolean othersCount) {
         Leadership leadership = Following.leadership(this, leader).admitted(self);
         World world = othersCount ? this : with(List.copyOf(withoutWordOf(self)));
@@ -92,7 +92,7 @@ record World(
         return new World(peers, committed, established, stood, writes, changes, lost, what);
     }
 
-    /** The peers that have promised no epoch after this one, a bit each. */
+    /** Bit set of the peers that have not promised a later epoch. */
     int canFollow(int epoch) {
         int followers = 0;
         for (int peer = 0; peer < peers.size(); peer++) {
@@ -101,7 +101,7 @@ record World(
         return followers;
     }
 
-    /** The peers that have a vote, a bit each. */
+    /** Bit set of the peers that can vote. */
     int voters() {
         int voters = 0;
         for (int peer = 0; peer < peers.size(); peer++) {

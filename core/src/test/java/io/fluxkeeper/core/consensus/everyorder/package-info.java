@@ -1,6 +1,6 @@
 /**
- * Every order in which an ensemble can change who votes: the rules by which majorities are counted meanwhile, under Zab
- * and Multi-Paxos, as a small model whose states are all visited. Begin at
+ * An exhaustive model check of membership changes: a small model of the joint-consensus quorum rules under Zab and
+ * Multi-Paxos, of which every reachable state is visited. Start at
  * {@link io.fluxkeeper.core.consensus.everyorder.EveryOrderTest}, then read
  * {@link io.fluxkeeper.core.consensus.everyorder.Changes}.
  */

@@ -15,8 +15,7 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
- * An ensemble of {@link MultiPaxos} in memory. Whatever a message says of its sender's disk is looked up there when the
- * message leaves.
+ * An in-memory ensemble of {@link MultiPaxos} peers. Each message is checked against its sender's disk when it is sent.
  */
 final class PaxosCluster extends BroadcastCluster {
     static final PaxosTiming TIMING = new PaxosTiming(2, 4, 10, 20, 20, 200, 20);
@@ -30,7 +29,7 @@ final class PaxosCluster extends BroadcastCluster {
         this(peers, timing, limits, id -> random.split());
     }
 
-    /** @param waits decides how long each peer waits before it asks to lead */
+    /** @param waits determines each peer's election timeout */
     PaxosCluster(int peers, PaxosTiming timing, PaxosLimits limits, Function<PeerId, RandomGenerator> waits) {
         super(
                 peers,
@@ -38,7 +37,7 @@ final class PaxosCluster extends BroadcastCluster {
                         ensemble, timing, recovered, limits, founders, freshId, waits.apply(ensemble.self())));
     }
 
-    /** A cluster that is founded, has a leader and serves everywhere. */
+    /** Creates a cluster that is bootstrapped, has a leader and serves on all peers. */
     static PaxosCluster serving(int peers) {
         PaxosCluster cluster = new PaxosCluster(peers);
         cluster.serve();
@@ -67,7 +66,7 @@ final class PaxosCluster extends BroadcastCluster {
                 .isGreaterThanOrEqualTo(ballot.number());
     }
 
-    /** Decided on disk, or accepted of that ballot or a higher one. */
+    /** Checks that the disk has the slots as decided, or as accepted in that ballot or a higher one. */
     private static void holds(BroadcastDisk disk, Zxid last, Ballot ballot, PeerMessage message) {
         Zxid slot = disk.history().last();
         while (last.isAfter(slot)) {

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Every message of Multi-Paxos as bytes, and bytes that are none. */
+/** The encoding of every Multi-Paxos message, and the rejection of invalid bytes. */
 class PaxosCodecTest extends PeerMessageCodecContract {
     private static final Ballot BALLOT = Ballot.of(7, new PeerId(255));
     private static final Bond BOND = new Bond(BALLOT, 3);
@@ -65,7 +65,7 @@ class PaxosCodecTest extends PeerMessageCodecContract {
                 new PaxosMessage.TakeOver(BOND));
     }
 
-    /** By default a message waits for the disk: leaving at once is for these, which promise nothing of it. */
+    /** By default a message waits for the disk; only those that vouch for no durable state may be sent at once. */
     @Test
     void onlyWhatPromisesNothingOfADiskMayLeaveAtOnce() {
         assertThat(messages()

@@ -17,7 +17,7 @@ class PaxosContractTest extends AtomicBroadcastContract {
         return new PaxosCluster(peers, timing, limits, new SplittableRandom(5));
     }
 
-    /** With everything decided: the promises of both, one after the other. */
+    /** With all slots decided, the only fsyncs are the two peers' promises, in sequence. */
     @Test
     void aFailOverCostsTheseMessagesAndFsyncs() {
         Map<String, Integer> messages = Map.of(

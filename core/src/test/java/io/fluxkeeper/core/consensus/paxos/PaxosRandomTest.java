@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 /**
  * Random runs ({@link RandomRun}) of a whole ensemble.
  *
- * <p>Replay one: {@code mvn test -pl core -am -Dtest=PaxosRandomTest -Dpaxos.seed=123}. {@code -Dpaxos.seeds=} runs more.
+ * <p>To replay one: {@code mvn test -pl core -am -Dtest=PaxosRandomTest -Dpaxos.seed=123}. {@code -Dpaxos.seeds=} runs
+ * more.
  */
 class PaxosRandomTest {
     private static final int SEEDS = 300;
@@ -26,7 +27,7 @@ class PaxosRandomTest {
             run(seed, sent);
         }
         if (count >= SEEDS) {
-            // The runs are worth something only if they come through every phase.
+            // The runs are useful only if they reach every phase of the protocol.
             assertThat(sent.keySet())
                     .containsAll(Stream.of(PaxosMessage.class.getPermittedSubclasses())
                             .map(Class::getSimpleName)
@@ -50,7 +51,7 @@ class PaxosRandomTest {
         }
     }
 
-    /** Small bounds, so that windows and pages fill, and values give way to states. */
+    /** Uses small limits, so that windows and pages fill up and followers need snapshots. */
     private static PaxosCluster cluster(int peers, SplittableRandom random) {
         PaxosLimits limits = new PaxosLimits(
                 random.nextInt(60, 600),

@@ -24,7 +24,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Each rule that the code relies on, by one peer whose fellows and whose disk the test plays. */
+/** Tests each protocol rule on a single peer, with the test playing the other peers and the disk. */
 class PaxosRulesTest {
     private static final Ballot B1 = Ballot.of(1, ONE);
     private static final Ballot B2 = Ballot.of(2, TWO);

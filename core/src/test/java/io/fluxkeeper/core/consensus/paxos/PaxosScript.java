@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** One founded peer of three, alone: the test plays the others, word by word, and the disk. */
+/** One peer of a bootstrapped ensemble of three. The test plays the disk and the other peers, message by message. */
 final class PaxosScript {
     static final long ENSEMBLE = 77;
     static final PeerId ONE = new PeerId(1);
@@ -31,7 +31,7 @@ final class PaxosScript {
         host.disk().found(ENSEMBLE);
     }
 
-    /** A peer whose disk holds this much, and that has links to both others. */
+    /** Creates a peer with these disk contents, connected to both other peers. */
     static PaxosScript peer(int self, Ballot promised, List<Entry> decided, Accepted... votes) {
         return peer(self, PaxosCluster.LIMITS, promised, decided, votes);
     }
@@ -73,7 +73,7 @@ final class PaxosScript {
         return this;
     }
 
-    /** Whatever waits for the disk becomes durable. */
+    /** Makes all pending writes durable. */
     PaxosScript persist() {
         while (host.persistOneEvenIfHeld()) {
             host.diskHeld = false;
@@ -88,7 +88,7 @@ final class PaxosScript {
         return this;
     }
 
-    /** Time passes until it asks to lead; the others grant it. */
+    /** Advances time until the peer asks to lead, and grants the request. */
     PaxosScript propose() {
         for (int ticks = 0; host.sent(PaxosMessage.Probe.class).isEmpty() && ticks < 100; ticks++) {
             tick(1);
@@ -102,7 +102,7 @@ final class PaxosScript {
         return persist();
     }
 
-    /** As {@link #propose}, and one other promises with nothing to tell. */
+    /** Like {@link #propose}, and then one other peer promises without reporting any accepted values. */
     PaxosScript lead(PeerId promising) {
         propose();
         PaxosMessage.Prepare prepare = last(PaxosMessage.Prepare.class);
@@ -125,7 +125,7 @@ final class PaxosScript {
         return sent.get(sent.size() - 1);
     }
 
-    /** What was given to the journal for a slot, in order. */
+    /** The votes submitted to the journal, in order. */
     List<Accepted> persistedVotes() {
         return host.traced(Effect.Persist.class).stream()
                 .map(Effect.Persist::record)

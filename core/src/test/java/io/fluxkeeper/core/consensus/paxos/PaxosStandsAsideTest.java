@@ -12,7 +12,10 @@ import io.fluxkeeper.core.consensus.Lineage;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a peer knows to be decided is never overwritten, whatever a leader says; and a leader does not hang up on it. */
+/**
+ * A peer never overwrites a value that it knows is decided, whatever a leader sends, and the leader does not disconnect
+ * it.
+ */
 class PaxosStandsAsideTest {
     private static final PeerId TWO = new PeerId(2);
     private static final Ballot B1 = Ballot.of(1, new PeerId(1));

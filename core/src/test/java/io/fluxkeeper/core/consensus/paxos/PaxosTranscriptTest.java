@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
-/** The runs in {@code src/test/resources/transcripts/paxos}: what Multi-Paxos does, case by case. */
+/** Runs the transcripts in {@code src/test/resources/transcripts/paxos}, which show Multi-Paxos case by case. */
 class PaxosTranscriptTest {
     private static final long ENSEMBLE = 77;
 
@@ -33,7 +33,7 @@ class PaxosTranscriptTest {
         return Transcript.testsIn("paxos", new PaxosStage());
     }
 
-    /** Peer 1 waits for the shortest time, so that it leads first; whoever comes next waits a tick longer. */
+    /** Peer 1 has the shortest timeout, so it leads first; each further peer waits one tick longer. */
     private record Waits(int ticks) implements RandomGenerator {
         @Override
         public int nextInt(int bound) {
@@ -47,13 +47,15 @@ class PaxosTranscriptTest {
     }
 
     /**
+     * The transcript options and commands of Multi-Paxos.
+     *
      * <pre>
-     *  ensemble 3 history=0        what a state store has committed is not kept for followers
-     *  ensemble 3 message=1        one value a message
-     *  disk 2 3.3 0:1=a 0:2=y@3.3  before the start: peer 2 has promised 3.3, knows a decided, has accepted y of 3.3
+     *  ensemble 3 history=0        checkpointed entries are not retained for followers
+     *  ensemble 3 message=1        one value per message
+     *  disk 2 3.3 0:1=a 0:2=y@3.3  initial disk of peer 2: promised 3.3, decided a, accepted y in ballot 3.3
      * </pre>
      *
-     * <p>A value stands behind its slot, and its ballot behind that.
+     * <p>A slot is followed by its value, and then by the ballot.
      */
     private static final class PaxosStage implements Stage {
         @Override

@@ -15,14 +15,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Paxos for one decision, by every order in which things can happen: three acceptors, two proposers with a value each,
- * a bounded number of ballots. A message may arrive at any time later, more than once, or never. In every state that can
- * be reached at most one value has been chosen.
+ * Model-checks single-decree Paxos with three acceptors, two proposers with one value each, and a bounded number of
+ * ballots. Messages may be delayed, duplicated or lost. In every reachable state, at most one value is chosen.
  */
 class SlotAcceptorTest {
     private static final int ACCEPTORS = 3;
     private static final int QUORUM = 2;
-    /** Fewer would mean that something is not tried any more. */
+    /** Fewer states would mean that the search has lost coverage. */
     private static final int STATES_AT_LEAST = 10_000;
 
     private static final PeerId FIRST = new PeerId(1);
@@ -31,15 +30,15 @@ class SlotAcceptorTest {
     private static final Ballot HIGH = Ballot.of(2, SECOND);
 
     /**
-     * What is tried: ballots in the order of their numbers, each with what its proposer wants when it is free. Three give
-     * 10,432 states, the fourth ({@code -Dpaxos.ballots=4}) makes them 184,744.
+     * The ballots in ascending order, each with the value that its proposer picks if unconstrained. Three ballots give
+     * 10,432 states; four ({@code -Dpaxos.ballots=4}) give 184,744.
      */
     private static final List<Ballot> BALLOTS = List.of(LOW, Ballot.of(1, SECOND), Ballot.of(2, FIRST), HIGH)
             .subList(0, Integer.getInteger("paxos.ballots", 3));
 
     private static final List<String> WANTED = List.of("a", "b", "a", "b");
 
-    // ---- sentence by sentence
+    // ---- individual rules
 
     @Test
     void aPromiseIsMadeToAHigherBallotAndToTheSameOneAgain() {
@@ -86,15 +85,15 @@ class SlotAcceptorTest {
     // ---- every interleaving
 
     /**
-     * One state of everything. Messages are never taken away: whoever gets one may get it now, later, again or never.
+     * One global state. Messages are never removed, so each may arrive now, later, repeatedly or never.
      *
-     * @param promises for each ballot, all that were ever sent
-     * @param proposed for each ballot, its value; empty until it has one
-     * @param votes all acceptances there ever were
+     * @param promises per ballot, all promises ever sent
+     * @param proposed per ballot, its value; empty until it is proposed
+     * @param votes all acceptances so far
      */
     private record World(
             List<SlotAcceptor<String>> acceptors, List<Set<Promise>> promises, List<String> proposed, Set<Vote> votes) {
-        /** Nothing has happened. */
+        /** The initial state. */
         static World first() {
             List<SlotAcceptor<String>> acceptors = new ArrayList<>();
             for (int i = 0; i < ACCEPTORS; i++) {
@@ -109,7 +108,7 @@ class SlotAcceptorTest {
             return new World(acceptors, promises, proposed, Set.of());
         }
 
-        /** The values that a quorum has accepted of one ballot. */
+        /** The values that a quorum has accepted in a single ballot. */
         Set<String> chosen() {
             Set<String> chosen = new TreeSet<>();
             for (int ballot = 0; ballot < BALLOTS.size(); ballot++) {
@@ -125,7 +124,7 @@ class SlotAcceptorTest {
         }
     }
 
-    /** @param acceptor whose it is; the vote is null for none */
+    /** @param acceptor the promising acceptor; the vote is null if it has accepted nothing */
     private record Promise(int acceptor, SlotAcceptor.Vote<String> vote) {}
 
     private record Vote(int acceptor, int ballot) {}
@@ -172,7 +171,7 @@ class SlotAcceptorTest {
         }
     }
 
-    /** An acceptor answers a prepare request. Null when nothing new comes of it. */
+    /** An acceptor answers a prepare request. Returns null if the state does not change. */
     private static World prepared(World world, int ballot, int acceptor) {
         SlotAcceptor<String> after = world.acceptors().get(acceptor).prepare(BALLOTS.get(ballot));
         boolean isKnown =
@@ -180,7 +179,7 @@ class SlotAcceptorTest {
         if (after == null || isKnown && after.equals(world.acceptors().get(acceptor))) {
             return null;
         }
-        // To a proposer that has proposed, nobody's promise matters any more.
+        // Once a proposer has proposed, further promises are irrelevant.
         List<Set<Promise>> promises = world.proposed().get(ballot).isEmpty()
                 ? with(
                         world.promises(),
@@ -190,7 +189,7 @@ class SlotAcceptorTest {
         return new World(with(world.acceptors(), acceptor, after), promises, world.proposed(), world.votes());
     }
 
-    /** A proposer proposes, once, by some promises of some quorum. */
+    /** A proposer proposes once, based on the promises of any quorum. */
     private static List<World> proposed(World world, int ballot) {
         if (!world.proposed().get(ballot).isEmpty()) {
             return List.of();
@@ -215,7 +214,7 @@ class SlotAcceptorTest {
                 .toList();
     }
 
-    /** An acceptor gets a proposal. Null when it refuses, or nothing new comes of it. */
+    /** An acceptor receives a proposal. Returns null if it rejects the proposal or the state does not change. */
     private static World accepted(World world, int ballot, int acceptor) {
         String value = world.proposed().get(ballot);
         SlotAcceptor<String> after =

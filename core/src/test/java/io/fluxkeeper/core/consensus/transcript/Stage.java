@@ -4,17 +4,25 @@ import io.fluxkeeper.core.consensus.BroadcastCluster;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What an algorithm brings along. */
+/** The algorithm-specific part of a transcript test. */
 public interface Stage {
-    /** An ensemble that has not started. @param options as in {@code ensemble 3 name=value}: what they mean is the stage's */
+    /**
+     * Creates an ensemble that has not started.
+     *
+     * @param options the algorithm-specific options of {@code ensemble 3 name=value}
+     */
     BroadcastCluster ensemble(int peers, Map<String, String> options);
 
-    /** Does a command that only this algorithm has. @return false for one that it does not know */
+    /**
+     * Runs an algorithm-specific command.
+     *
+     * @return false if the command is unknown
+     */
     default boolean command(BroadcastCluster cluster, String name, String[] words) {
         return false;
     }
 
-    /** How a message, a record or an entry is written; null for the usual way, by its name and components. */
+    /** Formats a message, record or entry; returns null to use the default format of name and components. */
     default @Nullable String text(Object value) {
         return null;
     }

@@ -12,8 +12,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 
 /**
- * A file of blocks: a command, {@code ----}, what followed from it, an empty line. A command that begins with {@code
- * quietly} has nothing below it. Lines that begin with {@code #} before a command are for the reader. {@code -Dtranscripts.rewrite=true} writes down what follows now.
+ * A file of blocks, each with a command, {@code ----}, the expected output and an empty line. A command that starts
+ * with {@code quietly} has no output. Lines starting with {@code #} before a command are comments.
+ * {@code -Dtranscripts.rewrite=true} replaces the expected output with the actual output.
  */
 public final class Transcript {
     private static final Path RESOURCES =
@@ -26,7 +27,11 @@ public final class Transcript {
         this.file = file;
     }
 
-    /** A test for each file of that folder. @param stage makes an ensemble of the algorithm that is to play them */
+    /**
+     * Creates one test per file in that folder.
+     *
+     * @param stage creates the ensemble for the algorithm under test
+     */
     public static Stream<DynamicTest> testsIn(String folder, Stage stage) throws IOException {
         List<Path> files;
         try (Stream<Path> found = Files.list(RESOURCES.resolve(folder))) {

@@ -14,35 +14,35 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Does what a transcript says.
+ * Executes the commands of a transcript.
  *
  * <pre>
- *  ensemble 3 name=value     founded by nobody, not started; first of all
- *  start                     all peers, with links between them
- *  settle                    whatever is under way arrives, and disks that are not held catch up
- *  tick 5                    time passes everywhere; each tick settles
- *  pass 1 5                  time passes at peer 1 alone, and nothing arrives
- *  until serving             ticks until all peers that are up serve
+ *  ensemble 3 name=value     creates a stopped ensemble that is not bootstrapped; must come first
+ *  start                     starts and connects all peers
+ *  settle                    delivers in-flight messages and syncs the disks that are not held
+ *  tick 5                    advances time on all peers, settling after each tick
+ *  pass 1 5                  advances time on peer 1 only, and delivers nothing
+ *  until serving             ticks until all running peers serve
  *  until 2 leads             ticks until peer 2 is an established leader
- *  propose 3 text            peer 3 proposes; nothing arrives yet
- *  read 3 7                  peer 3 asks for a read index, by a number
- *  deliver 3&gt;1 2 [live]      two messages from 3 arrive at 1, of the log lane unless it says live
- *  lose 3&gt;1 2 [live]         two messages from 3 never arrive at 1
- *  hold 1, release 1         disk 1 does nothing by itself, or does again
- *  persist 1                 the oldest waiting batch of peer 1 becomes durable
- *  hold-state 1, fetch 1     peer 1 fetches a state only when told to
- *  release-state 1           or by itself again
- *  checkpoint 1              peer 1's state store commits, and its journal goes
- *  cut 1 2, heal 1 2         the links of that pair; what was under way is lost
- *  break 1 2                 likewise, but the next tick makes a new link
- *  isolate 1, heal           all links of peer 1; all links of all
- *  deaf 3                    what is sent to peer 3 is lost, and nobody notices
- *  crash 1, restart 1        its process; what was not durable is lost
- *  wipe 1                    an empty disk, while it is down
- *  hand-over 1               peer 1 is asked to give up leadership
- *  show live, hide live      whether messages of the live lane are printed
- *  state                     where everybody stands
- *  quietly COMMAND           without a word
+ *  propose 3 text            peer 3 proposes; no message is delivered yet
+ *  read 3 7                  peer 3 requests a read index, with request number 7
+ *  deliver 3&gt;1 2 [live]      delivers two messages from 3 to 1, on the log lane unless live is given
+ *  lose 3&gt;1 2 [live]         drops two messages from 3 to 1
+ *  hold 1, release 1         suspends or resumes automatic syncs of disk 1
+ *  persist 1                 makes the oldest pending batch of peer 1 durable
+ *  hold-state 1, fetch 1     peer 1 fetches a snapshot only on the fetch command
+ *  release-state 1           peer 1 fetches snapshots automatically again
+ *  checkpoint 1              peer 1 writes a checkpoint and trims its journal
+ *  cut 1 2, heal 1 2         cuts or restores the link of that pair; in-flight messages are lost
+ *  break 1 2                 like cut, but the next tick reconnects
+ *  isolate 1, heal           cuts all links of peer 1; restores all links
+ *  deaf 3                    silently drops all messages to peer 3
+ *  crash 1, restart 1        kills or restarts the process; unsynced data is lost
+ *  wipe 1                    empties the disk of a stopped peer
+ *  hand-over 1               asks peer 1 to transfer its leadership
+ *  show live, hide live      shows or hides the messages of the live lane
+ *  state                     prints the status of every peer
+ *  quietly COMMAND           runs the command without output
  * </pre>
  */
 final class TranscriptPlayer {
@@ -55,7 +55,7 @@ final class TranscriptPlayer {
         printer = new TranscriptPrinter(stage);
     }
 
-    /** @return what followed from it, a line each */
+    /** @return the command's output lines */
     List<String> play(String command) {
         boolean quietly = command.startsWith("quietly ");
         String[] words = (quietly ? command.substring("quietly ".length()) : command).split(" ");

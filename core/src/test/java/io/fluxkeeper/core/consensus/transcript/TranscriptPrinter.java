@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What happens, in lines: a message when it leaves, a batch when it is durable, an entry when it is handed over. Hashes
- * are left out, and the live lane unless it is wanted.
+ * Prints one line per event: a message is sent, a batch becomes durable, or an entry is delivered. Omits hashes, and
+ * the live lane unless requested.
  */
 final class TranscriptPrinter implements BroadcastCluster.Observer {
     private static final Set<String> LEFT_OUT =

@@ -1,7 +1,7 @@
 /**
- * Transcripts: runs of a whole ensemble as text, a command and below it what follows from it, to be read as documentation
- * and compared in the tests. Knows no algorithm; each gives its cluster, and more commands if it has any. May import the
- * consensus tests. Begin at {@link io.fluxkeeper.core.consensus.transcript.Transcript}.
+ * Transcripts: runs of a whole ensemble as text, with each command followed by its output. They serve as both
+ * documentation and tests. This package is algorithm-independent: each algorithm supplies its cluster and any extra
+ * commands. It may import the consensus tests. Start at {@link io.fluxkeeper.core.consensus.transcript.Transcript}.
  */
 @NullMarked
 package io.fluxkeeper.core.consensus.transcript;

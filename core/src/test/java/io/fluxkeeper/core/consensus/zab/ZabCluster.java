@@ -2,7 +2,7 @@ package io.fluxkeeper.core.consensus.zab;
 
 import io.fluxkeeper.core.consensus.BroadcastCluster;
 
-/** An ensemble of {@link Zab}s in memory. */
+/** An in-memory ensemble of {@link Zab} peers. */
 final class ZabCluster extends BroadcastCluster {
     static final ZabTiming TIMING = new ZabTiming(2, 3, 3, 10, 20, 20, 200, 20);
     static final ZabLimits LIMITS = ZabLimits.DEFAULT;
@@ -23,7 +23,7 @@ final class ZabCluster extends BroadcastCluster {
         this.limits = limits;
     }
 
-    /** A cluster that is founded, has a leader and serves everywhere. */
+    /** Creates a cluster that is bootstrapped, has a leader and serves on all peers. */
     static ZabCluster serving(int peers) {
         ZabCluster cluster = new ZabCluster(peers);
         cluster.serve();

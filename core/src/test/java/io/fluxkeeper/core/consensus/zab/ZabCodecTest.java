@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Every message of Zab as bytes, and bytes that are none. */
+/** The encoding of every Zab message, and the rejection of invalid bytes. */
 class ZabCodecTest extends PeerMessageCodecContract {
     private static final Bond BOND = new Bond(7, 3);
     private static final Zxid LAST = Zxid.of(6, 41);

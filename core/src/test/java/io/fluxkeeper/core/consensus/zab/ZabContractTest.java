@@ -25,7 +25,7 @@ class ZabContractTest extends AtomicBroadcastContract {
         return new ZabCluster(peers, timing, limits);
     }
 
-    /** All four fsyncs are one after the other: both promises of the epoch, then both histories in it. */
+    /** The four fsyncs are sequential: both peers' promises of the new epoch, then both peers' logs in that epoch. */
     @Test
     void aFailOverCostsTheseMessagesAndFsyncs() {
         Map<String, Integer> messages = Map.of(

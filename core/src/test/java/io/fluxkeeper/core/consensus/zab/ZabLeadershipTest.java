@@ -10,7 +10,7 @@ import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.Role;
 import org.junit.jupiter.api.Test;
 
-/** Election. Hand-over and read indexes are in the contract of all algorithms. */
+/** Leader election. Leader transfer and read indexes are covered by the algorithm-independent contract. */
 class ZabLeadershipTest {
     @Test
     void theGreatestHistoryWinsNotTheGreatestId() {
@@ -47,7 +47,7 @@ class ZabLeadershipTest {
     void anElectionTakesNoTickThoughTheGreaterVoterLooksBeforeTheOther() {
         ZabCluster cluster = ZabCluster.serving(3);
         BroadcastHost old = cluster.leader();
-        BroadcastHost first = cluster.host(2); // of equal histories the greater id wins
+        BroadcastHost first = cluster.host(2); // with equal logs, the higher id wins
         BroadcastHost second = cluster.host(1);
         cluster.cut(first, old);
         cluster.settle();
@@ -79,7 +79,7 @@ class ZabLeadershipTest {
         Candidate self = new Candidate(0, Zxid.ZERO, ZabScript.THREE);
 
         peer.receive(ZabScript.ONE, new ZabMessage.Vote(Role.FOLLOWING, 1, self));
-        assertThat(peer.host.role()).isEqualTo(Role.LOOKING); // the other one is waited for
+        assertThat(peer.host.role()).isEqualTo(Role.LOOKING); // still waiting for the third peer's vote
 
         peer.receive(ZabScript.TWO, new ZabMessage.Vote(Role.FOLLOWING, 1, self));
         assertThat(peer.host.role()).isEqualTo(Role.LEADING);

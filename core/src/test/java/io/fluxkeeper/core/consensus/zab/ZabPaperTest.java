@@ -19,7 +19,7 @@ import io.fluxkeeper.core.consensus.Role;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The sentences of the Zab paper (DSN 2011, section V) one by one: set up, step, check. */
+/** Tests the steps of the Zab paper (DSN 2011, section V) one by one. */
 class ZabPaperTest {
     private static final Zxid Z11 = Zxid.of(1, 1);
     private static final Zxid Z12 = Zxid.of(1, 2);
@@ -52,7 +52,7 @@ class ZabPaperTest {
         assertThat(follower.when(ZabMessage.FollowerInfo.class)).containsOnly(When.DURABLE);
     }
 
-    /** Step l.1.1: of a quorum, an epoch later than any it has promised. */
+    /** Step l.1.1: the leader proposes an epoch later than any that its quorum has promised. */
     @Test
     void aLeaderProposesAnEpochLaterThanAnyItsQuorumPromised() {
         ZabScript leader = ZabScript.peer(3, 4, 1, TWO_ENTRIES).electSelf(ONE, 6);
@@ -62,7 +62,7 @@ class ZabPaperTest {
         assertThat(leader.effects()).contains(new Effect.Persist(new DurableRecord.Epochs(7, 1)));
     }
 
-    /** Step f.1.2: on NEWEPOCH(e') with f.p < e', f.p becomes e', and history and f.a are told. */
+    /** Step f.1.2: on NEWEPOCH(e') with f.p < e', the follower sets f.p to e' and sends its history and f.a. */
     @Test
     void aFollowerPromisesAndTellsItsHistoryAfterThePromiseIsDurable() {
         ZabScript follower = ZabScript.peer(1, 1, 1, TWO_ENTRIES).elect(THREE, 1, Z12);
@@ -75,7 +75,7 @@ class ZabPaperTest {
         assertThat(follower.when(ZabMessage.AckEpoch.class)).containsOnly(When.DURABLE);
     }
 
-    /** 1.3, step 3: the same number promised before may have been promised to another. */
+    /** 1.3, step 3: an earlier promise of the same epoch may have gone to another leader. */
     @Test
     void aPromiseOfTheSameNumberDoesNotCountTwice() {
         ZabScript follower = ZabScript.peer(1, 2, 1, TWO_ENTRIES).elect(THREE, 1, Z12);
@@ -98,7 +98,7 @@ class ZabPaperTest {
         assertThat(leader.host.disk().epochs()).isEqualTo(new DurableRecord.Epochs(2, 1));
     }
 
-    /** 1.3, step 3: a lower epoch than promised is refused. */
+    /** 1.3, step 3: an epoch lower than the promised one is rejected. */
     @Test
     void aFollowerLeavesALeaderOfALowerEpochThanItPromised() {
         ZabScript follower = ZabScript.peer(1, 5, 1, TWO_ENTRIES).elect(THREE, 1, Z12);
@@ -109,7 +109,7 @@ class ZabPaperTest {
         assertThat(follower.sent(ZabMessage.AckEpoch.class)).isEmpty();
     }
 
-    /** Step l.1.2, as ZooKeeper does it: the leader's history must be the greatest of the quorum's. */
+    /** Step l.1.2, as in ZooKeeper: the leader must have the most recent history in its quorum. */
     @Test
     void aLeaderGivesWayToAFollowerThatIsAhead() {
         ZabScript leader =
@@ -131,7 +131,7 @@ class ZabPaperTest {
         assertThat(leader.host.role()).isEqualTo(Role.LOOKING);
     }
 
-    /** 1.3, step 2: whoever promised more than a leader proposed could never join it. */
+    /** 1.3, step 2: a peer that has promised a higher epoch could never join this leader. */
     @Test
     void aLateFollowerThatPromisedMoreEndsTheLeadershipAndTheNextGoesBeyond() {
         ZabScript leader = ZabScript.peer(3, 1, 1, TWO_ENTRIES).establish(ONE, 2);
@@ -147,7 +147,7 @@ class ZabPaperTest {
                 .containsExactly(new ZabMessage.LeaderInfo(new Bond(10, 2)));
     }
 
-    /** Step f.2.1: history and f.a become the leader's, durably, before ACK-LD. */
+    /** Step f.2.1: the follower persists the leader's history and f.a before it sends ACK-LD. */
     @Test
     void aFollowerAcknowledgesNewLeaderAfterHistoryAndEpochAreOneBatch() {
         ZabScript follower = followerOfEpochTwo();
@@ -166,7 +166,7 @@ class ZabPaperTest {
         assertThat(follower.host.isServing()).isFalse();
     }
 
-    /** Step f.2.1: "if f.p = e'", else a new iteration. */
+    /** Step f.2.1: "if f.p = e'"; otherwise a new iteration starts. */
     @Test
     void aNewLeaderOfAnotherEpochIsALeftover() {
         ZabScript follower = followerOfEpochTwo();
@@ -224,7 +224,7 @@ class ZabPaperTest {
         assertThat(follower.host.isServing()).isTrue();
     }
 
-    /** Step l.3.1: proposals in increasing order, such that the epoch is e'. */
+    /** Step l.3.1: the leader proposes in increasing zxid order, in epoch e'. */
     @Test
     void proposalsAreNumberedWithinTheEpochAndLeaveBeforeTheLeadersOwnFsync() {
         ZabScript leader =
@@ -240,7 +240,7 @@ class ZabPaperTest {
         assertThat(leader.when(ZabMessage.Proposals.class)).containsOnly(When.NOW);
     }
 
-    /** Step f.3.1: accepted in order, appended to history, then acknowledged. */
+    /** Step f.3.1: the follower accepts proposals in order, appends them to its history, then acknowledges them. */
     @Test
     void aFollowerAcknowledgesAProposalOnceItIsDurable() {
         ZabScript follower = servingFollower().forget();
@@ -254,7 +254,7 @@ class ZabPaperTest {
                         new Effect.Send(THREE, 3, new ZabMessage.Ack(bond(2), next.zxid()), When.DURABLE));
     }
 
-    /** Step l.3.2: upon acks of a quorum, COMMIT. */
+    /** Step l.3.2: the leader sends COMMIT once a quorum has acknowledged. */
     @Test
     void theLeaderCommitsByOthersAcksAndDeliversOnceItsOwnDiskHasIt() {
         ZabCluster cluster = ZabCluster.serving(3);
@@ -274,7 +274,7 @@ class ZabPaperTest {
         assertThat(leader.traced(Effect.Deliver.class)).hasSize(1);
     }
 
-    /** Step f.3.2: on COMMIT, once everything before it is committed. */
+    /** Step f.3.2: on COMMIT, the follower delivers a transaction once all earlier ones are committed. */
     @Test
     void aFollowerDeliversWhatIsCommittedAndDurableHereInOrder() {
         ZabScript follower = servingFollower();
@@ -289,7 +289,7 @@ class ZabPaperTest {
         assertThat(follower.host.appliedZxids()).containsExactly(Z11, Z12, Zxid.of(2, 1), Zxid.of(2, 2));
     }
 
-    /** Step l.3.3 and l.3.4: a follower that comes later gets NEWEPOCH, NEWLEADER, and COMMIT-LD. */
+    /** Steps l.3.3 and l.3.4: a follower that joins later receives NEWEPOCH, NEWLEADER and COMMIT-LD. */
     @Test
     void aLateFollowerIsBroughtInByTheEstablishedLeader() {
         ZabCluster cluster = ZabCluster.serving(3);
@@ -305,7 +305,7 @@ class ZabPaperTest {
         assertThat(late.applied()).hasSize(1);
     }
 
-    /** Section IV: a follower without a leader, and a leader without a quorum, look for a new one. */
+    /** Section IV: a follower without a leader, or a leader without a quorum, starts a leader election. */
     @Test
     void aLeaderWithoutAQuorumStepsDown() {
         ZabCluster cluster = ZabCluster.serving(3);

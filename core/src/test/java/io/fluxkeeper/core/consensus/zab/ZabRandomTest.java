@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Random runs ({@link RandomRun}) of a whole ensemble.
  *
- * <p>Replay one: {@code mvn test -pl core -am -Dtest=ZabRandomTest -Dzab.seed=123}. {@code -Dzab.seeds=} runs more.
+ * <p>To replay one: {@code mvn test -pl core -am -Dtest=ZabRandomTest -Dzab.seed=123}. {@code -Dzab.seeds=} runs more.
  */
 class ZabRandomTest {
     private static final int SEEDS = 300;
@@ -26,8 +26,8 @@ class ZabRandomTest {
             run(seed, sent);
         }
         if (count >= SEEDS) {
-            // The runs are worth something only if they come through every phase. (A refused TRUNC takes three
-            // leaderships in a row that went wrong just so: ZabSynchronizationTest has one.)
+            // The runs are useful only if they reach every phase of the protocol. (A rejected TRUNC needs a specific
+            // sequence of three failed leaders; ZabSynchronizationTest covers it.)
             assertThat(sent.keySet())
                     .containsAll(Stream.of(ZabMessage.class.getPermittedSubclasses())
                             .filter(kind -> kind != ZabMessage.TruncRefused.class)
@@ -41,7 +41,7 @@ class ZabRandomTest {
         assertThat(run(7, new TreeMap<>())).isEqualTo(run(7, new TreeMap<>()));
     }
 
-    /** Small bounds, so that windows fill and DIFF gives way to SNAP. */
+    /** Uses small limits, so that windows fill up and followers need SNAP instead of DIFF. */
     private static ZabCluster cluster(int peers, SplittableRandom random) {
         ZabLimits limits = new ZabLimits(
                 random.nextInt(60, 600),

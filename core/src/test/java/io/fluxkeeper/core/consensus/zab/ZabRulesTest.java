@@ -24,8 +24,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * The rules that others' bugs taught, each named after its bug in ZooKeeper's tracker, and the three places where the
- * paper can be read in two ways.
+ * Rules learned from ZooKeeper's bugs, each named after its issue, and the three places where the paper is ambiguous.
  */
 class ZabRulesTest {
     private static final Zxid Z11 = Zxid.of(1, 1);
@@ -131,7 +130,7 @@ class ZabRulesTest {
         follower.host.handle(new Input.LinkDown(THREE, 3));
         follower.link(TWO);
 
-        // The batch with the entry is not durable yet: the vote that names it waits for it.
+        // The entry's batch is not durable yet, so the vote that refers to the entry waits for it.
         assertThat(follower.sent(ZabMessage.Vote.class))
                 .allSatisfy(vote -> assertThat(vote.candidate()).isEqualTo(new Candidate(2, live.zxid(), ONE)));
         assertThat(follower.when(ZabMessage.Vote.class)).isNotEmpty().containsOnly(When.DURABLE);
@@ -175,7 +174,8 @@ class ZabRulesTest {
 
     @Test
     void r7_whatAnOldRoleLeftInTheJournalStaysInOrder_ZOOKEEPER_4712() {
-        // A batch of the old role is cut away before it is durable; its completion vouches for nothing new.
+        // A batch from the previous role is truncated before it is durable; its completion says nothing about new
+        // entries.
         Entry old = after(HISTORY[1], Zxid.of(2, 1));
         ZabScript follower = servingFollower();
         follower.receive(THREE, new ZabMessage.Proposals(bond(2), List.of(old)));
@@ -189,7 +189,7 @@ class ZabRulesTest {
         follower.receive(TWO, new ZabMessage.NewLeader(new Bond(3, 2), other.zxid(), other.chain()));
         follower.receive(TWO, new ZabMessage.UpToDate(new Bond(3, 2), other.zxid()));
 
-        // 2:1 becomes durable: 1:3, which is lower, is not.
+        // 2:1 becomes durable, but 1:3 does not, although its zxid is lower.
         follower.host.persistOneEvenIfHeld();
         assertThat(follower.host.appliedZxids()).containsExactly(Z11, Z12);
 
@@ -359,14 +359,14 @@ class ZabRulesTest {
     void rule1_thePeerCountsItselfOnlyByItsOwnDisk() {
         ZabScript leader = ZabScript.peer(3, 1, 1, HISTORY).electSelf(ONE, 1);
 
-        // Its own promise is not durable.
+        // The leader's own promise is not durable yet.
         leader.receive(ONE, new ZabMessage.AckEpoch(bond(2), true, 1, Z12, CHAIN));
         assertThat(leader.sent(ZabMessage.Diff.class)).isEmpty();
 
         leader.host.persistOneEvenIfHeld();
         assertThat(leader.sent(ZabMessage.Diff.class)).hasSize(1);
 
-        // Its own currentEpoch is not durable.
+        // The leader's own currentEpoch is not durable yet.
         leader.receive(ONE, new ZabMessage.AckNewLeader(bond(2), Z12));
         assertThat(leader.host.isServing()).isFalse();
 

@@ -12,7 +12,7 @@ import io.fluxkeeper.core.consensus.PeerMessage;
 import io.fluxkeeper.core.consensus.Role;
 import java.util.List;
 
-/** One founded peer of three, alone: the test plays the others, word by word, and the disk. */
+/** One peer of a bootstrapped ensemble of three. The test plays the disk and the other peers, message by message. */
 final class ZabScript {
     static final long ENSEMBLE = 77;
     static final PeerId ONE = new PeerId(1);
@@ -20,7 +20,7 @@ final class ZabScript {
     static final PeerId THREE = new PeerId(3);
 
     final BroadcastHost host;
-    /** As the peers number them here: link n leads to peer n. */
+    /** In these tests, link n leads to peer n. */
     private final ZabCluster cluster;
 
     private ZabScript(int self, ZabTiming timing, ZabLimits limits) {
@@ -29,7 +29,7 @@ final class ZabScript {
         host.disk().found(ENSEMBLE);
     }
 
-    /** A peer whose disk holds this much, durable and nothing known committed. */
+    /** Creates a peer with these durable epochs and entries, none of which is known to be committed. */
     static ZabScript peer(int self, long acceptedEpoch, long currentEpoch, Entry... entries) {
         return peer(self, ZabCluster.LIMITS, acceptedEpoch, currentEpoch, entries);
     }
@@ -41,7 +41,7 @@ final class ZabScript {
         return script;
     }
 
-    /** A history of these entries, one after another. */
+    /** Builds a log of consecutive entries with these zxids. */
     static Entry[] history(Zxid... zxids) {
         Entry[] entries = new Entry[zxids.length];
         Zxid previous = Zxid.ZERO;
@@ -92,19 +92,19 @@ final class ZabScript {
         return new ZabMessage.Vote(Role.LOOKING, 1, new Candidate(epoch, last, leader));
     }
 
-    /** Elects {@code leader}, which it is linked to, by that peer's vote. */
+    /** Makes this peer elect {@code leader}, a connected peer, by sending it that peer's vote. */
     ZabScript elect(PeerId leader, long epoch, Zxid last) {
         return link(leader).receive(leader, vote(epoch, last, leader));
     }
 
-    /** Elects this peer, by the vote of {@code voter}; that peer then says that it follows. */
+    /** Elects this peer with the vote of {@code voter}, which then announces itself as a follower. */
     ZabScript electSelf(PeerId voter, long votersAcceptedEpoch) {
         long epoch = host.disk().epochs().current();
         link(voter).receive(voter, vote(epoch, host.broadcast().lastLogged(), host.id()));
         return receive(voter, new ZabMessage.FollowerInfo(ENSEMBLE, 1, votersAcceptedEpoch, true));
     }
 
-    /** Makes it an established leader of {@code epoch} with {@code follower}, whose history is the same. */
+    /** Makes this peer the established leader of {@code epoch}, with a {@code follower} that has the same log. */
     ZabScript establish(PeerId follower, long epoch) {
         electSelf(follower, epoch - 1).persistAll();
         long current = host.disk().epochs().current();
@@ -116,7 +116,7 @@ final class ZabScript {
         return receive(follower, new ZabMessage.AckNewLeader(bond, last));
     }
 
-    /** The bond of a first stay in that epoch. */
+    /** The first follower session in that epoch. */
     static Bond bond(long epoch) {
         return new Bond(epoch, 1);
     }
@@ -125,7 +125,7 @@ final class ZabScript {
         return host.sent(kind);
     }
 
-    /** How messages of a kind were sent. */
+    /** The send condition of each message of that type. */
     List<Effect.When> when(Class<? extends PeerMessage> kind) {
         return host.traced(Effect.Send.class).stream()
                 .filter(send -> kind.isInstance(send.message()))

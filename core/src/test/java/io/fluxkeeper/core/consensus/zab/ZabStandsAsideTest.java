@@ -14,14 +14,14 @@ import io.fluxkeeper.core.consensus.Lineage;
 import io.fluxkeeper.core.consensus.Role;
 import org.junit.jupiter.api.Test;
 
-/** What a peer knows to be committed is never overwritten or cut off, whatever a leader says. */
+/** A peer never overwrites or truncates entries that it knows are committed, whatever a leader sends. */
 class ZabStandsAsideTest {
     private static final PeerId THREE = new PeerId(3);
     private static final Entry[] HISTORY = history(Zxid.of(1, 1), Zxid.of(1, 2));
     private static final Zxid LAST = Zxid.of(1, 2);
     private static final Zxid LATER = Zxid.of(2, 9);
 
-    /** Everything that it has is committed; now leader 3 of a new epoch has its promise. */
+    /** Creates a follower whose entries are all committed and that has promised a new epoch to leader 3. */
     private static ZabScript follower() {
         ZabScript follower = ZabScript.peer(1, 1, 1, HISTORY).elect(THREE, 1, LAST);
         follower.receive(THREE, new ZabMessage.LeaderInfo(bond(2))).persistAll();
@@ -100,7 +100,7 @@ class ZabStandsAsideTest {
             follower.forget().receive(THREE, new ZabMessage.Snap(bond, 5 + offers, Zxid.of(1, 1), 7, 9));
             assertThat(follower.sent(ZabMessage.FollowerInfo.class)).isEmpty();
             if (offers < 5) {
-                follower.tick(30); // it rests, and begins anew
+                follower.tick(30); // the follower backs off and then retries
                 follower.host.handle(new Input.LinkDown(THREE, 3));
                 electAgain(follower, 100L * (offers + 1));
                 bond = new Bond(

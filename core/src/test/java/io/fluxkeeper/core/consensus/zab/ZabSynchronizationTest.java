@@ -16,13 +16,15 @@ import io.fluxkeeper.core.consensus.Input;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** DIFF, TRUNC and SNAP, and the pace of it. */
+/** DIFF, TRUNC and SNAP, and their flow control. */
 class ZabSynchronizationTest {
     private static final ZabLimits NOTHING_KEPT =
             new ZabLimits(300, 300, 2_000, 0, 0, 2_000, 1_000, 100_000, Zxid.COUNTER_MAX);
     private static final Entry[] LEADERS = history(Zxid.of(1, 1), Zxid.of(1, 2), Zxid.of(1, 3), Zxid.of(3, 1));
 
-    /** A leader of epoch 4 or later with {@link #LEADERS}, and the first answer to a follower with that end. */
+    /**
+     * Creates a leader of epoch 4 or later with {@link #LEADERS}, and has it answer a follower whose log ends there.
+     */
     private static ZabScript leaderTold(Entry followersLast) {
         ZabScript leader = ZabScript.peer(3, 3, 3, LEADERS).electSelf(ONE, 3).persistAll();
         leader.receive(ONE, new ZabMessage.AckEpoch(bond(4), true, 2, followersLast.zxid(), followersLast.chain()));
@@ -182,7 +184,7 @@ class ZabSynchronizationTest {
         return cluster;
     }
 
-    /** The one that is down. */
+    /** Returns the peer that is down. */
     private static BroadcastHost late(ZabCluster cluster) {
         return cluster.hosts().stream().filter(host -> !host.isUp()).findFirst().orElseThrow();
     }
@@ -229,7 +231,7 @@ class ZabSynchronizationTest {
         cluster.restart(late);
         cluster.runUntil(
                 "it fetches", () -> !late.traced(Effect.FetchState.class).isEmpty());
-        // More than a window: most of it waits in the leader's history, which keeps nothing for itself.
+        // Exceeds the window, so most entries wait in the leader's log, which retains them only for this follower.
         for (int i = 0; i < 20; i++) {
             cluster.commit("during" + i);
             leader.checkpoint();
@@ -297,7 +299,7 @@ class ZabSynchronizationTest {
         }
         leader.handle(new Input.EndOfDrain());
 
-        // 50 bytes an entry; two followers.
+        // 50 bytes per entry; two followers.
         assertThat(leader.sent(ZabMessage.Proposals.class))
                 .flatExtracting(ZabMessage.Proposals::entries)
                 .hasSize(2 * (200 / 50));
@@ -321,7 +323,7 @@ class ZabSynchronizationTest {
         cluster.restart(late);
         cluster.runUntil("all serve", () -> cluster.allServe() && cluster.allDelivered());
 
-        // 50 bytes an entry.
+        // 50 bytes per entry.
         assertThat(leader.sent(ZabMessage.Proposals.class))
                 .hasSizeGreaterThan(10)
                 .allSatisfy(message -> assertThat(message.entries()).hasSizeLessThanOrEqualTo(3));
@@ -373,7 +375,7 @@ class ZabSynchronizationTest {
                 new ZabLimits(100, 100, 400, 100, 100_000, 100_000, 1_000, 100_000, Zxid.COUNTER_MAX));
     }
 
-    /** Peers with a small heap have a small history, and no room for all of it once more at the follower. */
+    /** With a small heap the in-memory log is small, and the follower has no room for a second copy of it. */
     @Test
     void aSynchronisationOfMoreThanHalfAHistoryUsesTheState() {
         requireStateForTwentyEntries(

@@ -15,11 +15,11 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * The runs in {@code src/test/resources/transcripts/zab}: one for each way to synchronise, and one for each bug that
- * others paid for.
+ * Runs the transcripts in {@code src/test/resources/transcripts/zab}: one per kind of synchronisation, and one per
+ * known bug of other implementations.
  */
 class ZabTranscriptTest {
-    /** What peer 1, which proposes the founding, calls the ensemble. */
+    /** The ensemble id that peer 1 proposes at bootstrap. */
     private static final long ENSEMBLE = 1_001;
 
     @TestFactory
@@ -28,10 +28,12 @@ class ZabTranscriptTest {
     }
 
     /**
+     * The transcript options and commands of Zab.
+     *
      * <pre>
-     *  ensemble 3 history=0      what a state store has committed is not kept for DIFF
-     *  ensemble 3 message=1      one entry a message
-     *  old-disk 2 1:1            peer 2 is started from a copy of its disk that ends there
+     *  ensemble 3 history=0      checkpointed entries are not retained for DIFF
+     *  ensemble 3 message=1      one entry per message
+     *  old-disk 2 1:1            starts peer 2 from a copy of its disk that ends at 1:1
      * </pre>
      */
     private static final class ZabStage implements Stage {
