@@ -21,20 +21,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Everything that a client can ask, by every kind of identity, under lists of the znode and of its parent. */
+/** Tests every request with every kind of identity, against ACLs on the znode and on its parent. */
 class AccessMatrixTest {
     private static final String ROWS = "io.fluxkeeper.core.replica.AccessRows#all";
     private static final Identity ADDRESS = new Identity("ip", "10.1.2.3");
     private static final List<Acl> CLOSED = List.of(new Acl(0, Identity.ANYONE));
 
-    /** Who asks, and which identity in a list means them. */
+    /** A client's identity, and the ACL identity that matches it. */
     private record Asker(Identity proved, Identity named) {
         Asker(Identity both) {
             this(both, both);
         }
     }
 
-    /** The same name in several schemes is somebody else in each. */
+    /** The same name in different schemes denotes different identities. */
     private static final List<Asker> ASKERS = List.of(
             new Asker(new Identity("ip", "10.2.0.1")),
             new Asker(ADDRESS, new Identity("ip", "10.1.0.0/16")),
@@ -43,12 +43,12 @@ class AccessMatrixTest {
             new Asker(new Identity("sasl", AccessScene.USER.id())),
             new Asker(new Identity("x509", AccessScene.USER.id())));
 
-    /** None, all, each alone, and all but each. */
+    /** The permission sets: none, all, each single permission, and all but each one. */
     private static final int[] GIVEN = IntStream.of(0, Acl.READ, Acl.WRITE, Acl.CREATE, Acl.DELETE, Acl.ADMIN)
             .flatMap(one -> IntStream.of(one, Acl.ALL - one))
             .toArray();
 
-    /** No list decides about these: they name no znode, or are answered only before there are lists that count. */
+    /** Requests that no ACL governs: they name no znode, or are served only while ACLs are not enforced. */
     private static final Set<Class<?>> WITHOUT_LISTS = Set.of(
             ClientRequest.Heartbeat.class,
             ClientRequest.CloseSession.class,
@@ -92,7 +92,7 @@ class AccessMatrixTest {
                 : Stream.of(type);
     }
 
-    /** The list of the other znode gives just what the row needs there. */
+    /** The other znode's ACL grants exactly what the row needs there. */
     @ParameterizedTest
     @MethodSource(ROWS)
     void eachNeedsWhatItsRowSaysAndNothingElse(Row row) {

@@ -31,12 +31,13 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** Who may do what, as data. */
+/** The table of the permissions that each request needs. */
 final class AccessRows {
     /**
-     * What is done, and what it needs of the parent and of the znode: of each sum in those lists, one permission.
+     * A request and the permissions that it needs on the parent and the znode: at least one from each mask in the
+     * lists.
      *
-     * @param does says whether the client got what it wanted
+     * @param does sends the request and returns whether it succeeded
      */
     record Row(String name, List<Integer> ofParent, List<Integer> ofZnode, Predicate<AccessScene> does) {
         @Override
@@ -234,7 +235,7 @@ final class AccessRows {
         row(name, ofParent, ofZnode, s -> isGranted(s.ask(request.apply(s))));
     }
 
-    /** Alone, and behind another operation of a multi. */
+    /** Adds rows for the operation alone and as a later operation of a multi. */
     private void write(
             String name,
             List<Integer> ofParent,
@@ -257,7 +258,7 @@ final class AccessRows {
                 s -> new ClientRequest.When(List.of(condition.apply(s.znode)), List.of(), List.of(), null));
     }
 
-    /** At both ports: alone, and among others. */
+    /** Adds rows for both ports, with the read alone and combined with others. */
     private void read(String name, List<Integer> ofZnode, Function<ZnodePath, ReadOperation> read) {
         request(name, NONE, ofZnode, s -> read.apply(s.znode).alone());
         row(name + ", in a multiRead", NONE, ofZnode, s -> {

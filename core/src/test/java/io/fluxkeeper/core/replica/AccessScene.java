@@ -30,7 +30,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One client at a peer, at both ports, with fresh znodes for each try. */
+/** One client connected to both ports of a peer, with fresh znodes for each attempt. */
 final class AccessScene {
     static final Identity USER = new Identity(Users.SCHEME, "dora");
     private static final long NATIVE = 1;
@@ -38,10 +38,10 @@ final class AccessScene {
 
     ZnodePath parent = ZnodePath.ROOT;
 
-    /** Below the parent, without children. */
+    /** A child of the parent that has no children. */
     ZnodePath znode = ZnodePath.ROOT;
 
-    /** Below the parent, with the list of the znode, and a child that allows nothing. */
+    /** A child of the parent with the same ACL as the znode; its own child denies everything. */
     ZnodePath branch = ZnodePath.ROOT;
 
     final SessionId session;
@@ -61,7 +61,7 @@ final class AccessScene {
         session = ((ServerReply.SessionOpened) ask(new ClientRequest.OpenSession(10_000, null, null, null))).session();
     }
 
-    /** The next try. */
+    /** Sets up the next attempt. */
     AccessScene with(@Nullable List<Acl> ofParent, @Nullable List<Acl> ofZnode) {
         parent = ZnodePath.of("/p" + ++lastNumber);
         znode = parent.child("z");
@@ -79,7 +79,7 @@ final class AccessScene {
         return new Operation.Create(path.value(), null, CreateMode.PERSISTENT, acl);
     }
 
-    /** By an operator at another peer. */
+    /** Applies operations as if an operator had sent them to another peer. */
     void happens(Operation... operations) {
         peer.deliver(StateHarness.transaction(
                 0, new Transaction.Write(null, 0, true, List.of(operations), List.of(Identity.SUPER))));
@@ -109,7 +109,7 @@ final class AccessScene {
                 .orElseThrow(() -> new AssertionError("no answer to " + request));
     }
 
-    /** Nothing but a permission may stand in the way. */
+    /** Whether the request succeeded; any error other than a denied permission fails the test. */
     static boolean isGranted(ServerReply reply) {
         if (reply instanceof ServerReply.Refused refused) {
             assertThat(refused.code()).as(refused.message()).isEqualTo(ErrorCode.NO_AUTH);
@@ -117,7 +117,7 @@ final class AccessScene {
         return !(reply instanceof ServerReply.Refused);
     }
 
-    /** Whether a stream has an item of the znode, once these things have happened. */
+    /** Whether the stream delivers an item for the znode after these operations. */
     boolean shows(ClientRequest.StreamRequest request, Operation... operations) {
         long id = ++lastNumber;
         asked.add(request);
@@ -132,19 +132,19 @@ final class AccessScene {
                                 && changed.path().equals(znode));
     }
 
-    /** Likewise, whether a client of ZooKeeper is told any event. */
+    /** Whether a ZooKeeper client receives any event after these operations. */
     boolean tells(LineRequest request, Operation... operations) {
         assertThat(isGranted(ask(request))).isTrue();
         Stream.of(operations).forEach(this::happens);
         return !peer.asked(ReplicaEffect.TellEvent.class).isEmpty();
     }
 
-    /** Whether the trial has counted anything in this try. */
+    /** Whether the ACL dry run has counted a denial in this attempt. */
     boolean wouldRefuse() {
         return !peer.asked(ReplicaEffect.WouldRefuse.class).isEmpty();
     }
 
-    /** The classes of all requests so far and of their parts, and the options of those. */
+    /** The classes and options of all requests so far and of their parts. */
     Set<Object> kinds() {
         List<Object> parts = new ArrayList<>(asked);
         for (Object request : asked) {

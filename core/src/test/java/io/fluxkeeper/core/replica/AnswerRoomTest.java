@@ -24,13 +24,13 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Answers are made no faster than they are taken. */
+/** Back-pressure: responses are produced no faster than clients consume them. */
 class AnswerRoomTest {
     private static final ZnodePath BIG = new ZnodePath("/big");
     private static final ZnodePath SMALL = new ZnodePath("/small");
     private static final int BYTES = 1_000_000;
 
-    /** So many of them fill the share of all connections. */
+    /** The number of responses that exhaust the budget shared by all connections. */
     private static final int FULL =
             (int) (FairShare.unreserved(ReplicaConfig.Bounds.DEFAULT.answerBytesMax()) / BYTES) + 1;
 
@@ -61,7 +61,7 @@ class AnswerRoomTest {
         peer.drain(new ReplicaInput.InLine(connection, new ReplicaHarness.Call(name), request, List.of()));
     }
 
-    /** What connections in line were answered, in order. */
+    /** The responses to FIFO connections, in order. */
     private List<String> inLine() {
         return peer.asked(ReplicaEffect.ReplyInLine.class).stream()
                 .map(reply -> ((ReplicaHarness.Call) reply.handle()).name())

@@ -31,7 +31,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Settings that change while the ensemble runs, and the semantics version, which only rises. */
+/** Settings that change at run time, and the semantics version, which can only increase. */
 class ChangeSettingsTest {
     private static final PeerId THIRD = new PeerId(3);
     private static final int NEWEST = SemanticsVersion.known();
@@ -117,7 +117,7 @@ class ChangeSettingsTest {
     void theFirstLeaderOfANewEnsembleRaisesTheVersionAndNoLaterOne() {
         ReplicaHarness founder = ReplicaHarness.raisingNew();
         founder.leads().ticks(1);
-        assertThat(founder.proposed()).isZero(); // peers 2 and 3 are not known to know it
+        assertThat(founder.proposed()).isZero(); // peers 2 and 3 have not reported support for it
 
         founder.consensus(new Input.LinkDown(OTHER, LINK)).consensus(new Input.LinkUp(OTHER, LINK + 1, NEWEST));
         founder.consensus(new Input.LinkUp(THIRD, LINK + 2, NEWEST)).ticks(2);
@@ -182,7 +182,7 @@ class ChangeSettingsTest {
         assertThat(peer.asked(ReplicaEffect.Disconnect.class))
                 .extracting(ReplicaEffect.Disconnect::peer)
                 .containsExactly(OTHER);
-        assertThat(peer.asked(ReplicaEffect.SendFrame.class)).isEmpty(); // also what was said before, in this drain
+        assertThat(peer.asked(ReplicaEffect.SendFrame.class)).isEmpty(); // including earlier frames of this batch
         assertThat(peer.asked(ReplicaEffect.VersionNeeded.class))
                 .containsExactly(new ReplicaEffect.VersionNeeded(NEWEST));
         assertThat(peer.asked(ReplicaEffect.Persist.class))

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** The leader has containers deleted, some time after their last child has gone. */
+/** The leader deletes a container some time after its last child is removed. */
 class ContainerDeskTest {
     private static final int CHECK_MILLIS = 60_000;
     private static final int CHECK_TICKS = CHECK_MILLIS / ReplicaHarness.TICK_MILLIS;
@@ -30,7 +30,7 @@ class ContainerDeskTest {
 
     private void leadsWithContainers() {
         peer.leads();
-        // its session is to outlive all ticks
+        // The session must outlive all ticks of the test.
         peer.deliver(change("sessionTimeoutMillisMin", LONG_MILLIS, "sessionTimeoutMillisMax", LONG_MILLIS));
         raise();
         session = peer.session(1);
@@ -154,7 +154,7 @@ class ContainerDeskTest {
         assertThat(deletions()).containsExactly("/b");
     }
 
-    /** An older program could not read the create mode. */
+    /** An older release could not read the create mode. */
     @Test
     void beforeThereAreContainersAPersistentZnodeIsLogged() {
         peer.leads();

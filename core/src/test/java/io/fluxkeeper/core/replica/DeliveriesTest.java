@@ -17,7 +17,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** When what is delivered is executed. */
+/** When delivered entries are applied. */
 class DeliveriesTest {
     private static final long HERE = 1;
 
@@ -79,7 +79,7 @@ class DeliveriesTest {
         peer.broadcastEmits(first);
         peer.replica.handle(tick(), 0, new ArrayList<>());
         peer.replica.endOfDrain(new ArrayList<>());
-        peer.broadcastEmits(peer.deliverOldest()); // at the end of the drain that executes the first
+        peer.broadcastEmits(peer.deliverOldest()); // at the end of the batch that applies the first entry
         List<ReplicaEffect> effects = new ArrayList<>();
         peer.replica.endOfDrain(effects);
 
@@ -149,7 +149,7 @@ class DeliveriesTest {
         assertThat(foldsOf(new ReplicaInput.ShutDown())).isEqualTo(1);
     }
 
-    /** How often the store is told of something until all of them are executed. */
+    /** Counts the flushes to the store until all entries are applied. */
     private int foldsOf(ReplicaInput... inputs) {
         int before = peer.asked(ReplicaEffect.Fold.class).size();
         peer.drain(inputs).deliverAll();
@@ -177,7 +177,7 @@ class DeliveriesTest {
         assertThat(effects).isEmpty();
     }
 
-    /** The digest of the state that is installed is that of its rows: none of those before may be added to it. */
+    /** An installed snapshot's digest covers exactly its rows, so no earlier rows may be flushed into it. */
     @Test
     void whatIsDeliveredBeforeAStateIsInstalledIsAnsweredAndNotStoredInIt() {
         StateHarness leaders = new StateHarness();
@@ -204,7 +204,7 @@ class DeliveriesTest {
         assertThat(peer.replica.view().applied()).isEqualTo(leaders.zxid);
     }
 
-    /** A write of no session: handed in again, it might be executed twice. */
+    /** A write without a session, which could execute twice if it were resubmitted. */
     private static ReplicaInput asks(String name) {
         return asksWith(name, new byte[0]);
     }

@@ -16,7 +16,7 @@ import io.fluxkeeper.core.state.Transaction;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Peers' states are compared, and whoever differs from a quorum is told so. Of the ensemble's three, this is one. */
+/** Peers compare digests, and a peer that differs from a quorum is notified. The tests run one peer of three. */
 class DigestDeskTest {
     private static final long EPOCH = ReplicaHarness.EPOCH;
     private static final PeerId THIRD = new PeerId(3);
@@ -154,7 +154,7 @@ class DigestDeskTest {
         peer.consensus(new Input.Received(THIRD, THIRD_LINK, third));
     }
 
-    /** @return the last one */
+    /** @return the zxid of the last transaction */
     private Zxid execute(int transactions) {
         Zxid last = Zxid.ZERO;
         for (int i = 0; i < transactions; i++) {

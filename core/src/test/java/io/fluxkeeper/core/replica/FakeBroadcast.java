@@ -15,7 +15,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
-/** Delivers what is proposed at the end of the drain, unless told to hold it; its standing is what a test says. */
+/** A broadcast that delivers proposals at the end of the batch unless they are held; the test sets its status. */
 final class FakeBroadcast implements AtomicBroadcast {
     static final PeerId SELF = new PeerId(1);
     static final PeerId OTHER = new PeerId(2);
@@ -29,7 +29,7 @@ final class FakeBroadcast implements AtomicBroadcast {
     boolean transferRoom = true;
     private boolean diskRoom = true;
     private boolean diskReserve = true;
-    /** While set, nothing that is proposed is committed. */
+    /** While set, no proposal is committed. */
     boolean held;
 
     private final Deque<Entry> proposed = new ArrayDeque<>();
@@ -39,7 +39,7 @@ final class FakeBroadcast implements AtomicBroadcast {
     private long chain;
     private Zxid delivered = Zxid.ZERO;
 
-    /** Told at the end of the next drain. */
+    /** Sets the status to report at the end of the next batch. */
     void stand(Effect.Status next) {
         status = next;
         changed = true;

@@ -14,14 +14,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Blocks of the change log go into the real state file ahead of the rows. */
+/** Change log blocks are flushed to the real state file ahead of the rows. */
 class FoldsTest {
     private static final FoldBounds FEW_BYTES = new FoldBounds(1_000, 1_000, 2_000, 1 << 20);
     private static final int WRITES = 40;
 
     private final FaultyFiles files = new FaultyFiles();
 
-    /** What it wrote last is committed as far as the store was told. */
+    /** Creates a peer whose checkpoint contains its last writes only as far as they were flushed. */
     private LoneDisk busyPeer(int version, FoldBounds bounds) throws IOException {
         LoneDisk peer = new LoneDisk(files, false, version, 0, bounds);
         peer.put("/hot", new byte[0]);
@@ -47,7 +47,7 @@ class FoldsTest {
         store.pin().chunks(1_000).forEachRemaining(sent::accept);
         assertThat(sent.value()).isEqualTo(store.meta().digest());
 
-        for (int start = 0; start < 2; start++) { // the second one finds what the first has made of them
+        for (int start = 0; start < 2; start++) { // the second start checks the result of the first
             files.crash(new SplittableRandom(start));
             LoneDisk again = new LoneDisk(files, false);
             assertThat(again.recovered.log().note()).isEmpty();

@@ -17,7 +17,7 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a read waits for, by the freshness it asks for, and what it hears when that does not come. */
+/** What a read waits for at each freshness level, and the error that it gets if the wait fails. */
 class FreshnessTest {
     private static final ZnodePath PATH = ZnodePath.of("/");
     private static final int WAIT = ReplicaConfig.Bounds.DEFAULT.readWaitTicks();
@@ -121,7 +121,7 @@ class FreshnessTest {
         return ReplicaHarness.asks(1, name, request);
     }
 
-    /** Changes nothing. */
+    /** A transaction that changes nothing. */
     private static Transaction expiry() {
         return new Transaction(
                 0,

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A client of ZooKeeper cannot find out who is a user, whatever it asks. */
+/** No request lets a ZooKeeper client discover which users exist. */
 class HiddenUsersTest {
     private static final List<Identity> SPY = List.of(Identity.ANYONE);
     private static final long LINE = 5;

@@ -36,7 +36,10 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
-/** A peer that is alone, with the real journal and state file on a disk in memory. Its reader and its cleaner run when they are told. */
+/**
+ * A single peer with the real journal and state file on an in-memory disk. Blob reads and compaction run only when the
+ * test calls them.
+ */
 final class LoneDisk {
     static final int SEGMENT_BYTES = 8 << 10;
 
@@ -46,7 +49,7 @@ final class LoneDisk {
     final FaultyFiles files;
     final PeerRecovery.Recovered recovered;
 
-    /** All but what is for the disk. */
+    /** All effects except disk operations. */
     final List<ReplicaEffect> told = new ArrayList<>();
 
     final ArrayDeque<ReplicaEffect.ReadValue> unread = new ArrayDeque<>();
@@ -60,7 +63,7 @@ final class LoneDisk {
         this(files, acceptLoss, SemanticsVersion.known(), 0);
     }
 
-    /** @param knows the semantics version of its program, with which it also founds */
+    /** @param knows the newest semantics version that the peer supports, and bootstraps with */
     LoneDisk(FaultyFiles files, boolean acceptLoss, int knows, long cacheBytes) throws IOException {
         this(files, acceptLoss, knows, cacheBytes, FoldBounds.DEFAULT);
     }
@@ -101,7 +104,7 @@ final class LoneDisk {
         }
     }
 
-    /** Another one for each number. */
+    /** Returns a different value for each number. */
     static byte[] value(int number, int length) {
         byte[] value = new byte[length];
         new SplittableRandom(number).nextBytes(value);
@@ -143,7 +146,7 @@ final class LoneDisk {
         }
     }
 
-    /** Reads all that the replica asks for. */
+    /** Performs all blob reads that the replica requests. */
     void readValues() throws IOException {
         for (ReplicaEffect.ReadValue read = unread.poll(); read != null; read = unread.poll()) {
             assertThat(recovered.values().read(read.name(), read.into()))
@@ -180,7 +183,7 @@ final class LoneDisk {
         return ((ServerReply.Data) ask(getData(path))).data();
     }
 
-    /** Two versions of the state have everything, and the journal is trimmed. */
+    /** Writes two checkpoints that contain everything, and trims the journal. */
     void commit() throws IOException {
         for (int i = 0; i < 2; i++) {
             put("/committed", new byte[0]);
@@ -191,7 +194,7 @@ final class LoneDisk {
         }
     }
 
-    /** One whole sweep. */
+    /** Runs one full compaction pass. */
     void clean() throws IOException {
         boolean more = true;
         while (more) {

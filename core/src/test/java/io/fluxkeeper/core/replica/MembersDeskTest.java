@@ -27,7 +27,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Who belongs to the ensemble is written into the tree, checked before, and links follow from it. */
+/** The member list is validated, stored in the tree, and determines the links between peers. */
 class MembersDeskTest {
     private static final List<Identity> ANYBODY = List.of(Identity.ANYONE);
     private static final String LIST = "1=a:1:2\n2=b:1:2\n4=d:1:2:observer\n";

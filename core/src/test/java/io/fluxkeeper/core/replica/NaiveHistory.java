@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Every change of the model, each with the ACLs of the whole tree just before it. */
+/** Every change of the model, each with the ACLs of the whole tree just before the change. */
 final class NaiveHistory {
     record Entry(Zxid zxid, int ordinal, NaiveTree.Event event, Map<String, List<Acl>> aclsBefore) {
         ZnodePath path() {
@@ -31,7 +31,10 @@ final class NaiveHistory {
         }
     }
 
-    /** The highest ancestor of a change, from {@code top} down, that was closed then or has been since; null for none. */
+    /**
+     * The highest ancestor of a change, from {@code top} down, that was unreadable then or has been since; null for
+     * none.
+     */
     @Nullable ZnodePath closedAncestor(int index, ZnodePath top, Predicate<List<Acl>> readable) {
         Entry entry = entries.get(index);
         ZnodePath highest = null;
@@ -43,7 +46,7 @@ final class NaiveHistory {
         return highest;
     }
 
-    /** Whether a path is closed now, or was closed when its ACL was set or a child was deleted after that change. */
+    /** Whether a path is unreadable now, or was at a later change that set its ACL or deleted one of its children. */
     boolean isClosedLater(int index, ZnodePath path, Predicate<List<Acl>> readable) {
         for (Entry later : entries.subList(index + 1, entries.size())) {
             boolean set =

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What a peer ought to answer, from the rules alone. Its refusals have no words. */
+/** A reference model of a peer's replies. Its errors have no message text. */
 final class NaivePeer {
     static final int EPHEMERALS_MAX = 1;
 
@@ -32,14 +32,14 @@ final class NaivePeer {
     Zxid applied = Zxid.ZERO;
     long timeMillis;
 
-    /** What clients were given against lists that do not count yet, since somebody last looked. */
+    /** The permissions that clients lacked while ACLs were not enforced, since the last check. */
     final List<String> lacked = new ArrayList<>();
 
     NaiveAccess access(List<Identity> who) {
         return new NaiveAccess(who, enforced, version >= 4);
     }
 
-    /** What is known to be wrong before the log is asked for a place. */
+    /** Returns the error that rejects the write before it is proposed; null if there is none. */
     @Nullable Refused whyNotLogged(List<Operation> operations, List<Identity> who) {
         for (Operation operation : operations) {
             ErrorCode code = whyNotLogged(operation, who);
@@ -77,7 +77,10 @@ final class NaivePeer {
                 .anyMatch(permission -> !anybody.may(tree.get("/").acl, permission));
     }
 
-    /** Once the root is closed, a client may change nothing in {@code /zookeeper} but the quotas that it administers. */
+    /**
+     * Once the root is restricted, a client may change nothing in {@code /zookeeper} except the quotas that it
+     * administers.
+     */
     private boolean isReserved(Operation operation, List<Identity> who) {
         String path = operation.target();
         boolean system = (path + "/").startsWith("/zookeeper/");
@@ -137,7 +140,7 @@ final class NaivePeer {
         return new ServerReply.Chosen(applied, held, tree.results);
     }
 
-    /** Executes it at {@link #applied}. */
+    /** Executes the write at {@link #applied}. */
     ServerReply write(List<Operation> operations, boolean multi, SessionId session, List<Identity> who) {
         writes(operations.stream(), who);
         ServerReply reply = execute(operations, multi, session, who);
@@ -158,7 +161,7 @@ final class NaivePeer {
         }
     }
 
-    /** What somebody lacks who gets to know of a znode with that list; null for nothing. */
+    /** The permission that a client lacks when it sees a znode with that ACL; null if it lacks none. */
     @Nullable String lackOf(String path, @Nullable List<Acl> acl, List<Identity> who) {
         return enforced || access(who).isListed(acl, Acl.READ) ? null : "READ on " + path;
     }
@@ -167,7 +170,7 @@ final class NaivePeer {
         lacks(tree.rows.containsKey(path) ? lackOf(path, tree.get(path).acl, who) : null);
     }
 
-    /** What a session owns, whoever may read it. */
+    /** The session's ephemeral znodes, regardless of their ACLs. */
     ServerReply owned(SessionId session) {
         List<ZnodePath> paths = tree.rows.keySet().stream()
                 .filter(path -> tree.get(path).owner == session.value())
@@ -177,7 +180,7 @@ final class NaivePeer {
         return new ServerReply.Owned(applied, paths, false);
     }
 
-    /** All children, with data and stat of those that may be read. */
+    /** Lists all children, with data and stat for the readable ones. */
     ServerReply list(ClientRequest.ListChildren request, List<Identity> who) {
         ServerReply names = read(new ClientRequest.Children(request.path(), null, null, ReadStamp.NONE), who);
         if (!(names instanceof ServerReply.ChildNames found)) {
@@ -220,7 +223,7 @@ final class NaivePeer {
         return new ServerReply.MultiDone(applied, tree.results);
     }
 
-    /** Early versions know no containers. */
+    /** Early semantics versions have no containers. */
     private Operation stored(Operation operation, NaiveAccess writer) {
         if (operation instanceof Operation.Create c && c.mode() == CreateMode.CONTAINER && version < 3) {
             return new Operation.Create(c.path(), c.data(), CreateMode.PERSISTENT, writer.stored(c.acl()));
@@ -257,7 +260,7 @@ final class NaivePeer {
         return new ServerReply.Access(applied, acl, tree.stat(path));
     }
 
-    /** Below the root, all; elsewhere those whose names a client finds by listing. */
+    /** For the root, counts all znodes; elsewhere, only those that the client could find by listing. */
     ServerReply countBelow(String path, List<Identity> who) {
         ServerReply shown = read(new ClientRequest.Children(ZnodePath.of(path), null, null, ReadStamp.NONE), who);
         return shown instanceof Refused

@@ -15,8 +15,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that one stream ought to show: each znode for as long as its client may read it and its ancestors up to the
- * watched path. An item is decided when it is sent, since a change needs the permission both then and now.
+ * A reference model of one stream: it shows each znode while the client may read it and its ancestors up to the watched
+ * path. Visibility is decided when an item is sent, because it requires permission both at the time of the change and
+ * now.
  */
 final class NaiveStream {
     private enum Verdict {
@@ -25,10 +26,10 @@ final class NaiveStream {
         RESET
     }
 
-    /** In order, without history. */
+    /** The expected items in order, without history hashes. */
     final List<WatchItem> items = new ArrayList<>();
 
-    /** Where it was asked for. */
+    /** The connection that opened the stream. */
     final long connection;
 
     private final NaivePeer peer;
@@ -37,7 +38,7 @@ final class NaiveStream {
     private final List<Identity> who;
     private final Zxid start;
 
-    /** The index in the history of the next change to look at. */
+    /** The index in the history of the next change to examine. */
     private int next;
 
     private long asked;
@@ -62,7 +63,7 @@ final class NaiveStream {
         }
     }
 
-    /** Lists have begun to count, or do not any more. */
+    /** Called when ACL enforcement is turned on or off. */
     void enforcementChanged() {
         resetDue |= request instanceof ClientRequest.Observe && !who.contains(Identity.SUPER);
     }
@@ -77,7 +78,7 @@ final class NaiveStream {
         advance();
     }
 
-    /** Adds the items that are due and asked for. */
+    /** Adds the items that are due and for which there is credit. */
     void advance() {
         while (!awaitsDemand) {
             boolean changeIsNext = !resetDue && !items.isEmpty() && next < history.entries.size();

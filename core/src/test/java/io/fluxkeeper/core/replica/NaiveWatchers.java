@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What connections of ZooKeeper's clients ought to be told: every watch is looked at for every change. */
+/** A reference model of the events for ZooKeeper clients: checks every watch against every change. */
 final class NaiveWatchers {
     private record Watch(long connection, Subject subject, String path) {}
 
@@ -26,14 +26,14 @@ final class NaiveWatchers {
     private final Map<Long, List<Identity>> known = new HashMap<>();
     private final TreeMap<Long, List<WatchedEvent>> told = new TreeMap<>();
 
-    /** Of the current change in the history. */
+    /** The index of the current change in the history. */
     private int index;
 
     NaiveWatchers(NaivePeer peer) {
         this.peer = peer;
     }
 
-    /** What is known of a client from now on. */
+    /** Sets a connection's identities. */
     void isKnown(long connection, List<Identity> who) {
         known.put(connection, who);
     }
@@ -42,7 +42,7 @@ final class NaiveWatchers {
         watches.add(new Watch(connection, subject, path));
     }
 
-    /** @return whether there was one */
+    /** @return whether such a watch existed */
     boolean end(long connection, Set<Subject> subjects, String path) {
         return watches.removeIf(
                 watch -> watch.connection == connection && subjects.contains(watch.subject) && watch.path.equals(path));
@@ -52,14 +52,14 @@ final class NaiveWatchers {
         watches.removeIf(watch -> watch.connection == connection);
     }
 
-    /** What each connection was told since this was last asked. */
+    /** Returns each connection's events since the last call. */
     TreeMap<Long, List<WatchedEvent>> take() {
         TreeMap<Long, List<WatchedEvent>> taken = new TreeMap<>(told);
         told.clear();
         return taken;
     }
 
-    /** The last transaction of the model was carried out. */
+    /** Called after the model has executed a transaction. */
     void applied() {
         index = peer.history.entries.size() - peer.tree.events.size() - 1;
         for (NaiveTree.Event event : peer.tree.events) {
@@ -89,7 +89,7 @@ final class NaiveWatchers {
         return closed == null || !peer.enforced;
     }
 
-    /** @param once what is used up by it, whether or not its client may know of the change */
+    /** @param once the one-shot watches that the change consumes, even if their client may not see it */
     private void tell(Kind kind, String path, @Nullable List<Acl> acl, Set<Subject> once) {
         Set<Long> concerned = new LinkedHashSet<>();
         Map<Long, ZnodePath> deepestRecursive = new HashMap<>();

@@ -7,8 +7,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * A client is told the same of two services that differ only in what it may not read. {@code -Dleaks.seeds=10000} tries more
- * seeds, {@code -Dleaks.seed=N} one.
+ * A client gets identical replies from two services that differ only in data that it may not read.
+ * {@code -Dleaks.seeds=10000} runs more seeds, and {@code -Dleaks.seed=N} runs one.
  */
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class NothingLeaksTest {

@@ -20,7 +20,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Listings whose pages are all of one state, whatever happens between them. */
+/** All pages of a pinned listing come from one state, regardless of writes between them. */
 class PinnedListingsTest {
     private static final ZnodePath PARENT = ZnodePath.of("/p");
     private static final long CONNECTION = 1;
@@ -28,7 +28,7 @@ class PinnedListingsTest {
     private final ReplicaHarness harness = new ReplicaHarness().leads();
     private int asked;
 
-    /** A listing under way, and what it must come to. */
+    /** A listing in progress, and its expected result. */
     private static final class Listing {
         final List<String> expected;
         final List<String> listed = new ArrayList<>();
@@ -123,7 +123,7 @@ class PinnedListingsTest {
         assertRefused(page("a", 1, pins.get(0)), ErrorCode.PIN_ENDED);
         assertThat(((ChildNames) page(null, 1, NEW_PIN)).pin()).isNotNull();
 
-        page("a", 10, pins.get(1)); // to its end
+        page("a", 10, pins.get(1)); // reads to the end
         assertThat(((ChildNames) page(null, 1, NEW_PIN)).pin()).isNotNull();
 
         harness.drain(new ReplicaInput.ConnectionClosed(CONNECTION));

@@ -19,7 +19,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Limits that nobody would heed are not even logged, and old ones do not come into force by surprise. */
+/**
+ * Quotas that would not be enforced are rejected before they are logged, and old quotas do not take effect
+ * unexpectedly.
+ */
 class QuotaChecksTest {
     private static final String LIMITS = "/zookeeper/quota/a/zookeeper_limits";
 

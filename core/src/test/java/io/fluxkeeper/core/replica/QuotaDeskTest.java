@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** The leader has it logged when quotas are reached, and not with every write. */
+/** The leader logs a message when a quota is reached, but not for every write. */
 class QuotaDeskTest {
     private static final int REPEAT_TICKS = QuotaDesk.REPEAT_MILLIS / ReplicaHarness.TICK_MILLIS;
     private static final int LOOK_TICKS = 1_000 / ReplicaHarness.TICK_MILLIS;

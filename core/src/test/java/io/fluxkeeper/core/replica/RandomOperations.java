@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/** All that clients can ask of the tree, on few znodes, and lists that name some of few people. */
+/** Generates every kind of tree operation, on a few znodes and with ACLs over a few identities. */
 final class RandomOperations {
     static final Identity ANNA = new Identity("digest", "anna:hash");
     static final Identity BERT = new Identity("digest", "bert:hash");
@@ -60,7 +60,7 @@ final class RandomOperations {
         };
     }
 
-    /** As clients of ZooKeeper know none. */
+    /** An operation that ZooKeeper clients do not have. */
     Operation rich(boolean session) {
         ZnodePath path = ZnodePath.of(path());
         return switch (random.nextInt(5)) {
@@ -78,7 +78,7 @@ final class RandomOperations {
         };
     }
 
-    /** Sets, changes or removes limits that are soon reached, also below others. */
+    /** Sets, changes or removes low quotas, including nested ones. */
     Operation limits() {
         String path = QuotaPaths.limits(LIMITED.get(random.nextInt(LIMITED.size())));
         byte[] data = new QuotaLimits(null, null, random.nextLong(1, 4), random.nextLong(8)).toBytes();
@@ -90,7 +90,7 @@ final class RandomOperations {
         };
     }
 
-    /** One thing or another, for whoever has that stamp. */
+    /** A conditional write with that stamp. */
     ClientRequest.When when(@Nullable WriteStamp stamp) {
         List<Condition> conditions = new ArrayList<>();
         for (int count = 1 + random.nextInt(2); count > 0; count--) {
@@ -134,7 +134,7 @@ final class RandomOperations {
         };
     }
 
-    /** Null for open to all; now and then one that no list may be. */
+    /** Returns a random ACL, occasionally an invalid one; null means open to all. */
     @Nullable List<Acl> acl() {
         int lines = random.nextInt(4);
         if (lines == 0 && random.nextInt(10) > 0) {
@@ -158,7 +158,7 @@ final class RandomOperations {
         StringBuilder path = new StringBuilder();
         for (int depth = 1 + random.nextInt(3); depth > 0; depth--) {
             path.append('/').append(NAMES.get(random.nextInt(NAMES.size())));
-            if (random.nextInt(8) == 0) { // names that a sequential create may have given
+            if (random.nextInt(8) == 0) { // names that a sequential create may have generated
                 path.append("000000000").append(random.nextInt(4));
             }
         }

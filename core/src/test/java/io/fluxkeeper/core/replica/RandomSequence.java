@@ -46,17 +46,17 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /**
- * Some clients, known and unknown, ask a peer for anything, and each answer, event and item is compared with what
- * {@link NaivePeer}, {@link NaiveWatchers} and {@link NaiveStream} say.
+ * Authenticated and anonymous clients send random requests to a peer. Every reply, event and stream item is compared
+ * with {@link NaivePeer}, {@link NaiveWatchers} and {@link NaiveStream}.
  */
 final class RandomSequence {
     private static final int STEPS = 80;
     private static final int TRACED_MAX = 40;
     private static final int LISTED_MAX = 4;
 
-    /** Somebody with a connection and a session. */
+    /** A client with a connection and a session. */
     private static final class Client {
-        /** Whether it asks as ZooKeeper's clients do. */
+        /** Whether this is a ZooKeeper-style client. */
         final boolean inLine;
 
         List<Identity> who;
@@ -79,7 +79,7 @@ final class RandomSequence {
         }
     }
 
-    /** What a subscription has asked for and got. */
+    /** A subscription's demand and the items that it has received. */
     private static final class Subscriber {
         final long id;
         final NaiveStream expected;
@@ -107,7 +107,7 @@ final class RandomSequence {
     private final Set<ErrorCode> met = EnumSet.noneOf(ErrorCode.class);
     private long lastNumber;
 
-    /** What was asked and answered, for whoever looks for a mistake. */
+    /** The requests and replies, for debugging. */
     private final List<String> trace = new ArrayList<>();
 
     RandomSequence(long seed) {
@@ -123,7 +123,7 @@ final class RandomSequence {
         harness = new ReplicaHarness(EnsembleSettings.DEFAULT.with(settings)).leads();
     }
 
-    /** @return every kind of refusal that there was */
+    /** @return the error codes that occurred */
     Set<ErrorCode> run() {
         clients.forEach(this::connect);
         for (int i = 0; i < STEPS; i++) {
@@ -166,7 +166,7 @@ final class RandomSequence {
         }
     }
 
-    // Sessions.
+    // ---- sessions
 
     private void connect(Client client) {
         client.connection = ++lastNumber;
@@ -197,13 +197,13 @@ final class RandomSequence {
 
     private void changeWho(Client client) {
         Identity other = List.of(ANNA, BERT, CARL).get(random.nextInt(3));
-        if (!client.who.contains(other)) { // what was proved stays proved
+        if (!client.who.contains(other)) { // a connection never loses an authenticated identity
             client.who = new ArrayList<>(client.who);
             client.who.add(other);
         }
     }
 
-    // Writes.
+    // ---- writes
 
     private void write(Client client) {
         boolean stamped = client.inLine || random.nextInt(5) > 0;
@@ -224,7 +224,7 @@ final class RandomSequence {
         }
         multi |= !client.inLine && wanted.get(0) instanceof Operation.Check;
         if (model.version < 4 && client.inLine && wanted.get(0) instanceof Operation.SetAcl) {
-            return; // they may say again which list a znode has, and that is all
+            return; // before version 4, a ZooKeeper client may only repeat the current ACL
         }
         ServerReply expected = model.whyNotLogged(wanted, client.who);
         if (expected == null || stamped) {
@@ -246,7 +246,7 @@ final class RandomSequence {
         requireAnswer(client, wanted, expected, reply);
     }
 
-    /** One thing or another. */
+    /** Sends a conditional write. */
     private void choose(Client client, boolean stamped) {
         ClientRequest.When request = operations.when(stamped ? nextStamp(client) : null);
         if (random.nextInt(3) == 0) {
@@ -267,7 +267,10 @@ final class RandomSequence {
         requireAnswer(client, request, expected, ask(client, request));
     }
 
-    /** Of a znode that is there, or any; one that has changed since tells its czxid from its other zxids. */
+    /**
+     * A condition on an existing or arbitrary czxid. A znode changed since its creation distinguishes its czxid from
+     * its other zxids.
+     */
     private Condition czxid() {
         List<String> paths = List.copyOf(model.tree.rows.keySet());
         String path = paths.get(random.nextInt(paths.size()));
@@ -297,7 +300,7 @@ final class RandomSequence {
         return new ClientRequest.Multi(wanted, stamp);
     }
 
-    // Reads and watches.
+    // ---- reads and watches
 
     private void read(Client client) {
         if (client.inLine && random.nextInt(6) == 0) {
@@ -375,7 +378,7 @@ final class RandomSequence {
         takeAll(subscriber);
     }
 
-    /** It asks for some more, and gets what there is of it, now or later. */
+    /** Requests more items, which arrive now or later. */
     private void take(Subscriber subscriber, long items) {
         trace.add(items + " more of " + subscriber.expected);
         subscriber.expected.demand(items);
@@ -389,15 +392,15 @@ final class RandomSequence {
         }
     }
 
-    // What the ensemble does.
+    // ---- actions of the ensemble
 
     private void passTime() {
         harness.nowMillis += random.nextInt(12);
         model.timeMillis = harness.nowMillis;
-        for (List<Expiry> due = expired(); !due.isEmpty(); due = expired()) { // a parent expires when its children have
+        for (List<Expiry> due = expired(); !due.isEmpty(); due = expired()) { // parents expire after their children
             due.forEach(expiry -> expire(expiry.path(), expiry.atMillis()));
         }
-        expire(operations.path(), random.nextInt((int) harness.nowMillis + 1)); // one that it was not the time for
+        expire(operations.path(), random.nextInt((int) harness.nowMillis + 1)); // an expiry that is not due
         for (String path : model.tree.rows.keySet()) {
             Long at = model.tree.expiresAt(path);
             assertThat(at == null || at > harness.nowMillis)
@@ -428,7 +431,7 @@ final class RandomSequence {
         deliver(new Transaction.DeleteExpired(ZnodePath.of(path), atMillis));
     }
 
-    /** The version rises, or lists begin to count, or do not any more. */
+    /** Raises the semantics version, or turns ACL enforcement on or off. */
     private void changeSettings() {
         subscribers.forEach(this::takeAll);
         TreeMap<String, Long> changes = new TreeMap<>();
@@ -456,14 +459,14 @@ final class RandomSequence {
         told();
     }
 
-    // Model and peer go together.
+    // ---- keeping model and peer in step
 
-    /** The next place in the log is taken. */
+    /** Advances to the next zxid. */
     private void logged() {
         model.applied = model.applied.value() == 0 ? Zxid.of(ReplicaHarness.EPOCH, 1) : model.applied.next();
     }
 
-    /** The model has carried out a transaction. */
+    /** Called after the model has executed a transaction. */
     private void changed() {
         model.history.add(model.applied, model.tree.events);
         watchers.applied();
@@ -510,7 +513,7 @@ final class RandomSequence {
                 .isEqualTo(Told.text(expected));
     }
 
-    /** Compares what the peer has told since it was last looked at. */
+    /** Compares the peer's output since the last call with the model. */
     private void told() {
         TreeMap<Long, List<WatchedEvent>> events = new TreeMap<>();
         for (ReplicaEffect.TellEvent told : harness.asked(ReplicaEffect.TellEvent.class)) {

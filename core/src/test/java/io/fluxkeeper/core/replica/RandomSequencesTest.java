@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Whatever clients of several identities do, a peer answers and tells each what a naive model says. {@code
- * -Dsequences.seeds=10000} tries more seeds, {@code -Dsequences.seed=N} one.
+ * For random requests from clients with several identities, a peer's replies and events match a naive model.
+ * {@code -Dsequences.seeds=10000} runs more seeds, and {@code -Dsequences.seed=N} runs one.
  */
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class RandomSequencesTest {

@@ -39,7 +39,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One replica on a broadcast that orders nothing by itself: a test says when an entry is delivered, and who leads. */
+/** One replica on a scripted broadcast: the test decides when an entry is delivered and which peer leads. */
 final class ReplicaHarness {
     static final PeerId SELF = new PeerId(1);
     static final PeerId OTHER = new PeerId(2);
@@ -47,7 +47,7 @@ final class ReplicaHarness {
     static final long LINK = 7;
     static final int TICK_MILLIS = 100;
 
-    /** What a client waits with. */
+    /** A client's reply handle. */
     record Call(String name) implements ReplyHandle {
         @Override
         public void deliver(ServerReply reply, Zxid applied) {
@@ -60,14 +60,14 @@ final class ReplicaHarness {
     private final StateMachine state;
     final Replica replica;
 
-    /** By this peer's clock. */
+    /** This peer's wall clock. */
     long nowMillis;
 
     ReplicaHarness() {
         this(EnsembleSettings.DEFAULT);
     }
 
-    /** As a server is, which raises the semantics version of a new ensemble. */
+    /** Raises the semantics version of a new ensemble, as a real server does. */
     static ReplicaHarness raisingNew() {
         return new ReplicaHarness(EnsembleSettings.DEFAULT, true);
     }
@@ -80,7 +80,7 @@ final class ReplicaHarness {
         this(settings, raisesNew, ReplicaConfig.Bounds.DEFAULT);
     }
 
-    /** A leader of the newest semantics version, with ACLs enforced. */
+    /** Creates a leader with the newest semantics version and ACLs enforced. */
     static ReplicaHarness withTreeOf(long treeBytesMax) {
         EnsembleSettings newest = EnsembleSettings.DEFAULT.with(
                 new TreeMap<>(Map.of(SemanticsVersion.SETTING, (long) SemanticsVersion.known(), "enforceAcls", 1L)));
@@ -115,13 +115,13 @@ final class ReplicaHarness {
         return emitted(lost());
     }
 
-    /** It takes no proposals any more; ends with the next change of its standing. */
+    /** Starts a leader transfer: the broadcast rejects proposals until its status next changes. */
     ReplicaHarness handsOver() {
         broadcast.handingOver = true;
         return this;
     }
 
-    /** There is no leader any more, from now on. */
+    /** The effect that reports the loss of the leader. */
     Effect lost() {
         broadcast.status = new Effect.Status(Role.LOOKING, Membership.FOUNDED, EPOCH, null, 0, false, null);
         return new Effect.StatusChanged(broadcast.status);
@@ -132,7 +132,7 @@ final class ReplicaHarness {
         return emitted(new Effect.StatusChanged(broadcast.status));
     }
 
-    /** Ends the drain with those inputs handled, and what it leaves to be done. */
+    /** Handles these inputs, ends the batch, and completes any follow-up work. */
     ReplicaHarness drain(ReplicaInput... inputs) {
         for (ReplicaInput input : inputs) {
             replica.handle(input, nowMillis, effects);
@@ -154,17 +154,17 @@ final class ReplicaHarness {
         return this;
     }
 
-    /** The broadcast says so when it is next given an input. */
+    /** Makes the broadcast emit these effects on its next input. */
     void broadcastEmits(Effect... emitted) {
         broadcast.next = to -> List.of(emitted).forEach(to::emit);
     }
 
-    /** So many entries may be in flight. */
+    /** Limits the number of in-flight entries. */
     void hasRoomFor(int entries) {
         broadcast.inFlightMax = entries;
     }
 
-    /** Delivers what was proposed first. */
+    /** Delivers the oldest proposal. */
     Effect.Deliver deliverOldest() {
         return new Effect.Deliver(broadcast.proposed.remove());
     }
@@ -174,7 +174,7 @@ final class ReplicaHarness {
         return new Effect.Send(OTHER, LINK, new ReplicaMessage.ReadIndexAsked(EPOCH, 1), Effect.When.NOW);
     }
 
-    /** The broadcast says so. */
+    /** Makes the broadcast emit this effect now. */
     ReplicaHarness emitted(Effect effect) {
         broadcastEmits(effect);
         return consensus(new Input.Persisted(++broadcast.batches));
@@ -188,7 +188,7 @@ final class ReplicaHarness {
         return this;
     }
 
-    /** Something another leader put into the log. */
+    /** Delivers a transaction proposed by another leader. */
     Zxid deliver(Transaction transaction) {
         Zxid zxid = broadcast.nextZxid();
         deliver(broadcast.entry(zxid, TransactionCodec.encode(transaction)));
@@ -213,14 +213,14 @@ final class ReplicaHarness {
                 .toList();
     }
 
-    /** Delivers the oldest entry and then hands in one more input, in one drain. */
+    /** Delivers the oldest entry and then handles one more input, in the same batch. */
     ReplicaHarness deliverThen(ReplicaInput input) {
         Entry entry = broadcast.proposed.poll();
         broadcast.next = to -> to.emit(new Effect.Deliver(entry));
         return drain(new ReplicaInput.Consensus(new Input.Persisted(++broadcast.batches)), input);
     }
 
-    /** What a leader proposed before this peer knew its own place: it opens its desk only after applying it. */
+    /** Logs an entry proposed before this peer became leader; the peer accepts writes only after applying it. */
     Zxid log(Transaction transaction) {
         Zxid zxid = broadcast.nextZxid();
         broadcast.proposed.add(broadcast.entry(zxid, TransactionCodec.encode(transaction)));
@@ -244,7 +244,7 @@ final class ReplicaHarness {
                 path, new byte[0], CreateMode.PERSISTENT, null, new WriteStamp(session, cxid, cxid - 1));
     }
 
-    /** The one reply to it; null when there is none yet. */
+    /** The single reply to that request; null if there is none yet. */
     ServerReply reply(String name) {
         List<ServerReply> found = new ArrayList<>();
         for (ReplicaEffect effect : effects) {
@@ -258,7 +258,7 @@ final class ReplicaHarness {
         return found.isEmpty() ? null : found.get(0);
     }
 
-    /** As {@link #reply}, and forgets all effects so far: for tests with thousands of requests. */
+    /** Like {@link #reply}, but also clears all recorded effects; for tests with thousands of requests. */
     ServerReply takeReply(String name) {
         ServerReply reply = reply(name);
         effects.clear();
@@ -269,12 +269,12 @@ final class ReplicaHarness {
         effects.clear();
     }
 
-    /** What the host was asked to do, of one kind. */
+    /** The emitted effects of that type. */
     <T extends ReplicaEffect> List<T> asked(Class<T> type) {
         return effects.stream().filter(type::isInstance).map(type::cast).toList();
     }
 
-    /** Everything told to the other peer. */
+    /** The messages of that type sent to the other peer. */
     <T> List<T> told(Class<T> type) {
         List<T> found = new ArrayList<>();
         for (ReplicaEffect effect : effects) {
@@ -288,14 +288,14 @@ final class ReplicaHarness {
         return found;
     }
 
-    /** A session attached here, on that connection. */
+    /** Opens a session attached to that connection. */
     SessionId session(long connection) {
         drain(asks(connection, "open on " + connection, open()));
         deliverAll();
         return ((ServerReply.SessionOpened) reply("open on " + connection)).session();
     }
 
-    /** A quorum confirms everything that asked for it. */
+    /** Confirms all pending read index requests, as a quorum would. */
     ReplicaHarness proven() {
         Map<Long, Zxid> asked = Map.copyOf(broadcast.readIndexes);
         broadcast.readIndexes.clear();

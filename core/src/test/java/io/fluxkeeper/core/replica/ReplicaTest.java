@@ -30,7 +30,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What a client is told, and in which words, when a peer cannot do what it asks. */
+/** The error codes and messages that a client gets when a peer cannot serve its request. */
 class ReplicaTest {
     private static final long HERE = 1;
     private static final long ELSEWHERE = 2;
@@ -285,7 +285,7 @@ class ReplicaTest {
         return new ClientRequest.SetData(ZnodePath.of(path), new byte[bytes], -1, stamp);
     }
 
-    /** What it is sent takes the same room whoever was asked. */
+    /** The follower must store the entry no matter which peer received the write. */
     @Test
     void aFollowerWithAFullDiskLeavesItToItsLeader() {
         input(new ReplicaInput.Consensus(new Input.LinkUp(FakeBroadcast.OTHER, FakeBroadcast.LINK)));
@@ -299,7 +299,7 @@ class ReplicaTest {
                 .hasSize(1);
     }
 
-    /** As the leader says it, so it reaches the client of the follower. */
+    /** The leader's error reaches the follower's client unchanged. */
     @Test
     void aFollowerPassesOnWhatItsLeaderRefused() {
         input(new ReplicaInput.Consensus(new Input.LinkUp(FakeBroadcast.OTHER, FakeBroadcast.LINK)));
@@ -333,7 +333,7 @@ class ReplicaTest {
         ask(create("/a", null));
         broadcast.stand(FakeBroadcast.LOOKING);
         input(tick());
-        lead(); // and its history is not applied yet
+        lead(); // its log is not applied yet
         input(received(new ReplicaMessage.ForwardedRequest(1, 4, SessionId.NONE, 0, 0, new byte[0])));
 
         input(received(new ReplicaMessage.ForwardedRequest(1, 5, SessionId.NONE, 0, 0, new byte[0])));
@@ -416,7 +416,7 @@ class ReplicaTest {
         assertRefused(refused, ErrorCode.BAD_ARGUMENTS, "path: wrong");
         assertThat(ask(create("/a", new WriteStamp(session, 2, 0)))).isInstanceOf(ServerReply.Created.class);
         assertThat(input(invalid(HERE, first))).isEqualTo(refused);
-        assertThat(ask(create("/b", first))).isEqualTo(refused); // it is another's number
+        assertThat(ask(create("/b", first))).isEqualTo(refused); // the cxid belongs to another write
     }
 
     @Test
@@ -457,7 +457,7 @@ class ReplicaTest {
         input(tick());
         broadcast.stand(FakeBroadcast.FOLLOWING);
         assertThat(input(tick())).isNull();
-        assertThat(sent()).isEmpty(); // nothing is left to hand in
+        assertThat(sent()).isEmpty(); // nothing is left to resubmit
     }
 
     private void lead() {
@@ -471,7 +471,11 @@ class ReplicaTest {
         return ((ServerReply.SessionOpened) java.util.Objects.requireNonNull(reply)).session();
     }
 
-    /** One input, and drains until nothing is left to do. @return the first reply; null when none was given */
+    /**
+     * Handles one input and runs batches until no work is left.
+     *
+     * @return the first reply; null if there was none
+     */
     private @Nullable ServerReply input(ReplicaInput input) {
         effects.clear();
         replica.handle(input, 1_000, effects);
@@ -501,7 +505,7 @@ class ReplicaTest {
         return input(requested(HERE, request));
     }
 
-    /** @return what the last of them made be said */
+    /** @return the reply caused by the last tick */
     private @Nullable ServerReply ticks(int count) {
         for (int i = 1; i < count; i++) {
             assertThat(input(tick())).as("too early").isNull();

@@ -16,7 +16,7 @@ import io.fluxkeeper.core.state.Transaction;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Sessions that are kept alive, and those that are not. */
+/** Session heartbeats and expiry. */
 class SessionDeskTest {
     private static final ReplicaInput TICK = new ReplicaInput.Consensus(new Input.Tick());
 
@@ -95,7 +95,7 @@ class SessionDeskTest {
                         ReplicaHarness.EPOCH, 3, peer.state().applied()));
     }
 
-    /** Found by seed 1016: a peer that had stood still confirmed a heartbeat, and knew that the session had expired. */
+    /** Found by seed 1016: a paused peer acknowledged a heartbeat although it knew that the session had expired. */
     @Test
     void aHeartbeatOfASessionWhoseExpiryWasOnItsWayIsToldThatItIsOver() {
         SessionId session = peer.session(5);

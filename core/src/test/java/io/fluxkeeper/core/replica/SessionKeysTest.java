@@ -9,7 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Who may take over whose session, with its password. */
+/** Which identities may take over a session, given its password. */
 class SessionKeysTest {
     private static final byte[] PASSWORD = "0123456789abcdef".getBytes(StandardCharsets.UTF_8);
     private static final Identity ADDRESS = new Identity("ip", "127.0.0.1");

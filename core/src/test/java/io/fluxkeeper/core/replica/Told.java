@@ -10,11 +10,11 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a client is told, as texts that are equal when it is. */
+/** Formats replies and stream items as text, so that they can be compared. */
 final class Told {
     private Told() {}
 
-    /** Without the words of a refusal. */
+    /** Omits the message of an error. */
     static String text(ServerReply reply) {
         if (reply instanceof ServerReply.Data data) {
             return "Data " + data.zxid() + " " + Arrays.toString(data.data()) + " " + data.stat();
@@ -59,7 +59,7 @@ final class Told {
         return previous == null ? "" : " before " + Arrays.toString(previous.data()) + " " + previous.stat();
     }
 
-    /** With the words of a refusal. */
+    /** Includes the message of an error. */
     static String wholly(ServerReply reply) {
         if (reply instanceof ServerReply.ManyRead many) {
             return many.zxid() + " " + many.results().stream().map(Told::text).toList();
@@ -80,14 +80,14 @@ final class Told {
         return result instanceof ReadResult.Data data ? Arrays.toString(data.data()) + data.stat() : result.toString();
     }
 
-    /** Nor with its place in the transaction. */
+    /** Omits the item's history hash and its index in the transaction. */
     static String withoutPlace(WatchItem item) {
         return item instanceof WatchItem.Changed c
                 ? text(new WatchItem.Changed(c.zxid(), 0, c.last(), c.type(), c.path(), c.stat(), c.data()))
                 : text(item);
     }
 
-    /** Without its history, which depends on all that happened. */
+    /** Omits the item's history hash, which depends on all earlier changes. */
     static String text(WatchItem item) {
         if (item instanceof WatchItem.Changed c) {
             return c.type() + " " + c.path() + " " + c.zxid() + " " + c.ordinal() + (c.last() ? " last " : " ")

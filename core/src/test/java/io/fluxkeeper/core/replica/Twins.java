@@ -40,24 +40,24 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Two peers of two services, where the same happens, but for znodes that one client may not read: their data, their lists, how
- * often they change, and what is below them. That client asks both the same, and must be told the same.
+ * Two services that differ only in znodes that one client may not read: in their data, ACLs, change counts and
+ * descendants. The client sends the same requests to both and must get the same replies.
  *
- * <p>Some things it may find out, as at ZooKeeper, and these are alike here: whether there is a znode of a name that it asks
- * for; by deleting one, its version and whether it is empty; by setting a znode or its list, its stat; by creating a
- * sequential znode, how many there were; and whether a quota is used up. Who may limit a path may see what there is. Positions
- * in streams count all changes.
+ * <p>As in ZooKeeper, a client may learn some facts about such znodes, so these are kept equal: whether a given path
+ * exists; a znode's version and emptiness, by deleting it; its stat, by setting its data or ACL; the sequence counter,
+ * by creating a sequential znode; and whether a quota is exhausted. A client that may set a quota on a path may also
+ * see its usage. Stream positions count all changes.
  */
 final class Twins {
     private static final int STEPS = 80;
 
-    /** No znode has it. */
+    /** A version that no znode has. */
     private static final int NO_VERSION = 1_000;
 
     private static final List<Identity> SPY = List.of(Identity.ANYONE, RandomOperations.NEAR, RandomOperations.BERT);
     private static final List<Identity> OPERATOR = List.of(Identity.SUPER);
 
-    /** Below a znode that is closed to the client; it is there for good, so that what is above is never empty. */
+    /** The name prefix of secret znodes. Each unreadable znode has one permanent secret child, so it is never empty. */
     private static final String SECRET = "/secret";
 
     private static final int SECRETS = 4;
@@ -79,10 +79,10 @@ final class Twins {
 
     private final boolean hasQuotas;
 
-    /** The last one to a native request. */
+    /** The last reply to a native request. */
     private @Nullable ServerReply answer;
 
-    /** How often the two did different things. */
+    /** The number of transactions in which the two services differed. */
     int differences;
 
     Twins(long seed) {
@@ -124,7 +124,7 @@ final class Twins {
         return String.join("\n", trace.subList(Math.max(0, trace.size() - 40), trace.size()));
     }
 
-    // What happens.
+    // ---- background writes
 
     private void happensAtBoth(Operation wanted) {
         Operation operation = harmless(wanted, wanted.newAcl());
@@ -137,7 +137,7 @@ final class Twins {
         return random.nextInt(3) == 0 ? operations.rich(session) : operations.operation(session);
     }
 
-    /** By which nothing is refused for what is secret: there is room for any number of znodes, or for none. */
+    /** Sets quotas that cannot reveal secret znodes: they allow either any number of znodes or none. */
     private void limits() {
         String path = operations.path();
         if (!QuotaPaths.canHaveOne(path)) {
@@ -159,7 +159,7 @@ final class Twins {
         }
     }
 
-    /** Something secret, and now and then something else in the same transaction. */
+    /** Makes a secret change, sometimes with another operation in the same transaction. */
     private void differ() {
         List<String> closed = tree().closed();
         if (closed.isEmpty()) {
@@ -193,7 +193,7 @@ final class Twins {
         return path.equals("/") ? SECRET : path + SECRET;
     }
 
-    /** @param number another one for each operation of a transaction */
+    /** @param number distinct for each operation of a transaction */
     private Operation secretly(ZnodeTree tree, String path, int number) {
         ZnodePath secret = ZnodePath.of(secretBelow(path) + random.nextInt(SECRETS) + number);
         if (tree.get(secretBelow(path)) == null || random.nextInt(3) == 0 || isFull(tree, path)) {
@@ -224,19 +224,19 @@ final class Twins {
         compare();
     }
 
-    /** Some list by which the client may not read. */
+    /** A random ACL that denies the client read access. */
     private List<Acl> closedList() {
         return closedList(List.of(0, Acl.CREATE, Acl.CREATE | Acl.DELETE).get(random.nextInt(3)));
     }
 
-    /** @param rights of everybody */
+    /** @param rights the permissions granted to everyone */
     private List<Acl> closedList(int rights) {
         Acl others = new Acl(
                 1 + random.nextInt(Acl.ALL), random.nextBoolean() ? RandomOperations.ANNA : RandomOperations.CARL);
         return rights == 0 ? List.of(others) : List.of(others, new Acl(rights, Identity.ANYONE));
     }
 
-    /** What the client may do there. */
+    /** The client's permissions under that ACL. */
     private int rights(@Nullable List<Acl> acl) {
         return IntStream.of(Acl.READ, Acl.WRITE, Acl.CREATE, Acl.DELETE, Acl.ADMIN)
                 .filter(permission -> spy.isListed(acl, permission))
@@ -244,9 +244,9 @@ final class Twins {
     }
 
     /**
-     * The same operation, or a like one, if the client could not find out by it what it rightly may; else null.
+     * Returns the operation, or a similar one, if it cannot legitimately reveal a difference; otherwise null.
      *
-     * @param acl that the znode will have
+     * @param acl the ACL that the znode will have
      */
     private @Nullable Operation harmless(Operation operation, @Nullable List<Acl> acl) {
         boolean closes = acl != null && !spy.isListed(acl, Acl.READ);
@@ -272,7 +272,7 @@ final class Twins {
                 : new Operation.Check(at, version);
     }
 
-    // What the client asks.
+    // ---- the client's requests
 
     private void spies(int luck) {
         if (luck < 55) {
@@ -319,14 +319,14 @@ final class Twins {
         }
     }
 
-    /** Deletes something to see what was in it, mostly what it may not read. */
+    /** Deletes a znode, usually an unreadable one, to see its previous value. */
     private Operation takes() {
         List<String> closed = tree().closed();
         String path = closed.isEmpty() ? operations.path() : closed.get(random.nextInt(closed.size()));
         return new Operation.Delete(ZnodePath.of(path), -1, true);
     }
 
-    /** Adds to what has a quota, to see what there is. */
+    /** Writes under a quota to probe its usage. */
     private Operation fills() {
         String path = limited.get(random.nextInt(limited.size()));
         return new Operation.Create(path + "/more", null, CreateMode.PERSISTENT, null);
@@ -337,7 +337,10 @@ final class Twins {
         ask(new ClientRequest.When(any.when(), harmless(any.then()), harmless(any.otherwise()), any.stamp()));
     }
 
-    /** With quotas one alone, since an earlier one may let the client limit what a later one is about. */
+    /**
+     * With quotas, keeps only one operation, because an earlier one could let the client set a quota that affects a
+     * later one.
+     */
     private List<Operation> harmless(List<Operation> any) {
         List<Operation> harmless = new ArrayList<>();
         for (Operation each : any) {
@@ -353,7 +356,7 @@ final class Twins {
         return new WriteStamp(session, ++cxid, cxid - 1);
     }
 
-    /** What there is at and below a path with a quota. */
+    /** Reads the usage of a path with a quota. */
     private void readsUse() {
         String path = limited.get(random.nextInt(limited.size()));
         if (tree().mayLimit(path)) {
@@ -368,7 +371,7 @@ final class Twins {
         ask(new LineRequest.Read(use.value(), new ClientRequest.GetData(use, ReadStamp.NONE), null, false));
     }
 
-    /** In pages of one state, while things happen. */
+    /** Reads a pinned listing page by page, with writes in between. */
     private void lists(ZnodePath path) {
         ask(new ClientRequest.Children(path, null, 1, ClientRequest.Children.NEW_PIN, ReadStamp.NONE));
         while (answer instanceof ServerReply.ChildNames page && page.pin() != null) {
@@ -384,7 +387,7 @@ final class Twins {
         String path = operations.path();
         switch (random.nextInt(3)) {
             case 0 -> {
-                if (!path.equals("/")) { // everybody sees in the status how many there are in all
+                if (!path.equals("/")) { // the total number of znodes is public in the status
                     ask(new LineRequest.LookUp(LineRequest.Subject.DESCENDANTS, path));
                 }
             }
@@ -428,7 +431,7 @@ final class Twins {
                 new ReplicaInput.Demanded(id, Long.MAX_VALUE)));
     }
 
-    /** By a new connection, where it sets its watches again. */
+    /** Reconnects and restores the client's watches. */
     private void comesBack() {
         drain(peer -> peer.drain(new ReplicaInput.ConnectionClosed(lineConnection)));
         connectLine();
@@ -444,7 +447,7 @@ final class Twins {
         ask(new LineRequest.Connect(Zxid.ZERO, 40_000, null, new byte[16]));
     }
 
-    // Both are asked, and compared.
+    // ---- sending to both services and comparing
 
     private void ask(ClientRequest request) {
         trace.add("native: " + request);
@@ -497,7 +500,7 @@ final class Twins {
         return new Sights(peers.get(0));
     }
 
-    /** What the client may not read; it is the same at both. */
+    /** The znodes that the client may not read, which are the same in both services. */
     private final class Sights {
         private final ReplicaHarness peer;
 
@@ -514,13 +517,13 @@ final class Twins {
             return znode != null && !spy.isListed(znode.acl(), Acl.READ);
         }
 
-        /** Whether the client may set a quota there, and so find out what there is. */
+        /** Whether the client may set a quota there, and so see the usage. */
         boolean mayLimit(String path) {
             Znode znode = peer.state().tree().get(path);
             return znode != null && spy.isListed(znode.acl(), Acl.ADMIN);
         }
 
-        /** Whether it may for a quota that a new znode there counts for. */
+        /** Whether the client may set a quota that a new znode at that path would count against. */
         boolean limitsAbove(String path) {
             return limited.stream().anyMatch(at -> (path + "/").startsWith(at + "/") && mayLimit(at));
         }

@@ -19,8 +19,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * What becomes of writes without a number while links and leaders change: handed in twice, they might be executed twice.
- * Two peers, and what they tell each other.
+ * Writes without a cxid during link and leader changes; if resubmitted, they could execute twice. The tests run two
+ * peers and check the messages between them.
  */
 class UnnumberedWritesTest {
     private static final String UNKNOWN =
@@ -29,7 +29,7 @@ class UnnumberedWritesTest {
     private final ReplicaHarness leader = new ReplicaHarness().leads();
     private final ReplicaHarness follower = new ReplicaHarness().follows();
 
-    /** By then its client has heard that the outcome is unknown, and may have acted on what it read. */
+    /** By then the client has been told that the outcome is unknown, and may have acted on a later read. */
     @Test
     void whatADeadLinkStillCarriesGetsNoPlace() {
         follower.drain(asks("a"));
@@ -70,7 +70,7 @@ class UnnumberedWritesTest {
         assertThat(forwarded()).hasSize(3);
     }
 
-    /** Its follower may not know yet: under Multi-Paxos nobody but the next leader tells it. */
+    /** The follower may not know yet: under Multi-Paxos, only the next leader would tell it. */
     @Test
     void aPeerThatLeadsNoMoreSaysSo() {
         leader.looks();
@@ -153,7 +153,7 @@ class UnnumberedWritesTest {
         assertRefused("a", ErrorCode.SHUTTING_DOWN, "this peer is shutting down; try another peer");
     }
 
-    /** The leader gets what it was sent last, and the follower what the leader says to that. */
+    /** Delivers the follower's latest messages to the leader, and the leader's responses to the follower. */
     private void exchange() {
         List<ForwardedRequest> sent = forwarded();
         int before = leader.told(RequestRefused.class).size();

@@ -17,7 +17,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What may be written where the users are. */
+/** Validation of writes to the znodes that store users. */
 class UserChecksTest {
     private static final ZnodePath ANNA = new ZnodePath(Users.pathOf("anna"));
     private static final Operation ADD = create(ANNA.value(), CreateMode.PERSISTENT);

@@ -22,7 +22,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What waits for a large value from the disk, and what does not. */
+/** Which requests wait for a blob to be read from disk, and which do not. */
 class ValueDeskTest {
     private static final byte[] FIRST = LoneDisk.value(1, 2_000);
 
@@ -95,7 +95,7 @@ class ValueDeskTest {
         assertThat(answered()).contains("recent").doesNotContain("oldest");
     }
 
-    /** Each answer is tiny, and each needs a whole value in the heap. */
+    /** Each response is tiny but needs the whole blob in the heap. */
     @Test
     void readsOfPartsHaveOnlySoMuchUnderWay() throws IOException {
         int bytes = (int) ValueDesk.UNDER_WAY_BYTES_MAX / 4;

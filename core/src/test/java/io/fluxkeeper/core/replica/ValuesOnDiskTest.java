@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The journal is where large values live: what the cleaner, crashes, damage and operators do to them. */
+/** How compaction, crashes, damage and operator actions affect the blobs in the journal. */
 class ValuesOnDiskTest {
     private static final int VALUE_BYTES = 1_000;
     private static final int KEPT = 30;
@@ -48,7 +48,7 @@ class ValuesOnDiskTest {
     private LoneDisk peer;
     private int writes;
 
-    /** Each segment has one value that stays, among many that do not. */
+    /** Fills each segment with one live value among many dead ones. */
     @BeforeEach
     void fill() throws IOException {
         peer = new LoneDisk(files, false);
@@ -144,7 +144,7 @@ class ValuesOnDiskTest {
         assertThat(failed).isGreaterThan(20);
     }
 
-    /** The copy that the killed process made is in the operating system's cache alone. */
+    /** The copy made by the killed process is only in the page cache. */
     @Test
     void aCopyThatWasNeverSyncedDoesNotReplaceItsOriginal() throws IOException {
         for (int seed = 1; seed < 16; seed++) {
@@ -211,7 +211,7 @@ class ValuesOnDiskTest {
 
         peer = new LoneDisk(files, true);
         assertThat(peer.recovered.log().note()).contains("the data of /kept-3:");
-        files.setFreeBytes(20 * LoneDisk.SEGMENT_BYTES); // so that even the note of the loss is moved
+        files.setFreeBytes(20 * LoneDisk.SEGMENT_BYTES); // so that compaction also moves the record of the loss
         peer.clean();
         files.die();
         peer = new LoneDisk(files, false);
@@ -225,7 +225,7 @@ class ValuesOnDiskTest {
         assertHas(peer, written);
     }
 
-    /** As a backup is restored. */
+    /** Copies the state as restoring a backup does. */
     private static LoneDisk copyOf(StateStore.Pin pin) throws IOException {
         LoneDisk other = new LoneDisk(new FaultyFiles(), false);
         StateStores.StateReceiver receiver = other.recovered.stores().receive();
@@ -338,7 +338,7 @@ class ValuesOnDiskTest {
             flipABitOf("/kept-" + i);
         }
         long before = retiredBytes();
-        files.setFreeBytes(20 * LoneDisk.SEGMENT_BYTES); // so that most files are moved
+        files.setFreeBytes(20 * LoneDisk.SEGMENT_BYTES); // so that most files are compacted
         peer.clean();
         assertThat(files.list()).containsAll(damaged);
         assertThat(retiredBytes()).isLessThan(before);
@@ -420,7 +420,7 @@ class ValuesOnDiskTest {
         assertThatThrownBy(() -> new LoneDisk(uncovered, false)).hasMessageContaining("--accept-loss");
     }
 
-    /** The sidecar is not fsynced after each batch, so a power loss can leave it behind the journal. */
+    /** The sync marker is not fsynced after each batch, so after a power loss it can lag behind the journal. */
     @Test
     void aSidecarThatIsBehindTheJournalExcusesNoDamage() throws IOException {
         peer.put("/small", new byte[] {1});

@@ -36,7 +36,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What one client can make the replicated state hold, and what still works for the others then. */
+/** How much one client can add to the replicated state, and what still works for other clients at that limit. */
 class WriteAdmissionTest {
     private static final int TREE_BYTES = 4 << 20;
     private static final int ATTEMPTS_MAX = 50_000;
@@ -74,7 +74,7 @@ class WriteAdmissionTest {
             return this;
         }
 
-        /** Null for success. */
+        /** Returns null on success. */
         ErrorCode write(Operation... operations) {
             return codeOf(reply(operations));
         }
@@ -138,14 +138,14 @@ class WriteAdmissionTest {
         return new Operation.SetAcl(ZnodePath.of(path), acl, -1);
     }
 
-    /** 80 entries, of which one lets everybody in. */
+    /** An ACL of 80 entries, one of which allows everyone. */
     private static List<Acl> longAcl() {
         List<Acl> acl = new ArrayList<>(List.of(Acl.OPEN));
         IntStream.range(1, 80).forEach(i -> acl.add(new Acl(Acl.READ, new Identity("ip", "10.0.1." + i))));
         return acl;
     }
 
-    /** As an earlier release logged it, without any limit. */
+    /** Logs the operation without any limit, as an earlier release did. */
     private void logUnchecked(Operation operation) {
         peer.deliver(StateHarness.transaction(1, new Transaction.Write(null, 0, false, List.of(operation), List.of())));
     }

@@ -24,9 +24,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What is settled before a write is logged. */
+/** The checks made before a write is logged. */
 class WriteChecksTest {
-    /** Each has no rule before semantics version 4. */
+    /** Operations that require semantics version 4. */
     static List<Operation> later() {
         return List.of(
                 new Operation.SetAcl(ZnodePath.of("/a"), null, -1),
@@ -38,7 +38,7 @@ class WriteChecksTest {
                 new Operation.Create("/a", null, CreateMode.PERSISTENT, null, null, Set.of(CreateOption.OR_GET)));
     }
 
-    /** An earlier program could not read it in its log. */
+    /** An earlier release could not read the entry in its log. */
     @ParameterizedTest
     @MethodSource("later")
     void whatTheVersionInForceHasNoRuleForIsNotLogged(Operation operation) {
@@ -100,7 +100,7 @@ class WriteChecksTest {
         return new WriteChecks(harness.state, policy, List.of(Identity.ANYONE));
     }
 
-    /** Its state may be empty or old, and would make a closed ensemble look open. */
+    /** The peer's state may be empty or stale, which would make a restricted ensemble look open. */
     @Test
     void aPeerThatHasNotServedYetLetsOnlyOperatorsChangeTheMembers() {
         StateHarness harness = new StateHarness();

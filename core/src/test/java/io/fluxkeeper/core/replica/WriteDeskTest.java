@@ -26,7 +26,7 @@ import io.fluxkeeper.core.znode.CreateMode;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A request's way into the log, where sessions move and leaders change. */
+/** How a write reaches the log while sessions move and leaders change. */
 class WriteDeskTest {
     private final ReplicaHarness peer = new ReplicaHarness();
 
@@ -49,7 +49,7 @@ class WriteDeskTest {
         peer.leads();
         SessionId session = new SessionId(openedElsewhere(1, new byte[32]).value());
         long generation = session.value();
-        // Proposed before this leader had applied the attachment that makes it stale.
+        // The write is proposed before this leader has applied the attach that makes it stale.
         peer.log(new Transaction(0, new Transaction.Origin(OTHER, 1, 2), attach(session)));
         peer.drain(peer.from(forwarded(10, session, generation, 1)));
         peer.deliverAll();
@@ -78,8 +78,8 @@ class WriteDeskTest {
     }
 
     /**
-     * A leader whose own disk is slow executes later than its followers: a client may know that its writes were refused
-     * for a gap, and hand them in again, while they are under way for the leader. Found by seed 1232 of the simulation.
+     * A leader with a slow disk applies entries later than its followers. A client may see its writes rejected for a
+     * cxid gap and resubmit them while they are still in flight at the leader. Found by seed 1232 of the simulation.
      */
     @Test
     void whatIsUnderWayHasAnotherPlaceWhenItComesAgainSinceItsOriginMayHaveSeenItRefused() {
@@ -125,7 +125,9 @@ class WriteDeskTest {
                 .containsExactly(3L);
     }
 
-    /** What comes of the first place says nothing of the second: told of a gap, its client might use the cxid anew. */
+    /**
+     * The first proposal's outcome says nothing about the second; if told of a gap, the client might reuse the cxid.
+     */
     @Test
     void aWriteThatIsHandedInAgainWaitsForWhatComesOfItsLastPlace() {
         SessionId session = handedInTwice("second", "/b", 2);
@@ -164,7 +166,7 @@ class WriteDeskTest {
         assertThat(peer.reply("second")).isInstanceOf(ServerReply.Created.class);
     }
 
-    /** What was opened in a place that the leader before gave it is open: a second session would only take room. */
+    /** A session opened by the previous leader's proposal stays open; a second session would only waste memory. */
     @Test
     void aSessionIsOpenedOnceThoughThePeerThatWasAskedLeadsMeanwhile() {
         peer.follows();
@@ -180,7 +182,9 @@ class WriteDeskTest {
         assertThat(peer.proposed()).isZero();
     }
 
-    /** A leader without room says that nothing was taken; what was handed in before may have been all the same. */
+    /**
+     * An overloaded leader reports that it did not accept the write, but an earlier submission may have been accepted.
+     */
     @Test
     void aWriteThatMayHaveAPlaceIsNotToldThatNothingWasTaken() {
         handedInTwice("a", "/a", 1);
@@ -255,7 +259,7 @@ class WriteDeskTest {
         assertThat(peer.reply("other")).isInstanceOf(ServerReply.SessionOpened.class);
     }
 
-    /** The host counts the bytes of a numbered write until it is answered, connection or not. */
+    /** The host charges a write with a cxid to its budget until it is answered, even if the connection has closed. */
     @Test
     void aNumberedWriteOfAClosedConnectionIsAnsweredEvenIfNoLeaderEverGotIt() {
         peer.leads();
@@ -317,7 +321,9 @@ class WriteDeskTest {
         assertThat(peer.reply("second")).isInstanceOf(ServerReply.Created.class);
     }
 
-    /** This peer follows, and has given a write of a session of its own to the leader by two links. */
+    /**
+     * Makes this follower forward a write of a local session to the leader twice, before and after a leader election.
+     */
     private SessionId handedInTwice(String name, String path, long cxid) {
         peer.leads();
         SessionId session = peer.session(5);

@@ -72,7 +72,7 @@ class PeerFrameCodecTest {
         }
     }
 
-    /** A family with one tag. */
+    /** A message family with a single tag. */
     private record Numbers(int tag) implements PeerMessageCodec {
         @Override
         public boolean owns(int other) {
