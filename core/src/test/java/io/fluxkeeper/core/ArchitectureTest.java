@@ -9,7 +9,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The import rules of core: what may know of what, and what core must never touch. */
+/** The dependency rules of core: which packages may import which, and which APIs core must never use. */
 class ArchitectureTest {
     private static final JavaClasses CORE = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
@@ -126,7 +126,7 @@ class ArchitectureTest {
                 .check(CORE);
     }
 
-    /** As core/README.md lists them. */
+    /** The order is the one listed in core/README.md. */
     @Test
     void eachPackageStandsOnThoseBeforeIt() {
         List<String> order = List.of(

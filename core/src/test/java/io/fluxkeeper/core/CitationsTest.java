@@ -14,14 +14,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What a page or a comment of any module cites is in the repository. */
+/** Every file cited by a Markdown page or a comment, in any module, exists in the repository. */
 class CitationsTest {
     private static final Path ROOT = Path.of(Files.exists(Path.of("core")) ? "" : "..");
     private static final Pattern LINK = Pattern.compile("]\\(([^)\\s#]*)(?:#([^)\\s]*))?\\)");
     private static final Pattern CODE = Pattern.compile("(?s)```.*?```|`[^`\\n]*`");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
     private static final Pattern PAGE = Pattern.compile("[\\w./-]*\\w\\.md\\b");
-    /** Chapters and decisions by number: of a design that whoever reads the code does not have. */
+    /** Matches numbered references to chapters and decisions of a design document that readers do not have. */
     private static final Pattern ELSEWHERE =
             Pattern.compile("(?m)^\\s*(?:\\*|//|/\\*\\*).*?(\\(\\d+\\.\\d+[,)][^\\n]*|\\bdecision \\d+)");
 
@@ -70,17 +70,17 @@ class CitationsTest {
                         .anyMatch(heading -> anchor(heading.group(1)).equals(anchor));
     }
 
-    /** As Git hosts make them of a heading. */
+    /** The anchor that Git hosts generate for a heading. */
     private static String anchor(String heading) {
         return heading.toLowerCase(Locale.ROOT)
                 .replaceAll("[^\\p{L}\\p{N} _-]", "")
                 .replace(' ', '-');
     }
 
-    /** From the root of the repository, or from that of the source's own module or another. */
+    /** Resolves the name against the repository root and against each module's root. */
     private static boolean isPage(Path source, String name) {
         if (name.startsWith("/")) {
-            return true; // a resource: whoever reads it would notice
+            return true; // a resource; the code that loads it would fail if it were missing
         }
         Path module = ROOT.resolve(ROOT.relativize(source).getName(0));
         return Stream.of(ROOT, module, ROOT.resolve("rsocket-server"))

@@ -5,8 +5,8 @@ import org.junit.platform.launcher.TestPlan;
 import reactor.blockhound.BlockHound;
 
 /**
- * Installs BlockHound when tests begin to run. Its own listener does so as soon as it is loaded, and with several test JVMs
- * that happens in Maven's JVM too.
+ * Installs BlockHound when test execution starts. BlockHound's own listener installs it on loading, which with several
+ * test JVMs also happens in Maven's JVM.
  */
 public final class FindBlocking implements TestExecutionListener {
     @Override

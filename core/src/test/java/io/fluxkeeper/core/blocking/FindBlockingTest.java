@@ -7,7 +7,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 import reactor.test.StepVerifier;
 
-/** JUnit only logs it if a listener fails, and all other tests would then pass without this check. */
+/** JUnit only logs a listener's failure, so all other tests would silently pass without BlockHound. */
 public class FindBlockingTest {
     @Test
     void waitingOnAThreadThatMustNotIsAnError() {

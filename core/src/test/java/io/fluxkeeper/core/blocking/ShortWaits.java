@@ -6,30 +6,30 @@ import reactor.blockhound.BlockingOperationError;
 import reactor.blockhound.integration.BlockHoundIntegration;
 
 /**
- * Where a thread that must not block may wait all the same, in the tests of every module: for locks of the libraries,
- * each held for moments. Whatever else blocks is an error, and is printed too if it waited for a lock.
+ * The blocking calls allowed on non-blocking threads in the tests of all modules: briefly held locks inside libraries.
+ * Any other blocking call is an error, and is also printed if it waited for a lock.
  */
 public final class ShortWaits implements BlockHoundIntegration {
     @Override
     public void applyTo(BlockHound.Builder builder) {
-        // Once for each type in a process, another thread works out how a message of the API is read. Making all
-        // readers before the first message would cost every client's start more.
+        // Jackson builds each type's deserializer once per process, under a lock. Building them all up front would add
+        // more to every client's startup time.
         builder.allowBlockingCallsInside(
                 "com.fasterxml.jackson.databind.deser.DeserializerCache", "_createAndCacheValueDeserializer");
-        // RSocket takes the keep-alive of a connection that ended out of its timer's queue. Reactor itself allows the
-        // same for putting in.
+        // RSocket removes a closed connection's keep-alive task from the timer queue. Reactor itself allows the same
+        // for adding tasks.
         builder.allowBlockingCallsInside("java.util.concurrent.ScheduledThreadPoolExecutor$DelayedWorkQueue", "remove");
         // RSocket allocates its keep-alive frames on Reactor's timer threads, which share Netty's allocator.
         builder.allowBlockingCallsInside("io.netty.buffer.AdaptivePoolingAllocator", "allocate");
-        // ZooKeeper's client reads its certificates there.
+        // ZooKeeper's client reads its certificates in this method.
         builder.allowBlockingCallsInside(
                 "org.apache.zookeeper.ClientCnxnSocketNetty$ZKClientPipelineFactory", "initSSL");
         builder.blockingMethodCallback(ShortWaits::refuse);
     }
 
     /**
-     * An error in the middle of taking a lock leaves it in the hands of nobody, for good: all who need it hang, and if the
-     * error itself was swallowed nothing says why.
+     * An error thrown while acquiring a lock can leave the lock unusable for good. Every thread that needs it then
+     * hangs, without explanation if the error was swallowed.
      */
     private static void refuse(BlockingMethod method) {
         BlockingOperationError error = new BlockingOperationError(method);

@@ -48,14 +48,14 @@ class ShortWaitsTest {
         holding.join();
     }
 
-    /** The queue compares under its lock. */
+    /** The queue calls {@code equals} while holding its lock. */
     private static final class Held implements Runnable {
         private final CountDownLatch compared = new CountDownLatch(1);
         private final CountDownLatch release = new CountDownLatch(1);
 
         @Override
         public void run() {
-            // never queued, only looked for
+            // never queued, only used as a search key
         }
 
         @Override

@@ -49,7 +49,7 @@ public final class Browser implements AutoCloseable {
                 .anyMatch(directory -> Files.isExecutable(Path.of(directory, DRIVER)));
     }
 
-    /** @param directory for the driver's output */
+    /** @param directory receives the driver's output */
     public static Browser start(Path directory) throws IOException, InterruptedException {
         Path output = Files.createTempFile(directory, DRIVER, "");
         Process driver = new ProcessBuilder(DRIVER, "--port=0")
@@ -69,28 +69,28 @@ public final class Browser implements AutoCloseable {
         call("POST", URI.create(session + "/url"), Map.of("url", page.toString()));
     }
 
-    /** What the script returns. */
+    /** Runs the script and returns its result. */
     public JsonNode run(String script, Object... args) throws IOException, InterruptedException {
         return call("POST", URI.create(session + "/execute/sync"), Map.of("script", script, "args", args));
     }
 
-    /** As a user does, with the mouse. */
+    /** Clicks the element with the mouse, as a user would. */
     public void click(String selector) throws IOException, InterruptedException {
         call("POST", element(selector, "click"), Map.of());
     }
 
-    /** Types over what a field has. */
+    /** Replaces the field's content by typing. */
     public void type(String selector, String text) throws IOException, InterruptedException {
         call("POST", element(selector, "clear"), Map.of());
         call("POST", element(selector, "value"), Map.of("text", text));
     }
 
-    /** Into whatever has the focus; WebDriver has characters for keys like the arrows. */
+    /** Sends keys to the focused element; WebDriver defines characters for special keys such as the arrows. */
     public void press(String keys) throws IOException, InterruptedException {
         call("POST", element(":focus", "value"), Map.of("text", keys));
     }
 
-    /** Empty while there is no such element, or nothing of it is seen. */
+    /** The element's visible text; empty if the element is missing or hidden. */
     public String text(String selector) throws IOException, InterruptedException {
         return run(
                         "const it = document.querySelector(arguments[0]); return it?.checkVisibility() ? it.innerText : ''",
@@ -110,7 +110,7 @@ public final class Browser implements AutoCloseable {
         Files.write(file, picture);
     }
 
-    /** Of the page, since a window cannot be as narrow as a telephone. */
+    /** Resizes the viewport, because a window cannot be as narrow as a phone. */
     public void resize(int width, int height) throws IOException, InterruptedException {
         emulate(
                 "setDeviceMetricsOverride",
@@ -153,7 +153,7 @@ public final class Browser implements AutoCloseable {
         return value;
     }
 
-    /** The driver's end is the browser's too. */
+    /** Stops the driver, which also stops the browser. */
     @Override
     public void close() throws IOException, InterruptedException {
         try {

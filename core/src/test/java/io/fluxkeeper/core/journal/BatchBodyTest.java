@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** No kind of record is left out of the journal. */
+/** The journal can store every type of record. */
 class BatchBodyTest {
     private static final Zxid ZXID = Zxid.of(3, 4);
 

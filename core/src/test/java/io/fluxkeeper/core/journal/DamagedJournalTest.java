@@ -13,8 +13,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Files of a journal, damaged while nobody uses them, 200 times in each way ({@code -Ddamage.files=N} for more). What was
- * acknowledged is there, or the peer says that it is not, and has no vote; and nothing is there that was not written.
+ * Damages the files of a closed journal, 200 times for each kind of damage ({@code -Ddamage.files=N} for more). Either
+ * every acknowledged record is recovered, or the peer reports the loss and gives up its vote. Recovery never returns a
+ * record that was not written.
  */
 class DamagedJournalTest {
     private static final int FILES = Integer.getInteger("damage.files", 200);
@@ -58,11 +59,11 @@ class DamagedJournalTest {
             boolean changed = !Arrays.equals(before, files.bytes(name));
             detected += isDetected(files, written, name + " at " + position + ", seed " + seed) && changed ? 1 : 0;
         }
-        // the rest struck the older slot of the sidecar, or bytes that mean nothing
+        // The remaining cases hit the sync marker's older slot or unused bytes.
         assertThat(detected).isGreaterThan(FILES / 2);
     }
 
-    /** Batches of all kinds, in a few segments. */
+    /** Writes batches of all kinds, spanning a few segments. */
     private static List<String> write(FaultyFiles files, SplittableRandom random) throws IOException {
         try (TestJournal journal = TestJournal.founded(files)) {
             for (int i = 20 + random.nextInt(100); i > 0; i--) {

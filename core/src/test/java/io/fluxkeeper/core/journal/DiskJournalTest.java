@@ -35,7 +35,7 @@ class DiskJournalTest implements JournalContract {
         }
     }
 
-    /** All of it is in the heap at a start, at three times its size or more: 256 MiB have to do. */
+    /** At startup the journal is loaded into the heap, at three times its size or more, and must fit in 256 MiB. */
     @Test
     void littleIsLeftOfWhatTheStateStoreHas() throws IOException {
         FileSystemPort files = files();
@@ -53,7 +53,7 @@ class DiskJournalTest implements JournalContract {
         assertThat(left).isLessThanOrEqualTo(40L << 20);
     }
 
-    /** Zeros ahead would be written to the disk once more, and large values are what fills one. */
+    /** Preallocating zeros would double the disk writes, and large values account for most of them. */
     @Test
     void largeRecordsAreWrittenOnce() throws IOException {
         FileSystemPort files = files();
@@ -93,7 +93,7 @@ class DiskJournalTest implements JournalContract {
         again.close();
     }
 
-    /** The operating system would drop the lock with the channel that was opened to find out. */
+    /** Closing a second channel on the lock file would make the operating system release the lock. */
     @Test
     void aLockOutlastsThatThisProcessAsksForItAgain() throws Exception {
         FileSystemPort files = files();
@@ -106,7 +106,7 @@ class DiskJournalTest implements JournalContract {
                 .isTrue();
     }
 
-    /** Its place on the disk, and with it its identity, is the next file's. */
+    /** A new file may reuse the deleted file's inode, and so its identity. */
     @Test
     void aLockThatWasForgottenLocksNoOtherFile() throws IOException {
         FileSystemPort files = files();

@@ -14,7 +14,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
 
-/** What a journal on a disk of its own asks of the data's disk. The test runs the fsyncs of the background. */
+/** How a journal on a separate disk uses the data disk. The test runs the background fsyncs itself. */
 class JournalApartTest {
     private final FaultyFiles data = new FaultyFiles();
     private final FaultyFiles journal = new FaultyFiles();
@@ -23,7 +23,7 @@ class JournalApartTest {
     private final FileSystemPort files =
             new JournalApart(watched(FileSystemPort.class, data), journal, background::add);
 
-    /** Lets something happen between the fsync of a file and its return. */
+    /** Wraps the target so that the test can act after a file's fsync but before the call returns. */
     private <T> T watched(Class<T> type, T target) {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {

@@ -15,9 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a journal keeps, on whatever disk. */
+/** The contract of a journal, on any file system. */
 interface JournalContract {
-    /** An empty directory, the same one during a test. */
+    /** An initially empty directory; the same one throughout a test. */
     FileSystemPort files() throws IOException;
 
     @Test
@@ -110,7 +110,7 @@ interface JournalContract {
         assertThat(texts(TestJournal.read(files).entries())).isEqualTo(written);
     }
 
-    /** Its header is written behind its body, over what has left the memory. */
+    /** The header is written after the body, overwriting bytes that have already been flushed. */
     @Test
     default void aBatchWrittenInPiecesIsThereWhole() throws IOException {
         FileSystemPort files = files();
@@ -188,7 +188,7 @@ interface JournalContract {
             int before = segments(files).size();
             journal.truncateAfter(Zxid.of(1, 5));
             journal.journal.trim(Zxid.of(1, 100));
-            // Of the segments before the truncation, only one that ends at or before 1:5 could go.
+            // Of the segments before the truncation, only those that end at or before 1:5 could be deleted.
             assertThat(segments(files).size()).isGreaterThanOrEqualTo(before);
             journal.append(List.of(new DurableRecord.Append(journal.next(Zxid.of(2, 1), "after the cut"))));
         }
@@ -206,7 +206,7 @@ interface JournalContract {
         assertThat(TestJournal.read(files).last()).isEqualTo(Zxid.of(1, 101));
     }
 
-    /** A kill came between two deletions: the segments left over begin with entries that a truncation takes away. */
+    /** A kill between two deletions leaves segments whose first entries are removed by a later truncation. */
     @Test
     default void whatIsLeftOfATrimThatWasCutShortIsNoBeginning() throws IOException {
         FileSystemPort files = files();
@@ -221,7 +221,7 @@ interface JournalContract {
         requireStartWithoutFirstSegment(files, Zxid.of(2, 61));
     }
 
-    /** Likewise, and the segment left over does not know the chain it goes on from. */
+    /** The same interrupted trim, where the remaining segment lacks the chain hash that it continues from. */
     @Test
     default void norIsASegmentThatBeginsRightAfterATruncation() throws IOException {
         FileSystemPort files = files();

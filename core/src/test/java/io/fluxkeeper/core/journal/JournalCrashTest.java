@@ -12,8 +12,8 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /**
- * Random histories, cut by crashes: whatever was acknowledged is there afterwards, a batch is there whole or not at
- * all, and a crash is never taken for damage. Replay one seed by calling {@code run} with it.
+ * Random histories interrupted by crashes: acknowledged records survive, batches are atomic, and a crash is never
+ * mistaken for damage. To replay a seed, pass it to {@code run}.
  */
 class JournalCrashTest {
     private static final int SEEDS = 300;
@@ -25,7 +25,10 @@ class JournalCrashTest {
         }
     }
 
-    /** What the journal holds after each batch of one process; any from the last acknowledged on may be found. */
+    /**
+     * The journal's contents after each batch of one process. Recovery may find any of them from the last acknowledged
+     * one on.
+     */
     private static final class Run {
         private final int seed;
         private final SplittableRandom random;
@@ -33,7 +36,7 @@ class JournalCrashTest {
         private final List<String> possible = new ArrayList<>();
         private long accepted;
         private boolean begun;
-        /** Committed, and in the store: no truncation goes below it. */
+        /** Committed and checkpointed, so no truncation goes below this zxid. */
         private Zxid trimmed = Zxid.ZERO;
 
         Run(int seed) {
@@ -50,7 +53,7 @@ class JournalCrashTest {
             }
         }
 
-        /** A start may be cut by a crash, too. */
+        /** Startup may also be interrupted by a crash. */
         private TestJournal start() throws IOException {
             while (true) {
                 if (random.nextInt(3) == 0) {
@@ -131,7 +134,7 @@ class JournalCrashTest {
             return state(accepted, journal.last(), journal.chain());
         }
 
-        /** The chain of the last entry stands for all of them. */
+        /** The last entry's chain hash covers all entries. */
         private static String state(long acceptedEpoch, Zxid last, long chain) {
             return "accepted " + acceptedEpoch + ", last " + last + ", chain " + chain;
         }

@@ -20,7 +20,9 @@ import java.util.SplittableRandom;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
-/** What a journal does about a disk that tears, loses and flips: cut what nobody was promised, admit what was. */
+/**
+ * Torn, lost and corrupted writes: the journal truncates unacknowledged data and reports the loss of acknowledged data.
+ */
 class JournalFaultTest {
     private final FaultyFiles files = new FaultyFiles();
 
@@ -39,7 +41,7 @@ class JournalFaultTest {
         }
     }
 
-    /** Gives the position where the unsynced batch begins. */
+    /** Returns the position at which the unsynced batch starts. */
     private static long writeFiveAndOneUnsynced(FaultyFiles files) throws IOException {
         TestJournal journal = TestJournal.founded(files);
         journal.appendEntries(5);
@@ -86,7 +88,7 @@ class JournalFaultTest {
         }
     }
 
-    /** A killed process leaves the newest slot in the operating system's memory, and the next start writes over the other. */
+    /** After a kill, the newest slot is only in the page cache, and the next start overwrites the other slot. */
     @Test
     void aPowerFailureAtTheStartAfterAKillTakesNoVote() throws IOException {
         for (int force = 1; force <= 7; force++) {
@@ -127,7 +129,7 @@ class JournalFaultTest {
         assertThat(again.acceptedEpoch()).isEqualTo(6);
     }
 
-    /** The position of another leader's history, which damage took, is none in what this peer had before it joined that. */
+    /** A commit position in another leader's history, lost to damage, does not apply to this peer's earlier entries. */
     @Test
     void whatALostBatchKnewToBeCommittedCountsForNothingEver() throws IOException {
         try (TestJournal journal = TestJournal.founded(files)) {
@@ -203,7 +205,7 @@ class JournalFaultTest {
         assertThat(TestJournal.read(files).membership()).isEqualTo(Membership.FOUNDED);
     }
 
-    /** Others may serve, and have what was lost here. */
+    /** The other peers may be serving and have the lost data. */
     @Test
     void aPeerOfSeveralHasNoVoteAtFirstThoughTheOperatorAcceptsTheLoss() throws IOException {
         writeAndDamageTheThirdEntry();
@@ -231,7 +233,7 @@ class JournalFaultTest {
         writeAndDamageTheThirdEntry(files);
     }
 
-    /** Batch 1 is the start, 2 the founding, 3 to 12 are entries, 13 is a promise. */
+    /** Batch 1 is the start, 2 the bootstrap, 3 to 12 are entries, and 13 is a promise. */
     private static void writeAndDamageTheThirdEntry(FaultyFiles files) throws IOException {
         try (TestJournal journal = TestJournal.founded(files)) {
             journal.appendEntries(2);

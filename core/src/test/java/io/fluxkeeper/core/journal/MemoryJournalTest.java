@@ -1,6 +1,6 @@
 package io.fluxkeeper.core.journal;
 
-/** The journal on the disk that the simulation uses, so that both are known to be alike. */
+/** Runs the contract on the simulation's in-memory disk, to show that it behaves like a real one. */
 class MemoryJournalTest implements JournalContract {
     private final FaultyFiles files = new FaultyFiles();
 

@@ -11,10 +11,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A journal with the history that it should hold, for tests to compare. */
+/** A journal together with its expected contents. */
 public final class TestJournal implements AutoCloseable {
     static final PeerId SELF = new PeerId(1);
-    /** So small that a few dozen entries fill it. */
+    /** Small enough that a few dozen entries fill a segment. */
     public static final JournalSettings SMALL = new JournalSettings(4096, 1024, 256);
 
     final JournalRecovery found;
@@ -48,17 +48,17 @@ public final class TestJournal implements AutoCloseable {
         return new TestJournal(files, settings, read(files));
     }
 
-    /** Of a peer that is alone. */
+    /** Opens the journal of a single-peer ensemble with --accept-loss. */
     static TestJournal openAcceptingLoss(FileSystemPort files) throws IOException {
         return new TestJournal(files, SMALL, JournalRecovery.read(files, SELF, true, true));
     }
 
-    /** Only reads, as the first step of a start does. */
+    /** Reads the journal without changing it, like the first step of startup. */
     static JournalRecovery read(FileSystemPort files) throws IOException {
         return JournalRecovery.read(files, SELF, false, false);
     }
 
-    /** A founded peer of ensemble 77. */
+    /** Opens the journal of a bootstrapped peer of ensemble 77. */
     static TestJournal founded(FileSystemPort files) throws IOException {
         TestJournal opened = open(files);
         opened.append(List.of(new DurableRecord.MembershipMark(Membership.FOUNDED, 77)));
@@ -69,7 +69,7 @@ public final class TestJournal implements AutoCloseable {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** One batch, made durable alone. */
+    /** Appends and syncs one batch. */
     void append(List<DurableRecord> records) throws IOException {
         append(batch(records));
     }
@@ -78,7 +78,7 @@ public final class TestJournal implements AutoCloseable {
         journal.append(List.of(group));
     }
 
-    /** One batch with one entry after the last, made durable alone. */
+    /** Appends and syncs a batch that contains the next entry. */
     Entry appendEntry(String payload) throws IOException {
         Entry entry = next(payload);
         append(List.of(new DurableRecord.Append(entry)));
@@ -91,7 +91,7 @@ public final class TestJournal implements AutoCloseable {
         }
     }
 
-    /** The next entry of the history; the caller appends it. */
+    /** Creates the next entry without appending it. */
     Entry next(String payload) {
         return next(last.epoch() == 0 ? Zxid.of(1, 1) : last.next(), payload);
     }

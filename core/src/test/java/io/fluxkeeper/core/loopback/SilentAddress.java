@@ -10,7 +10,10 @@ import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Where nobody answers, as behind a lost route: a socket whose queue of connections is full, so that the kernel drops what comes. */
+/**
+ * An address that never responds, as if the route were lost: a socket with a full backlog, so that the kernel drops new
+ * connections.
+ */
 public final class SilentAddress implements AutoCloseable {
     private static final int FILLED_AFTER_MILLIS = 100;
     private static final int CONNECTIONS_MAX = 16;
@@ -23,7 +26,7 @@ public final class SilentAddress implements AutoCloseable {
         this("127.0.0.1", 0);
     }
 
-    /** @param host an address of the loopback */
+    /** @param host a loopback address */
     public SilentAddress(String host, int port) {
         try {
             listening = new ServerSocket(port, 1, InetAddress.getByName(host));

@@ -12,19 +12,19 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
 /**
- * The data directories of three peers of a released version: their journals are cut, one was stopped in order, two were
- * killed.
+ * The data directories of three peers, written by a released version. Their journals are trimmed; one peer was shut
+ * down cleanly and two were killed.
  *
- * @param commit of the version that wrote them
- * @param folder of the data below that of the algorithm; empty for the main ensemble
+ * @param commit the commit of the version that wrote them
+ * @param folder the subfolder of the algorithm's folder; empty for the main ensemble
  */
 public record ReleasedData(String commit, Algorithm consensus, String folder) {
     public static final int PEERS = 3;
 
-    /** The released versions, the oldest first. */
+    /** The released versions, oldest first. */
     private static final List<String> COMMITS = List.of("9b902d5", "5cbbbc4", "31d7d29");
 
-    /** Of all released versions; what their programs rely on is recorded by these names too. */
+    /** The commits of all released versions, which also name the records of their public interfaces. */
     public static Stream<String> commits() {
         return COMMITS.stream();
     }
@@ -36,8 +36,8 @@ public record ReleasedData(String commit, Algorithm consensus, String folder) {
     }
 
     /**
-     * Ensembles whose members an operator changed, which were stopped in order. Their peers keep the addresses that they had,
-     * so tests open these directories but do not run them.
+     * Ensembles that had a membership change and were shut down cleanly. Their peers keep their original addresses, so
+     * tests open these directories but do not run them.
      */
     static Stream<ReleasedData> withChangedMembers() {
         return all().filter(ReleasedData::hasAccessControl)
@@ -49,7 +49,7 @@ public record ReleasedData(String commit, Algorithm consensus, String folder) {
         return COMMITS.indexOf(commit) >= COMMITS.indexOf("31d7d29");
     }
 
-    /** Puts the directories {@code data-1} to {@code data-3} into that one. */
+    /** Unpacks {@code data-1} to {@code data-3} into that directory. */
     public void unpack(Path directory) throws IOException {
         try (ZipInputStream zip = new ZipInputStream(open("data.zip"))) {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
@@ -60,14 +60,14 @@ public record ReleasedData(String commit, Algorithm consensus, String folder) {
         }
     }
 
-    /** What that version said when that peer had started, as {@link StateText} has it. */
+    /** The state that the released version reported after starting that peer, in the format of {@link StateText}. */
     public List<String> peer(int id) throws IOException {
         return lines("peer-" + id + ".txt");
     }
 
     /**
-     * What it showed a client of all three; then the names of the next sequential znodes; and then, of versions that have
-     * recipes, how it went on with what programs had left unfinished.
+     * The released version's output for the whole ensemble: the tree that a client saw, the next sequential names and,
+     * for versions with recipes, how unfinished recipe work continued.
      */
     public List<String> ensemble() throws IOException {
         return lines("ensemble.txt");

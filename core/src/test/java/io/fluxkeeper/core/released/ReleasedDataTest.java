@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A peer starts on the data of a released version, and finds what that version found there: tree, sessions, digest. */
+/** A peer starts on a released version's data and finds the same tree, sessions and digest as that version did. */
 class ReleasedDataTest {
     @ParameterizedTest
     @MethodSource({

@@ -24,11 +24,11 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A state as lines of text, the same as {@code WriteData} in the resources makes with the classes of its version. */
+/** Formats a state as text, exactly as {@code WriteData} in the resources does with a released version's classes. */
 public final class StateText {
     private StateText() {}
 
-    /** What a peer has when it has started, before it hears of others. */
+    /** A peer's state after recovery, before it contacts other peers. */
     static List<String> of(PeerRecovery.Recovered recovered) {
         RecoveredLog log = recovered.log();
         StateMachine state = recovered.state();
@@ -58,7 +58,12 @@ public final class StateText {
         return lines;
     }
 
-    /** The whole tree, parents first. @param data reads a znode @param children lists those of one */
+    /**
+     * The whole tree, parents first.
+     *
+     * @param data reads a znode
+     * @param children lists a znode's children
+     */
     public static List<String> znodes(
             Function<String, ServerReply.@Nullable Data> data,
             Function<String, ServerReply.@Nullable ChildNames> children) {

@@ -54,7 +54,7 @@ class StateRebuildTest {
             overwrite("<" + row + ">", 0, new byte[1]);
         }
 
-        /** Takes the headers of several pages with it. */
+        /** Also destroys the headers of several pages. */
         void zeroBlocksAt(int row) throws IOException {
             overwrite("<" + row + ">", 0, new byte[2 * BLOCK]);
         }

@@ -13,7 +13,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 class EnsembleSettingsTest {
     private static final EnsembleSettings FOUNDING = EnsembleSettings.DEFAULT;
 
-    /** As the first released version wrote them: whoever executes its journal from the beginning begins with these. */
+    /**
+     * These must match the first release, because a peer that replays a journal from the beginning starts with them.
+     */
     @Test
     void aNewEnsembleBeginsForEverWithWhatTheFirstReleaseBeganWith() {
         assertThat(FOUNDING.byName())

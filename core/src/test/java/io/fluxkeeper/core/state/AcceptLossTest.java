@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** A peer that is alone, damaged, and told to go on with what is left: nothing that is left may be thrown away. */
+/** A damaged single peer started with --accept-loss must keep all data that is still intact. */
 class AcceptLossTest {
     private static final String STATE = "state-0000000000000000.mv";
 
@@ -93,7 +93,7 @@ class AcceptLossTest {
         assertThat(stores.exists("kept-" + STATE)).isTrue();
     }
 
-    /** Founded, states at 1:20 and 1:60, and the journal gone as far as it can go. */
+    /** Creates a bootstrapped peer with checkpoints at 1:20 and 1:60 and a fully trimmed journal. */
     private void trimmedPeer() throws IOException {
         try (StartedPeer peer = start(false)) {
             peer.found();

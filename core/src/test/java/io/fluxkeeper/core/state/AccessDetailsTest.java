@@ -19,13 +19,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What access control lists hide in replies, and how they count within a multi. */
+/** What ACLs hide in replies, and how they apply within a multi. */
 class AccessDetailsTest {
     private static final Identity ANNA = new Identity("digest", "anna:hash");
     private static final Identity BERT = new Identity("digest", "bert:hash");
     private static final ZnodePath PARENT = ZnodePath.of("/p");
     private static final ZnodePath ZNODE = ZnodePath.of("/p/z");
-    /** One try: the lists of the two znodes, and who asks. */
+    /** One test case: the ACLs of the two znodes, and the client's identity. */
     private static final class Scene {
         private final StateHarness harness = new StateHarness();
         private final List<Identity> who;

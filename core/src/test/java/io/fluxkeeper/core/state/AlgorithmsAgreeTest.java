@@ -29,8 +29,8 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /**
- * The tree does not know which algorithm ordered it: the same requests at the same times give the same tree, sessions and
- * outcomes, once each zxid is replaced by the number of its request.
+ * The state is independent of the consensus algorithm: the same requests at the same times give the same tree, sessions
+ * and outcomes, once each zxid is replaced by its request number.
  */
 class AlgorithmsAgreeTest {
     private static final int HISTORIES = 1_000;
@@ -47,7 +47,7 @@ class AlgorithmsAgreeTest {
             compared += zab.znodes;
             executed += zab.executed;
         }
-        // Histories in which everything is refused would agree as well.
+        // Guards against histories that agree only because every request is rejected.
         assertThat(compared).isGreaterThan(2 * HISTORIES);
         assertThat(executed).isGreaterThan(5 * HISTORIES);
     }
@@ -74,12 +74,12 @@ class AlgorithmsAgreeTest {
     }
 
     /**
-     * @param text everything that can be seen, with numbers of requests for zxids
-     * @param executed requests that were not refused
+     * @param text all observable state, with request numbers in place of zxids
+     * @param executed the number of requests that were not rejected
      */
     private record Outcome(String text, int znodes, int executed) {}
 
-    /** One session as its client knows it. */
+    /** A client's view of its session. */
     private static final class Client {
         final SessionId session;
         long generation;
@@ -91,7 +91,7 @@ class AlgorithmsAgreeTest {
         }
     }
 
-    /** One history, drawn from the seed: what is asked and when depends on nothing that an algorithm decides. */
+    /** One history generated from the seed; its requests and their times do not depend on the algorithm. */
     private static final class Run {
         private final SplittableRandom requests;
         private final SplittableRandom faults;
@@ -178,7 +178,7 @@ class AlgorithmsAgreeTest {
                                 client -> client.generation = opened.zxid().value(),
                                 () -> clients.add(new Client(opened.session())));
             } else if (reply instanceof ServerReply.SessionClosed && requests.nextInt(3) > 0) {
-                clients.remove(leaving); // else it goes on asking
+                clients.remove(leaving); // otherwise the client keeps sending requests
             }
             text.append(number(reply.zxid().value()))
                     .append(' ')
@@ -199,7 +199,7 @@ class AlgorithmsAgreeTest {
             if (dice < 15) {
                 return new Transaction.AttachSession(client.session, StateHarness.PASSWORD_HASH);
             }
-            // Mostly the next number; sometimes one that was used, or one too many.
+            // Usually the next cxid; sometimes a used one, or one that leaves a gap.
             long cxid = dice < 18 ? client.cxid + 2 : dice < 22 ? Math.max(1, client.cxid) : ++client.cxid;
             Operation[] operations = new Operation[dice < 30 ? 2 : 1];
             for (int i = 0; i < operations.length; i++) {

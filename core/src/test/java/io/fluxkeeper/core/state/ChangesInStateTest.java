@@ -23,7 +23,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The change log as part of the state: what a write costs for it, and that it is the same everywhere. */
+/** The change log as part of the replicated state: its cost per write, and that it is identical on all peers. */
 class ChangesInStateTest {
     private final StateHarness harness = new StateHarness(new StateMachine(keeping(64)));
 
@@ -60,7 +60,7 @@ class ChangesInStateTest {
                 null, 0, false, List.of(set("/some/znode", "x".repeat(100), -1)), List.of(Identity.ANYONE));
         byte[] payload = TransactionCodec.encode(StateHarness.transaction(1_000, write));
         Zxid zxid = usual.zxid;
-        for (int i = 0; i < 2_000; i++) { // until the compilers have seen it
+        for (int i = 0; i < 2_000; i++) { // JIT warm-up
             zxid = zxid.next();
             usual.state.apply(zxid, payload);
         }
@@ -71,7 +71,7 @@ class ChangesInStateTest {
             usual.state.apply(zxid, payload);
         }
         long each = (threads.getCurrentThreadAllocatedBytes() - before) / 2_000;
-        assertThat(each).isLessThan(2_400); // of which some 500 for the log
+        assertThat(each).isLessThan(2_400); // about 500 of these are for the change log
     }
 
     @Test
@@ -93,7 +93,9 @@ class ChangesInStateTest {
         assertThat(harness.table(StateTable.CHANGES)).hasSizeLessThan(20);
     }
 
-    /** Peers restart while it is raised, some with the rows of just then; each goes on from what the others have. */
+    /**
+     * Peers restart around the version increase, some from a checkpoint at exactly that point; all must stay identical.
+     */
     @Test
     void whereTransactionsBeginToSayTheirHistoryEveryPeerHasTheSameRows() throws IOException {
         Operation[] moreThanTheLogKeeps =
@@ -101,7 +103,7 @@ class ChangesInStateTest {
         for (int raisedAt = 0; raisedAt < 12; raisedAt++) {
             StateHarness always = new StateHarness(new StateMachine(keeping(16)));
             always.write(create("/a"));
-            always.multi(moreThanTheLogKeeps); // a restarted peer does not know what was before
+            always.multi(moreThanTheLogKeeps); // a restarted peer does not know the dropped changes
             for (int i = 0; i < 12; i++) {
                 StateHarness restarted = restarted(always);
                 for (StateHarness peer : List.of(always, restarted)) {
@@ -118,7 +120,7 @@ class ChangesInStateTest {
         }
     }
 
-    /** Older programs execute it too, and must come to the same. */
+    /** Older releases execute these transactions too and must produce the same rows. */
     @Test
     void beforeThatRowsAreWhatTheyWere() {
         StateHarness raised = new StateHarness(new StateMachine(keeping(64)));

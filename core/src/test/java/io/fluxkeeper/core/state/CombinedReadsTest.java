@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Several znodes at one moment: each is shown, refused or left for the next page by itself. */
+/** Reads of several znodes at one zxid: each is returned, rejected or deferred to the next page independently. */
 class CombinedReadsTest {
     private static final ZnodePath TOP = ZnodePath.of("/a");
     private static final List<Acl> CLOSED = List.of(new Acl(Acl.ALL, new Identity("digest", "anna:hash")));

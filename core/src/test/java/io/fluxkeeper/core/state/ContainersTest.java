@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a container is in the replicated state, and when the leader's wish to delete it is void. */
+/** Containers in the replicated state, and the cases in which a proposed deletion has no effect. */
 class ContainersTest {
     private static final int FORMAT_OF_CONTAINERS = 2;
 
@@ -39,7 +39,7 @@ class ContainersTest {
         return harness.state.tree().leftContainers("", 10);
     }
 
-    /** As a leader that looks now would have it. */
+    /** The deletion that a leader would propose now. */
     private Transaction.DeleteContainer deletion(String path) {
         return new Transaction.DeleteContainer(
                 ZnodePath.of(path),
@@ -102,7 +102,7 @@ class ContainersTest {
         assertThat(harness.apply(deletion("/c")).changes()).hasSize(1);
     }
 
-    /** Else whoever replaces a container by a znode that is to stay could lose that. */
+    /** Otherwise a client that replaces a container with a persistent znode could lose that znode. */
     @Test
     void whatHasTakenItsPlaceStays() {
         createAndLeave("/c");

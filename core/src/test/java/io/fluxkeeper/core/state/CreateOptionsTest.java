@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A create that makes its parents, or takes what is there, or numbers a znode for good. */
+/** Creates that add missing parents, accept an existing znode, or use a long sequence number. */
 class CreateOptionsTest {
     private static final Identity ANNA = new Identity("digest", "anna:hash");
     private static final List<Identity> BERT = List.of(Identity.ANYONE, new Identity("digest", "bert:hash"));
@@ -82,7 +82,7 @@ class CreateOptionsTest {
         harness.state.audit();
     }
 
-    /** The list that the parents get may not let their own creator in. */
+    /** The ACL given to the new parents might deny access to their own creator. */
     @Test
     void parentsNeedCreateOnTheNearestThatIsThereAndNowhereElse() {
         List<Acl> annas = List.of(new Acl(Acl.ALL, ANNA));
@@ -109,7 +109,7 @@ class CreateOptionsTest {
         assertThat(znode("/p")).isNull();
     }
 
-    /** Wider limits further down do not help, and the three new znodes need room for three. */
+    /** Higher quotas further down do not help, and all three new znodes count. */
     @Test
     void eachMissingParentCountsForItsQuota() {
         harness.write(create("/a", null));

@@ -33,7 +33,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** When a repair gives a peer its vote back, and what {@code --accept-loss} saves otherwise. The simulation covers the rest. */
+/**
+ * When a repair restores a peer's vote, and what {@code --accept-loss} saves otherwise. The simulation covers the rest.
+ */
 class DamagedDirectoryTest {
 
     private static final String STATE = "state-0000000000000000.mv";

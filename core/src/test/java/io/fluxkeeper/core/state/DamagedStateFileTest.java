@@ -22,9 +22,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * MVStore files, damaged while nobody uses them, some times in each way ({@code -Ddamage.files=200} for the long run), and
- * loaded as a peer loads its state at start: either that is refused, or what comes is a version that was committed, to the last bit.
- * A version older than the last is no loss: the journal goes on from its zxid.
+ * Damages closed MVStore files, several times for each kind of damage ({@code -Ddamage.files=200} for the long run),
+ * and loads them as a peer does at startup. Loading must either fail or return exactly a committed version. An older
+ * version loses nothing, because the journal continues from its zxid.
  */
 class DamagedStateFileTest {
     private static final int FILES = Integer.getInteger("damage.files", 40);
@@ -69,7 +69,7 @@ class DamagedStateFileTest {
         int refused = 0;
         for (int i = 0; i < FILES; i++) {
             int position = random.nextInt(sound.length);
-            String name = "state-damaged.mv"; // the same file each time: what was refused must not stay locked
+            String name = "state-damaged.mv"; // reuses one file, to check that a failed load does not leave it locked
             Files.write(directory.resolve(name), damage.strike(sound.clone(), position, random));
             try (StateStore store = stores().open(name)) {
                 StateMeta meta = store.meta();
@@ -88,7 +88,7 @@ class DamagedStateFileTest {
         return new MvStateStores(new DiskFiles(directory), SELF);
     }
 
-    /** Several versions, with pages enough that a block is not all of the file. */
+    /** Writes several versions, with enough pages that the file spans more than one block. */
     private String write(TreeMap<Zxid, Long> committed) throws IOException {
         StateHarness harness = new StateHarness();
         String received;

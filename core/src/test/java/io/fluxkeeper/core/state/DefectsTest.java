@@ -22,7 +22,10 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What goes wrong inside is refused alike on every peer; what would leave a state half changed is thrown. */
+/**
+ * An internal error rejects the transaction identically on every peer; one that would leave the state half-changed is
+ * thrown.
+ */
 class DefectsTest {
     private static final String MESSAGE = "a defect of the server met this request; nothing was applied";
 
@@ -68,7 +71,7 @@ class DefectsTest {
     void aFailureOfTheGateChangesNothing() {
         Session session = new Session(new SessionId(9), 9, 1_000, new byte[32], 10, 1_000);
         sessions.restore(session, 0);
-        sessions.restoreReply(session.id(), 1, new byte[] {99}, 0); // no reply
+        sessions.restoreReply(session.id(), 1, new byte[] {99}, 0); // not a valid reply
 
         Applied applied = run(Zxid.of(1, 2), stamped(session.id(), 9, 1, 0, create("/a")));
 

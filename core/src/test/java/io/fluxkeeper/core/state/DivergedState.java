@@ -12,11 +12,11 @@ import io.fluxkeeper.core.store.StateMeta;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** What no CRC finds: a state that is sound by itself, and not the one that its peer's history leads to. */
+/** Creates damage that no CRC detects: a well-formed state that does not match the peer's log. */
 public final class DivergedState {
     private DivergedState() {}
 
-    /** Adds a session that nobody opened to the state of a founded peer that is not running. */
+    /** Adds a session that was never opened to the state of a bootstrapped, stopped peer. */
     public static void make(Path directory, int peer, Algorithm algorithm) throws IOException {
         DiskFiles files = new DiskFiles(directory);
         PeerId self = new PeerId(peer);
@@ -30,7 +30,7 @@ public final class DivergedState {
                     state.lastTimeMillis(),
                     new Transaction.Origin(self, 1, 1),
                     new Transaction.OpenSession(60_000, new byte[32])));
-            // A session is named by its zxid: one that the peer will not come to, else it would be opened over this
+            // A session's id is its zxid. Use one that the peer will never reach, so that no real session replaces this
             // one.
             Zxid far = new Zxid(meta.applied().value() + 1_000_000);
             state.apply(far, payload);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxkeeper.core.SessionId;
 import org.junit.jupiter.api.Test;
 
-/** What the log was given stays as it is, whatever becomes of the draft. */
+/** The bytes submitted to the log do not change when the encoded transaction is used again. */
 class DraftTest {
     private static final Transaction.Body BODY = new Transaction.ExpireSession(new SessionId(5), 7);
 

@@ -24,7 +24,7 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What a data directory remembers of its ensemble, from one start to the next. */
+/** The ensemble information that a data directory keeps across restarts. */
 class EnsembleFileTest {
     private final FaultyFiles files = new FaultyFiles();
     private final VersionedStateFiles stores = new VersionedStateFiles();
@@ -84,7 +84,7 @@ class EnsembleFileTest {
         start(true, 1).close();
     }
 
-    /** Command lines are older than the member list, which has the addresses. */
+    /** The member list has the addresses and is more recent than any command line. */
     @Test
     void whereMembersAreWrittenAnyFlagIsEnough() throws IOException {
         try (StartedPeer peer = start(false, 1, 2, 3)) {

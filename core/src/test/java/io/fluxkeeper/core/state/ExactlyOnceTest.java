@@ -17,7 +17,7 @@ import io.fluxkeeper.core.store.StateTable;
 import io.fluxkeeper.core.znode.CreateMode;
 import org.junit.jupiter.api.Test;
 
-/** The gate in front of every numbered write, branch by branch. */
+/** Covers every branch of the exactly-once check for writes with a cxid. */
 class ExactlyOnceTest {
     private final StateHarness harness = new StateHarness();
     private final SessionId session = harness.open();
@@ -203,12 +203,12 @@ class ExactlyOnceTest {
         long generation = harness.attach(session);
         harness.apply(stamped(session, generation, 1, 0, create("/a", CreateMode.EPHEMERAL)));
 
-        // another generation comes before a number that was had, which comes before the tree's own refusals
+        // Precedence: a wrong generation, then a used cxid, then errors from the tree.
         assertThat(refused(harness.write(session, 1, 0, create("/a"))).code()).isEqualTo(ErrorCode.SESSION_MOVED);
         assertThat(harness.apply(stamped(session, generation, 1, 0, check("/none", -1)))
                         .reply())
                 .isInstanceOf(ServerReply.Created.class);
-        // a gap comes before a full window
+        // A cxid gap takes precedence over a full window.
         assertThat(refused(harness.apply(stamped(session, generation, 5_000, 0, create("/b"))))
                         .code())
                 .isEqualTo(ErrorCode.GAP);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whether a state that another peer gives has every change that is here. */
+/** Whether a snapshot from another peer contains every change of the local state. */
 class LineageTest {
     private static final int CHANGES_KEPT = 64;
 
@@ -80,7 +80,7 @@ class LineageTest {
         assertThat(lineage()).isEqualTo(Lineage.LACKS_CHANGES);
     }
 
-    /** Deletions leave no time, and what was before them is in blocks that nobody asks for. */
+    /** Deletions leave no timestamp, and the earlier changes are in blocks that are never read. */
     @Test
     void soItIsWhereOnlyTheSameWasDeletedSince() throws IOException {
         StateHarness[] both = {own, leaders};

@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** What a znode's times are when leaders' clocks differ. */
+/** A znode's timestamps when the leaders' clocks differ. */
 class LogTimeTest {
     private static final long NOW = 1_800_000_000_000L;
     private static final long TEN_YEARS = 3_652L * 86_400_000;

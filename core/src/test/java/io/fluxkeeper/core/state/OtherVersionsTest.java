@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a newer version wrote is not damaged: a start refuses it in words, and leaves it as it is. */
+/** Data written by a newer version is not damage: startup rejects it with a clear message and leaves it unchanged. */
 class OtherVersionsTest {
     private static final PeerId SELF = new PeerId(1);
     private static final Zxid APPLIED = Zxid.of(1, 60);
@@ -100,7 +100,7 @@ class OtherVersionsTest {
                 assertThat(directory.resolve("damaged-state-0000000000000000.mv"))
                         .hasBinaryContent(damaged);
             }
-            damage(inUse); // what it has so far is worth less than what it had
+            damage(inUse); // must not replace the more valuable set-aside state
         }
         try (StartedPeer learner = start()) {
             learner.found();
@@ -120,7 +120,7 @@ class OtherVersionsTest {
         assertThat(contents()).isEqualTo(before);
     }
 
-    /** A founded peer with sixty sessions, all in the state, and a journal that does not go back to the beginning. */
+    /** Creates a bootstrapped peer with 60 checkpointed sessions and a trimmed journal. */
     private void filledPeer() throws IOException {
         try (StartedPeer peer = start()) {
             peer.found();
@@ -130,7 +130,7 @@ class OtherVersionsTest {
         }
     }
 
-    /** One row of it is another, and the digest fits. */
+    /** Replaces one row of the state and adjusts the digest to match. */
     private void stateWith(StateTable table, String key, StateValue before, StateValue after) throws IOException {
         filledPeer();
         try (StartedPeer peer = start()) {

@@ -22,7 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What an acceptor finds on its disk when it starts again: promise, votes, and what of them is decided. */
+/** What an acceptor recovers from disk: its promise, its votes, and which of them are decided. */
 class PaxosRecoveryTest {
     private static final PeerId SELF = new PeerId(1);
     private static final long LOW = 257;
@@ -55,7 +55,7 @@ class PaxosRecoveryTest {
         try (Peer peer = start()) {
             assertThat(peer.log().last()).isEqualTo(slot(3));
             assertThat(peer.log().accepted()).hasSize(2);
-            assertThat(peer.log().applied()).isEqualTo(Zxid.ZERO); // no header said so
+            assertThat(peer.log().applied()).isEqualTo(Zxid.ZERO); // no batch header recorded the decision
         }
     }
 
@@ -65,7 +65,7 @@ class PaxosRecoveryTest {
             peer.vote(1, 5);
             peer.recovered.journal().idle(slot(4));
         }
-        // Again, since the first start has written down what it found.
+        // Restart again, because the first start has persisted what it recovered.
         start().close();
         try (Peer peer = start()) {
             assertThat(peer.log().last()).isEqualTo(slot(4));
@@ -112,7 +112,7 @@ class PaxosRecoveryTest {
     @Test
     void aTrimmedJournalIsCompletedByTheState() throws IOException {
         try (Peer peer = start()) {
-            // Each decision comes well after its votes, so that segments end between them.
+            // Each decision comes well after its votes, so that segment boundaries fall between them.
             for (int last = 20; last <= 200; last += 20) {
                 peer.vote(last - 19, last);
                 if (last > 20) {
@@ -136,7 +136,7 @@ class PaxosRecoveryTest {
         start().close();
     }
 
-    /** The decision is written with whatever is written next, and there may be nothing for long. */
+    /** A decision is persisted only with the next write, which may not come for a long time. */
     @Test
     void trimmingKeepsVotesThatNoRecordCallsDecidedThoughTheStateHasThem() throws IOException {
         try (Peer peer = start()) {
@@ -197,10 +197,10 @@ class PaxosRecoveryTest {
         return new Peer();
     }
 
-    /** A started peer and just enough of a host to write what it accepts. */
+    /** A started peer with a minimal host that persists the values it accepts. */
     private final class Peer implements AutoCloseable {
         final PeerRecovery.Recovered recovered;
-        /** Of the slots from 1 on, each with the payload that this test gives it. */
+        /** The chain hashes of the slots from 1 on, for the payloads that this test uses. */
         final List<Long> chains = new ArrayList<>();
 
         private long batch;

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Starts of a peer, after every kind of end. */
+/** Peer startup after every kind of shutdown or crash. */
 class PeerRecoveryTest {
     private static final PeerId SELF = new PeerId(1);
 
@@ -291,7 +291,7 @@ class PeerRecoveryTest {
         }
     }
 
-    /** Founded, sixty sessions, all in the store, and the journal gone as far as it can go. */
+    /** Starts from a bootstrapped peer with 60 checkpointed sessions and a fully trimmed journal. */
     @Test
     void aStateThatIsDistrustedIsGivenUpOnceAndTheVoteWithIt() throws IOException {
         try (StartedPeer peer = start()) {

@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Writes that return what they replace. */
+/** Writes that return the previous value. */
 class PreviousValueTest {
     private static final ZnodePath A = ZnodePath.of("/a");
 
@@ -30,7 +30,7 @@ class PreviousValueTest {
     void aclsCount() {
         harness.apply(new Transaction.ChangeSettings(new TreeMap<>(
                 Map.of(SemanticsVersion.SETTING, (long) SemanticsVersion.PREVIOUS_VALUES, "enforceAcls", 1L))));
-        harness.write(StateHarness.create("/a")); // x
+        harness.write(StateHarness.create("/a")); // its data is "x"
     }
 
     private static Operation set(String data) {

@@ -25,9 +25,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Thousands of random transactions, many of them multis, with limits that come, change and go at nested paths: what the
- * tree counts is what there is, and it refuses what a naive count refuses. Now and then everything is loaded anew, as at a
- * start, or from another peer.
+ * Runs thousands of random transactions, many of them multis, while nested quotas are set, changed and removed. The
+ * tree's usage counts and rejections must match a naive recount. Occasionally the state is reloaded, as after a restart
+ * or a snapshot.
  */
 class QuotaModelTest {
     private static final int TRANSACTIONS = 4_000;
@@ -93,7 +93,7 @@ class QuotaModelTest {
         };
     }
 
-    /** Mostly: multis whose operations find nothing come to nothing. */
+    /** Usually returns an existing path, because multis on missing znodes would all fail. */
     private String existing(SplittableRandom random) {
         List<String> paths = model.rows.keySet().stream()
                 .filter(path -> path.startsWith("/a") || path.startsWith("/b"))
@@ -115,7 +115,7 @@ class QuotaModelTest {
         for (String above = path.substring(0, path.lastIndexOf('/'));
                 !model.rows.containsKey(above);
                 above = above.substring(0, above.lastIndexOf('/'))) {
-            path = above; // first what is above them
+            path = above; // create the ancestors first
         }
         if (!model.rows.containsKey(path)) {
             return new Operation.Create(path, limits(random, path), CreateMode.PERSISTENT, null);

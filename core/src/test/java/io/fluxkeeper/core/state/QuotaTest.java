@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What quotas refuse, in which order, and who may set and see them. */
+/** Which writes quotas reject, in which order they are checked, and who may set and read them. */
 class QuotaTest {
     private static final List<Identity> ANYONE = List.of(Identity.ANYONE);
     private static final Identity ANNA = new Identity("digest", "anna:hash");
@@ -195,7 +195,7 @@ class QuotaTest {
 
         assertThat(refused(ErrorCode.NO_AUTH, limit("/app", 1L, null)).message())
                 .isEqualTo("this needs the permission ADMIN on /app, which the ACL there does not give");
-        refused(ErrorCode.NO_AUTH, limit("/app/none", 1L, null)); // nor what may be there one day
+        refused(ErrorCode.NO_AUTH, limit("/app/none", 1L, null)); // also for a path that does not exist yet
         assertThat(write(anna, limit("/app", 9L, null))).isInstanceOf(ServerReply.Created.class);
 
         String limits = QuotaPaths.limits("/app");

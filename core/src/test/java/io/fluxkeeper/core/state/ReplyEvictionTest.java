@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class ReplyEvictionTest {
     private static final long LIMIT = 1 << 20;
 
-    /** Its refusal takes 30,000 bytes. */
+    /** The error reply to this operation takes 30,000 bytes. */
     private static final Operation ORPHAN = StateHarness.create("/" + "a".repeat(10_000) + "/orphan");
 
     private final StateHarness peer = new StateHarness();
@@ -98,7 +98,7 @@ class ReplyEvictionTest {
         assertThat(codeOf(peer.reloaded().recordedReply(ended, 1))).isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
     }
 
-    /** Replay one with {@code -Deviction.seed=N}. */
+    /** Replay one seed with {@code -Deviction.seed=N}. */
     @Test
     void aPeerThatRestartsAtAnyTimeEvictsTheSameReplies() throws IOException {
         Long only = Long.getLong("eviction.seed");

@@ -22,7 +22,7 @@ import io.fluxkeeper.core.znode.Stat;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** A session from its opening to its end. */
+/** The lifecycle of a session. */
 class SessionLifeTest {
     private final StateHarness harness = new StateHarness();
 
@@ -203,7 +203,7 @@ class SessionLifeTest {
         assertThat(refused.message())
                 .isEqualTo("/more cannot be created: session " + session
                         + " owns 10000 ephemeral znodes, and no session may own more");
-        // within a multi, what it deletes first makes room
+        // Within a multi, an earlier delete makes room for a later create.
         assertThat(harness.write(session, 12, 11, delete("/e-0000000000", -1), create("/more", CreateMode.EPHEMERAL))
                         .reply())
                 .isInstanceOf(ServerReply.MultiDone.class);

@@ -13,7 +13,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A started peer and just enough of a host to write its history. */
+/** A started peer with a minimal host that writes its log. */
 final class StartedPeer implements AutoCloseable {
     final PeerRecovery.Recovered recovered;
     private final List<Entry> entries = new ArrayList<>();
@@ -57,7 +57,7 @@ final class StartedPeer implements AutoCloseable {
         entries.add(entry);
     }
 
-    /** Executes up to there and commits it to the store, as the store thread would. */
+    /** Applies entries up to that zxid and writes a checkpoint, as the store thread would. */
     void commitState(Zxid to) throws IOException {
         for (Entry entry : entries) {
             boolean executed = !entry.zxid().isAfter(recovered.state().applied());

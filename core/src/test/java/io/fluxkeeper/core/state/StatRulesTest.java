@@ -130,13 +130,13 @@ class StatRulesTest {
     void aSequentialNameEndsWithTheNumberOfCreatesUnderItsParent() {
         assertThat(sequential("/s-")).isEqualTo("/s-0000000000");
         assertThat(sequential("/s-")).isEqualTo("/s-0000000001");
-        harness.write(create("/plain")); // counts, though it is not sequential
+        harness.write(create("/plain")); // counts, although it is not sequential
         assertThat(sequential("/s-")).isEqualTo("/s-0000000003");
         harness.write(delete("/s-0000000003", -1)); // does not count
         harness.write(delete("/plain", -1));
         assertThat(sequential("/other-")).isEqualTo("/other-0000000004");
         harness.write(create("/plain"));
-        harness.write(create("/plain")); // refused: does not count
+        harness.write(create("/plain")); // rejected, so it does not count
         assertThat(sequential("/s-")).isEqualTo("/s-0000000006");
     }
 

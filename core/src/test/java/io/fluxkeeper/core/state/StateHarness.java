@@ -24,17 +24,17 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A state machine, the next zxid, and the rows a store would hold by now. */
+/** A state machine, the next zxid, and the rows that a store would hold at this point. */
 public final class StateHarness {
     static final byte[] PASSWORD_HASH = new byte[32];
 
     public final StateMachine state;
     public final Map<StateTable, TreeMap<String, byte[]>> rows = new EnumMap<>(StateTable.class);
     public Zxid zxid;
-    /** Whether the store is told of each transaction by itself. */
+    /** Whether to flush to the store after every transaction. */
     public boolean tellsEach = true;
 
-    /** What it was told last. */
+    /** The changes of the last flush. */
     public List<StateChange> stored = List.of();
 
     public long timeMillis = 1_000;
@@ -64,7 +64,7 @@ public final class StateHarness {
         return applied;
     }
 
-    /** Gives the store what has changed since it was last told. */
+    /** Flushes the changes since the last flush to the store. */
     public void tellStore() {
         stored = state.takeChanges();
         for (StateChange change : stored) {
@@ -78,7 +78,7 @@ public final class StateHarness {
         }
     }
 
-    /** What a peer has that loads what the store holds. */
+    /** Loads a new state machine from the stored rows. */
     public StateMachine reloaded() throws IOException {
         return load(new StateMeta(state.applied(), 0, state.digest()));
     }
@@ -107,18 +107,18 @@ public final class StateHarness {
         return applied.reply().zxid().value();
     }
 
-    /** Outside any session, alone. */
+    /** Applies a single operation outside any session. */
     public ServerReply write(Operation operation) {
         return apply(new Transaction.Write(null, 0, false, List.of(operation), List.of(Identity.ANYONE)))
                 .reply();
     }
 
-    /** Outside any session, as a multi. */
+    /** Applies a multi outside any session. */
     public Applied multi(Operation... operations) {
         return apply(new Transaction.Write(null, 0, true, List.of(operations), List.of(Identity.ANYONE)));
     }
 
-    /** In a session that was never attached again. */
+    /** Applies a write in a session that was never reattached. */
     public Applied write(SessionId session, long cxid, long acked, Operation... operations) {
         return apply(stamped(session, session.value(), cxid, acked, operations));
     }

@@ -32,7 +32,7 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** The rows a state hands to the store are all of it: what is loaded from them goes on alike. */
+/** The stored rows capture the whole state: a state loaded from them behaves identically. */
 class StateLoaderTest {
     private final StateHarness harness = new StateHarness();
 
@@ -47,7 +47,7 @@ class StateLoaderTest {
 
     @Test
     void theFirstTransactionBringsTheRowsThatEveryStateBeginsWith() throws IOException {
-        harness.write(delete("/none", -1)); // even if it is refused
+        harness.write(delete("/none", -1)); // even if the write is rejected
 
         assertThat(harness.table(StateTable.ZNODES).keySet())
                 .containsExactly(
@@ -252,7 +252,7 @@ class StateLoaderTest {
         harness.apply(new Transaction.CloseSession(new WriteStamp(first, 2, 0), first.value()));
         StateHarness loaded = new StateHarness(harness.reloaded());
 
-        for (int i = 0; i < 63; i++) { // room for 64: the second, which ended first, goes
+        for (int i = 0; i < 63; i++) { // the limit is 64: the second session, which ended first, is evicted
             SessionId other = loaded.open();
             loaded.apply(new Transaction.ExpireSession(other, other.value()));
         }
@@ -274,7 +274,7 @@ class StateLoaderTest {
         }
     }
 
-    /** Without that row, and with the digest of what is left. */
+    /** Removes that row, adjusts the digest to match, and expects loading to report damage. */
     private void assertDamaged(StateTable table, String key, String message) {
         byte[] value = Objects.requireNonNull(harness.table(table).remove(key), key);
         assertThatThrownBy(() -> harness.load(new StateMeta(harness.zxid, 0, digestOfRows())))
@@ -301,7 +301,7 @@ class StateLoaderTest {
         return digest;
     }
 
-    /** Transactions of all kinds, of a few sessions that write mostly, though not always, what they should. */
+    /** Generates transactions of all kinds from a few sessions, whose writes are usually but not always valid. */
     private static final class RandomHistory {
         private final SplittableRandom random;
         private final List<SessionId> sessions = new ArrayList<>(List.of(new SessionId(1)));
@@ -351,10 +351,10 @@ class StateLoaderTest {
                 case 4:
                     return new Transaction.RefusedWrite(
                             new WriteStamp(session, ++state[0], state[2]), state[1], ErrorCode.TOO_LARGE, "", "no");
-                case 5: // again
+                case 5: // a duplicate
                     long cxid = 1 + random.nextLong(state[0] + 1);
                     return StateHarness.stamped(session, state[1], cxid, Math.min(cxid - 1, state[2]), operation());
-                case 6: // too early
+                case 6: // a cxid gap
                     return StateHarness.stamped(session, state[1], state[0] + 5, 0, operation());
                 default:
                     state[2] = Math.max(state[2], state[0] - random.nextInt(6));

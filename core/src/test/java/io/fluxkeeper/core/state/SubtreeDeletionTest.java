@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Deleting a subtree, as much of it as a transaction may. */
+/** Deleting a subtree, up to the limit per transaction. */
 class SubtreeDeletionTest {
     private static final Identity ANNA = new Identity("digest", "anna:hash");
     private static final List<Acl> ANNAS = List.of(new Acl(Acl.ALL, ANNA));
@@ -94,7 +94,7 @@ class SubtreeDeletionTest {
 
     @Test
     void aWholeThatIsTooMuchIsRefusedAndStays() {
-        createMany("/a", 1_000); // and the parent
+        createMany("/a", 1_000); // plus the parent
         ServerReply.Refused refused = (ServerReply.Refused) harness.write(delete("/a", true));
         assertThat(refused.code()).isEqualTo(ErrorCode.NOT_EMPTY);
         assertThat(refused.message()).contains("at most 1000 znodes");
@@ -103,7 +103,7 @@ class SubtreeDeletionTest {
         assertThat(harness.write(delete("/a", true))).isInstanceOf(ServerReply.SubtreeDeleted.class);
     }
 
-    /** However many operations ask for it: the transaction is the same for all who wait. */
+    /** The limit is per transaction, because other requests wait for the transaction as a whole. */
     @Test
     void allSubtreesOfAMultiShareTheThousand() {
         createMany("/a", 700);
@@ -152,7 +152,7 @@ class SubtreeDeletionTest {
     @Test
     void needsDeleteOnEachParentAndTheRefusalNamesOnlyTheTop() {
         create(null, "/a", "/a/open", "/a/open/x");
-        create(ANNAS, "/a/secret"); // its child has a closed parent
+        create(ANNAS, "/a/secret"); // this makes its child's parent inaccessible
         harness.apply(
                 new Transaction.Write(null, 0, false, List.of(StateHarness.create("/a/secret/hidden")), List.of(ANNA)));
 
@@ -170,7 +170,7 @@ class SubtreeDeletionTest {
         assertThat(harness.write(delete("/closed", true))).isInstanceOf(ServerReply.SubtreeDeleted.class);
     }
 
-    /** As for deleting them alone: or whoever is limited could lift the limits. */
+    /** The same rule as for deleting a quota directly; otherwise a limited client could remove its own quota. */
     @Test
     void limitsGoWithAdminOnWhatTheyLimit() {
         List<Acl> noAdmin = List.of(new Acl(Acl.ALL - Acl.ADMIN, Identity.ANYONE), new Acl(Acl.ALL, ANNA));

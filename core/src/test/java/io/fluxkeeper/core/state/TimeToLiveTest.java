@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A znode with a time to live goes when it is over, and not while anybody needs it. */
+/** A TTL znode is deleted when its TTL expires, but not while it is in use. */
 class TimeToLiveTest {
     private static final ZnodePath A = ZnodePath.of("/a");
 
@@ -35,7 +35,7 @@ class TimeToLiveTest {
                 .reply();
     }
 
-    /** What the leader proposes at that time; nothing for none. */
+    /** Applies the expiry that the leader would propose at that time; returns false if there is none. */
     private boolean expires(long timeMillis) {
         harness.timeMillis = timeMillis;
         List<Expiry> expired = harness.state.tree().expired(timeMillis, Expiry.FIRST, 10);
@@ -64,7 +64,7 @@ class TimeToLiveTest {
         harness.timeMillis = 4_000;
         write(new Operation.SetData(A, null, -1));
         assertThat(expires(8_999)).isFalse();
-        delete(6_000); // proposed before it was set
+        delete(6_000); // proposed before the data was set
         assertThat(isThere()).isTrue();
         assertThat(expires(9_000)).isTrue();
         assertThat(isThere()).isFalse();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The store is told now and then of what has changed, and not of what came and went in between. */
+/** Changed rows are flushed to the store periodically; rows created and deleted between flushes never reach it. */
 class ToldToStoreTest {
     private final StateHarness harness = new StateHarness();
 
@@ -43,7 +43,7 @@ class ToldToStoreTest {
                 .hasSize(1);
     }
 
-    /** Random writes of sessions that come and go; now and then the store is told, and loaded. */
+    /** Random writes from sessions that open and close, with occasional flushes and reloads. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
     void whatItHoldsIsTheStateHoweverSeldomItIsTold(long seed) throws IOException {
@@ -83,7 +83,7 @@ class ToldToStoreTest {
         };
     }
 
-    /** A session whose client acknowledges now more, now less. */
+    /** A session whose client acknowledges replies at a varying pace. */
     private static final class Writer {
         final SessionId session;
         private long cxid;

@@ -142,7 +142,7 @@ class TransactionCodecTest {
         for (int i = 0; i < 50_000; i++) {
             byte[] noise = new byte[random.nextInt(120)];
             random.nextBytes(noise);
-            if (noise.length > 10 && random.nextInt(8) != 0) { // past the head, mostly
+            if (noise.length > 10 && random.nextInt(8) != 0) { // usually with a valid header
                 noise[8] = 1;
                 noise[9] = (byte) (1 + random.nextInt(7));
             }

@@ -16,11 +16,11 @@ import io.fluxkeeper.core.znode.CreateMode;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What the tree refuses, in which order it looks, and in which words it says so. */
+/** The tree's errors: their conditions, precedence and messages. */
 class TreeRefusalsTest {
     private final StateHarness harness = new StateHarness();
 
-    /** The first transaction brings rows with it; the digests compared below come after it. */
+    /** The first transaction creates extra rows, so the digests are compared only after it. */
     @BeforeEach
     void beginTheState() {
         harness.write(check("/", -1));

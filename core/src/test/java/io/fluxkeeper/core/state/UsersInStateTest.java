@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** What the replicated state makes of users. */
+/** How the replicated state handles users. */
 class UsersInStateTest {
     private static final List<Identity> ANNA = List.of(new Identity("user", "anna"));
     private static final List<Identity> OPERATOR = List.of(Identity.SUPER);
@@ -78,7 +78,7 @@ class UsersInStateTest {
         }
     }
 
-    /** Even if a peer let such a write pass, or lists are not enforced. */
+    /** Holds even if a peer failed to reject such a write, or ACLs are not enforced. */
     @Test
     void nobodyElseWritesUsers() {
         raise();

@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** One thing if all conditions are true, else the other. */
+/** Conditional writes: one branch runs if all conditions are true, and the other one otherwise. */
 class WhenTest {
     private static final Identity ANNA = new Identity("digest", "anna:hash");
 
@@ -102,7 +102,7 @@ class WhenTest {
         assertThat(harness.stat("/b")).isNull();
     }
 
-    /** Else a condition would tell what nobody may read. */
+    /** Otherwise a condition could reveal data that the client may not read. */
     @Test
     void eachConditionNeedsReadAlsoBehindOneThatIsNotTrue() {
         harness.write(new Operation.Create("/annas", null, CreateMode.PERSISTENT, List.of(new Acl(Acl.ALL, ANNA))));

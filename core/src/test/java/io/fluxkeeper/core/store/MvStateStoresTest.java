@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The store in MVStore files, and what is done about the weaknesses of MVStore. */
+/** The MVStore-backed store, including its workarounds for MVStore's weaknesses. */
 class MvStateStoresTest implements StateStoreContract {
     @TempDir
     Path directory;
@@ -166,7 +166,10 @@ class MvStateStoresTest implements StateStoreContract {
         }
     }
 
-    /** For MVStore {@code ~} is a home directory, {@code \\} a {@code /}, and what stands before a {@code :} a file system. */
+    /**
+     * MVStore treats {@code ~} as a home directory, {@code \\} as {@code /}, and the text before a {@code :} as a file
+     * system name.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"~", "nio:x", "a\\b", "%41 ü"})
     void aPathIsWhatItSays(String name) throws IOException {
@@ -200,7 +203,7 @@ class MvStateStoresTest implements StateStoreContract {
         assertThat(new DiskFiles(directory).list()).isEqualTo(List.of(file));
     }
 
-    /** One row, /a. */
+    /** Writes a state with the single row /a. */
     private String write(String value) throws IOException {
         try (StateStore store = newStore()) {
             store.fold(delta(1, put(StateTable.ZNODES, "/a", value)));

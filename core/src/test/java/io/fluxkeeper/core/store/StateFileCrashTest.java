@@ -20,9 +20,9 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /**
- * A machine that loses power in the middle of a commit comes back with that version or with the one before, whole. Of
- * what MVStore had not synced, chance keeps, drops and tears any part. {@code -Dstate.seeds=N} tries more seeds,
- * {@code -Dstate.seed=N} one.
+ * After a power loss during a commit, the store recovers either that version or the previous one, intact. Data that
+ * MVStore had not synced is randomly kept, dropped or torn. {@code -Dstate.seeds=N} runs more seeds, and
+ * {@code -Dstate.seed=N} runs one.
  */
 class StateFileCrashTest {
     private static final int ROWS = 400;
@@ -36,7 +36,7 @@ class StateFileCrashTest {
         }
     }
 
-    /** The journal is kept from there on, for that. */
+    /** For this case, the journal is kept from the previous version on. */
     @Test
     void whenTheNewestVersionIsDamagedTheOneBeforeIsWhole() throws IOException {
         for (long seed = 1; seed <= Long.getLong("state.seeds", 5); seed++) {
@@ -78,7 +78,7 @@ class StateFileCrashTest {
                     durable = new TreeMap<>(next);
                     durableZxid = zxid;
                 } catch (IOException died) {
-                    // as it was meant to
+                    // expected
                 }
                 files.crash(random);
                 durable = afterCrash(next);
@@ -106,7 +106,7 @@ class StateFileCrashTest {
             }
         }
 
-        /** As the header says. */
+        /** The newest chunk according to the file header. */
         private int newestChunk() {
             String header = new String(files.bytes(name), 0, 200, StandardCharsets.ISO_8859_1);
             Matcher block = Pattern.compile("\\bblock:([0-9a-f]+)").matcher(header);

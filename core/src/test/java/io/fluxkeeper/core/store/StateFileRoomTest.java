@@ -12,7 +12,7 @@ import java.io.IOException;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** How much of the disk a state takes while it changes. */
+/** The disk usage of a state file under ongoing writes. */
 class StateFileRoomTest {
     private static final int ROWS = 3_000;
     private static final int ROW_BYTES = 1_000;
@@ -22,7 +22,7 @@ class StateFileRoomTest {
     private final SplittableRandom random = new SplittableRandom(7);
     private long zxid;
 
-    /** An hour of 500 scattered writes a second, in small. */
+    /** A scaled-down version of an hour of 500 scattered writes per second. */
     @Test
     void scatteredWritesLeaveAFileOfAtMostThreeTimesTheState() throws IOException {
         try (StateStore store = filled()) {
@@ -49,7 +49,7 @@ class StateFileRoomTest {
         }
     }
 
-    /** What is left lies at the file's end, all of it in use. */
+    /** The remaining rows are at the end of the file, in chunks that are fully in use. */
     @Test
     void theYoungestRowsOfAStateMoveToWhereTheOthersWere() throws IOException {
         try (StateStore store = filled()) {

@@ -41,7 +41,7 @@ class StateFileTest {
         assertThat(bytesKept()).isGreaterThanOrEqualTo(10 << 20);
     }
 
-    /** In the end a full heap has no room in one piece into which it could grow. */
+    /** A nearly full heap may have no contiguous space for the buffer to grow into later. */
     @Test
     void aBufferThatIsNotSmallIsAsLargeAsMayBeAtOnce() {
         write(5 << 20);
@@ -61,7 +61,7 @@ class StateFileTest {
 
     @Test
     void twoAtATimeAreTwo() {
-        write(100); // is kept
+        write(100); // the buffer is kept
         WriteBuffer one = file.getWriteBuffer();
         assertThat(file.getWriteBuffer()).isNotSameAs(one);
     }
@@ -72,7 +72,7 @@ class StateFileTest {
         file.releaseWriteBuffer(buffer);
     }
 
-    /** That the next commit finds; it is kept, so that it is the same when asked again. */
+    /** The size of the buffer that the next commit would get; the buffer is kept, so repeated calls agree. */
     private int bytesKept() {
         WriteBuffer buffer = file.getWriteBuffer();
         int capacity = buffer.capacity();

@@ -11,11 +11,11 @@ import java.util.Iterator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a state store promises, whatever it is made of. */
+/** The contract of every state store implementation. */
 interface StateStoreContract {
     StateMeta EMPTY = new StateMeta(Zxid.ZERO, 0, 0);
 
-    /** The same ones during a test, at first without a file. */
+    /** An initially empty directory; the same one throughout a test. */
     StateDirectory stores() throws IOException;
 
     @Test
@@ -94,7 +94,7 @@ interface StateStoreContract {
         }
     }
 
-    /** Whoever commits by size must not be told a guess: values may become a thousand times as large at any time. */
+    /** Checkpoints are triggered by size, so an estimate is not enough: values may grow a thousandfold at any time. */
     @Test
     default void uncommittedBytesAreThoseOfTheKeysAndValuesThatACommitWouldWrite() throws IOException {
         try (StateStore store = newStore()) {
@@ -251,7 +251,7 @@ interface StateStoreContract {
         return stores().open(stores().receive().finish(EMPTY));
     }
 
-    /** Rows /key-0 and so on, committed at zxid 100 * round. */
+    /** Writes rows /key-0 and so on, and commits them at zxid 100 * round. */
     static void fill(StateStore store, int round, int count) throws IOException {
         StateChange[] changes = new StateChange[count];
         for (int i = 0; i < count; i++) {

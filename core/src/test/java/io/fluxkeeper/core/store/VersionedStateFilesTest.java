@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-/** The store of the simulation and of tests in memory. */
+/** The store used by the simulation and by in-memory tests. */
 class VersionedStateFilesTest implements StateStoreContract {
     private final VersionedStateFiles stores = new VersionedStateFiles();
 

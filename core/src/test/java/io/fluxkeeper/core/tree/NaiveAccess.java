@@ -7,20 +7,24 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who may do what, written down as plainly as it can be: every line of a list is compared with everything that is known of
- * whoever asks, and addresses as texts of zeros and ones.
+ * A minimal reference model of access control: compares every ACL entry with every identity of the client, and
+ * addresses as strings of bits.
  *
- * @param who everything that was proved of them
- * @param enforced whether lists count
- * @param configClosed whether clients may only read {@code /zookeeper/config}, enforced or not
+ * @param who the client's authenticated identities
+ * @param enforced whether ACLs are enforced
+ * @param configClosed whether {@code /zookeeper/config} is read-only for clients, even without enforcement
  */
 public record NaiveAccess(List<Identity> who, boolean enforced, boolean configClosed) {
-    /** The ensemble itself. */
+    /** The unrestricted access of the ensemble itself. */
     public static final NaiveAccess ALL = new NaiveAccess(List.of(Identity.SUPER), true, true);
 
     private static final String CONFIG = "/zookeeper/config";
 
-    /** Whether the list would allow it, were it enforced. @param permissions one of them is enough */
+    /**
+     * Whether the ACL would allow the access if it were enforced.
+     *
+     * @param permissions a mask, of which any one permission is sufficient
+     */
     public boolean isListed(@Nullable List<Acl> acl, int permissions) {
         if (acl == null || acl.isEmpty() || who.contains(Identity.SUPER)) {
             return true;
@@ -28,12 +32,12 @@ public record NaiveAccess(List<Identity> who, boolean enforced, boolean configCl
         return acl.stream().anyMatch(line -> (line.permissions() & permissions) > 0 && means(line.identity()));
     }
 
-    /** Whether it is allowed now. */
+    /** Whether the access is allowed under the current enforcement setting. */
     public boolean may(@Nullable List<Acl> acl, int permissions) {
         return !enforced || isListed(acl, permissions);
     }
 
-    /** Whether it is the znode that the ensemble alone writes. */
+    /** Whether this is the znode that only the ensemble itself may write. */
     boolean isConfig(String path) {
         return configClosed && path.equals(CONFIG);
     }
@@ -59,7 +63,7 @@ public record NaiveAccess(List<Identity> who, boolean enforced, boolean configCl
         return all.length() == bits.length() && all.startsWith(first);
     }
 
-    /** Of four decimal numbers, or of eight hexadecimal ones: all of them written out. */
+    /** The bits of an address given in full, as four decimal or eight hexadecimal numbers. */
     private static String bits(String address) {
         boolean four = address.contains(".");
         StringBuilder bits = new StringBuilder();
@@ -70,7 +74,7 @@ public record NaiveAccess(List<Identity> who, boolean enforced, boolean configCl
         return bits.toString();
     }
 
-    /** The list as it is stored: {@code auth} is whoever writes it, and nothing is there twice. */
+    /** The ACL as stored: {@code auth} is expanded to the writer's identities, and duplicates are removed. */
     public @Nullable List<Acl> stored(@Nullable List<Acl> written) {
         if (written == null) {
             return null;
@@ -88,7 +92,7 @@ public record NaiveAccess(List<Identity> who, boolean enforced, boolean configCl
         return stored;
     }
 
-    /** Whether a new list is refused, of those that {@code lists} of a test has. */
+    /** Whether a new ACL is invalid; covers only the ACLs that a test's {@code lists} generates. */
     public boolean isInvalid(@Nullable List<Acl> written) {
         return enforced
                 && written != null

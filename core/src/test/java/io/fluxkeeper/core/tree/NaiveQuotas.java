@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The rules of quotas, written down as plainly as they can be: everything is counted whenever somebody asks. */
+/** A minimal reference model of quotas, which recounts everything on each call. */
 final class NaiveQuotas {
     private final Map<String, NaiveTree.Row> rows;
 
@@ -14,7 +14,12 @@ final class NaiveQuotas {
         this.rows = rows;
     }
 
-    /** Whether a change at that path is refused. @param count znodes more than before @param bytes more than before */
+    /**
+     * Whether a change at that path is rejected.
+     *
+     * @param count the increase in znodes
+     * @param bytes the increase in bytes
+     */
     boolean refuse(String path, int count, int bytes) {
         for (String at = path; !at.isEmpty(); at = at.substring(0, at.lastIndexOf('/'))) {
             NaiveTree.Row limits = rows.get("/zookeeper/quota" + at + "/zookeeper_limits");

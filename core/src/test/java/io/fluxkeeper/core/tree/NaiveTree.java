@@ -22,22 +22,22 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The same rules, written down as plainly as they can be: one sorted map of mutable rows, copied as a whole before
- * each transaction and thrown away on a refusal. Children are found by looking at every path below.
+ * A minimal reference model of the tree: one sorted map of mutable rows, copied before each transaction and rolled back
+ * on an error. Children are found by scanning all paths below the parent.
  */
 public final class NaiveTree {
     public TreeMap<String, Row> rows = new TreeMap<>();
 
-    /** What the last transaction did. */
+    /** The changes made by the last transaction. */
     public List<Event> events = new ArrayList<>();
 
-    /** What each operation of the last transaction did. */
+    /** The result of each operation of the last transaction. */
     public List<OperationResult> results = new ArrayList<>();
 
-    /** Why the last transaction was refused; null when it was not. */
+    /** Why the last transaction was rejected; null if it was not. */
     public @Nullable Refusal refusal;
 
-    /** The first permission that its writer lacked, and got all the same, with the path; null for none. */
+    /** The first permission, with its path, that the writer lacked while ACLs were not enforced; null for none. */
     public @Nullable String lacked;
 
     private NaiveAccess access = NaiveAccess.ALL;
@@ -45,9 +45,9 @@ public final class NaiveTree {
     /**
      * One change.
      *
-     * @param stat of the znode after it, and its {@code data}; null for a znode that is gone
-     * @param acl of the znode, as it was then
-     * @param otherAcl of its parent then; of a changed ACL, the one before
+     * @param stat the znode's stat after the change; like {@code data}, null if it was deleted
+     * @param acl the znode's ACL at that time
+     * @param otherAcl the parent's ACL at that time; for an ACL change, the previous ACL
      */
     public record Event(
             ChangeType type,
@@ -58,10 +58,10 @@ public final class NaiveTree {
             @Nullable List<Acl> otherAcl) {}
 
     /**
-     * A refusal without its words.
+     * An error without its message.
      *
-     * @param operation which one was refused, from 0
-     * @param expected a version, and {@code actual} the one there is, where whoever asks may know; else null
+     * @param operation the zero-based index of the failed operation
+     * @param expected the expected version; like {@code actual}, null unless the client may know it
      */
     public record Refusal(
             ErrorCode code,
@@ -83,7 +83,7 @@ public final class NaiveTree {
         public long owner;
         public boolean container;
 
-        /** Milliseconds to live; 0 for ever. */
+        /** The TTL in milliseconds; 0 for none. */
         long ttl;
 
         int aversion;
@@ -116,13 +116,17 @@ public final class NaiveTree {
         }
     }
 
-    /** As {@link #execute(List, Zxid, long, SessionId, int, NaiveAccess)}, by somebody who may do everything. */
+    /** Like {@link #execute(List, Zxid, long, SessionId, int, NaiveAccess)}, with all permissions. */
     public @Nullable ErrorCode execute(
             List<Operation> operations, Zxid zxid, long timeMillis, SessionId session, int max) {
         return execute(operations, zxid, timeMillis, session, max, NaiveAccess.ALL);
     }
 
-    /** All or none. @return what refused it, null for nothing */
+    /**
+     * Executes the operations atomically.
+     *
+     * @return the error code; null on success
+     */
     public @Nullable ErrorCode execute(
             List<Operation> operations, Zxid zxid, long timeMillis, SessionId session, int max, NaiveAccess writer) {
         TreeMap<String, Row> before = new TreeMap<>();
@@ -141,7 +145,7 @@ public final class NaiveTree {
         return null;
     }
 
-    /** The first znode of a condition that somebody may not read; null for none. */
+    /** The first znode in the conditions that the reader may not read; null for none. */
     public @Nullable String hidden(List<Condition> conditions, NaiveAccess reader) {
         begin();
         access = reader;
@@ -154,7 +158,7 @@ public final class NaiveTree {
         return null;
     }
 
-    /** Whether all are true of the tree as it is. */
+    /** Whether all conditions are true of the current tree. */
     public boolean hold(List<Condition> conditions) {
         return conditions.stream().allMatch(condition -> {
             Row row = rows.get(condition.path().value());
@@ -188,7 +192,7 @@ public final class NaiveTree {
         owned.forEach(path -> remove(path.value(), zxid.value()));
     }
 
-    /** @return whether it was still the container that had lost its children */
+    /** @return whether the znode was still the same empty container */
     public boolean deleteContainer(String path, Zxid pzxid, Zxid zxid) {
         begin();
         Row row = rows.get(path);
@@ -199,7 +203,7 @@ public final class NaiveTree {
         return left;
     }
 
-    /** @return whether its time was over, and it was that time that whoever proposed this had seen */
+    /** @return whether the TTL had expired, at the time that the proposer had seen */
     public boolean deleteExpired(String path, long atMillis, Zxid zxid, long timeMillis) {
         begin();
         boolean over = Objects.equals(expiresAt(path), atMillis) && atMillis <= timeMillis;
@@ -209,13 +213,13 @@ public final class NaiveTree {
         return over;
     }
 
-    /** Null for never, for a znode with children, and for none. */
+    /** Returns null if the znode has no TTL, has children or does not exist. */
     public @Nullable Long expiresAt(String path) {
         Row row = rows.get(path);
         return row == null || row.ttl == 0 || !children(path).isEmpty() ? null : row.mtime + row.ttl;
     }
 
-    /** Whether it is a container that has had children and has none any more. */
+    /** Whether the znode is a container that has had children and is now empty. */
     public boolean isLeftContainer(String path) {
         Row row = get(path);
         return row.container && row.creates > 0 && children(path).isEmpty();
@@ -260,7 +264,7 @@ public final class NaiveTree {
         return row;
     }
 
-    /** @param place of the operation in its transaction */
+    /** @param place the operation's index in its transaction */
     private @Nullable Refusal execute(
             Operation operation, int place, long zxid, long timeMillis, long session, int max) {
         if (operation instanceof Operation.Create create) {
@@ -375,7 +379,11 @@ public final class NaiveTree {
         return null;
     }
 
-    /** From the end. @return whether its writer may delete everything there */
+    /**
+     * Deletes in reverse order.
+     *
+     * @return whether the writer may delete all these znodes
+     */
     private boolean removeAll(Operation.DeleteSubtree delete, String top, long zxid) {
         List<String> names = children(top);
         for (int i = names.size() - 1; i >= 0; i--) {
@@ -390,16 +398,19 @@ public final class NaiveTree {
         return allowed;
     }
 
-    /** @param asked the znode whose list decides */
+    /** @param asked the znode whose ACL applies */
     private boolean isDenied(Operation operation, String asked) {
         int permission = permission(operation);
-        if (access.isConfig(asked)) { // everybody may check it, and nobody change it, whatever its list says
+        if (access.isConfig(asked)) { // anyone may check it and no one may change it, regardless of its ACL
             return permission != Acl.READ && !access.who().contains(Identity.SUPER);
         }
         return isDenied(permission, asked);
     }
 
-    /** Beside the lists in {@code /zookeeper}. Of the znodes of a quota, only its limits are written, with their parents. */
+    /**
+     * The rules that apply in {@code /zookeeper} in addition to ACLs. Of a quota's znodes, only the limits and their
+     * parents are writable.
+     */
     private boolean isDeniedInService(Operation operation) {
         String path = operation.target();
         boolean adds = operation instanceof Operation.Create || operation instanceof Operation.SetData;
@@ -505,7 +516,7 @@ public final class NaiveTree {
         return null;
     }
 
-    /** All that are missing, from the top down. */
+    /** Creates all missing parents, from the top down. */
     private @Nullable Refusal createParents(Operation.Create create, String last, long zxid, long timeMillis) {
         if (rows.containsKey(last)) {
             return null;
@@ -575,7 +586,7 @@ public final class NaiveTree {
         return ((Operation.Check) operation).version();
     }
 
-    /** For messages. */
+    /** For failure messages. */
     @Override
     public String toString() {
         StringBuilder all = new StringBuilder();

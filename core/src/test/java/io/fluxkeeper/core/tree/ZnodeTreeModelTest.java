@@ -30,8 +30,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The tree against {@link NaiveTree}: thousands of random transactions over few names, so that most of them meet
- * something that is there, and all kinds of refusal occur.
+ * Compares the tree with {@link NaiveTree} over thousands of random transactions. They use few names, so that most hit
+ * existing znodes and every kind of error occurs.
  */
 class ZnodeTreeModelTest {
     private static final int TRANSACTIONS = 3_000;
@@ -41,10 +41,10 @@ class ZnodeTreeModelTest {
     private final ZnodeTree tree = ZnodeTree.withBuiltIns();
     private final NaiveTree model = new NaiveTree();
 
-    /** What the digest would know of, to see that every change is told. */
+    /** The znodes as the digest sees them, to check that every change is reported. */
     private final TreeMap<String, Znode> told = new TreeMap<>();
 
-    /** What a store would hold, which is told now and then. */
+    /** The znodes as a periodically flushed store would hold them. */
     private final TreeMap<String, Znode> stored = new TreeMap<>();
 
     private final Map<String, Long> hashes = new HashMap<>();
@@ -71,7 +71,7 @@ class ZnodeTreeModelTest {
             } else {
                 execute(random, zxid, i, session);
             }
-            if (i % 8 == 0 || i > TRANSACTIONS - 8) { // comparing all takes longer than changing it
+            if (i % 8 == 0 || i > TRANSACTIONS - 8) { // comparing the whole tree is slower than changing it
                 compare("seed " + seed + ", transaction " + i);
             }
         }
@@ -99,7 +99,7 @@ class ZnodeTreeModelTest {
         }
     }
 
-    /** Too long a way to it for chance. */
+    /** Random transactions are unlikely to reach this case. */
     @Test
     void aParentMadeAnewInTheSameTransactionIsTheOneThatCounts() {
         for (String path : ZnodeTree.BUILT_IN) {
@@ -157,7 +157,7 @@ class ZnodeTreeModelTest {
         assertThat(tree.ephemeralCount(session)).isZero();
     }
 
-    /** One that is left, if there is one; and none that is not. */
+    /** Deletes an emptied container if there is one, and checks that no other container can be deleted. */
     private void deleteContainers(Zxid zxid) {
         List<String> left = model.rows.keySet().stream()
                 .filter(model::isLeftContainer)
@@ -193,7 +193,7 @@ class ZnodeTreeModelTest {
         tree.install(plan, new Rows());
     }
 
-    /** Gives each version of a znode another hash, and wants it back when the version goes. */
+    /** Gives each version of a znode a distinct hash, and expects that hash back when the version is removed. */
     private final class Rows implements ZnodeTree.Sink {
         @Override
         public long znodePut(String path, long hashBefore, Znode znode) {
@@ -297,7 +297,7 @@ class ZnodeTreeModelTest {
         StringBuilder path = new StringBuilder();
         for (int depth = 1 + random.nextInt(3); depth > 0; depth--) {
             path.append('/').append(NAMES.get(random.nextInt(NAMES.size())));
-            if (random.nextInt(8) == 0) { // names that a sequential create may have given
+            if (random.nextInt(8) == 0) { // names that a sequential create may have generated
                 path.append("000000000").append(random.nextInt(4));
             }
         }

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** The change log as rows: what is kept, what is in memory, and what comes back from the store. */
+/** The change log as rows: retention, the in-memory part, and reads from the store. */
 class ChangeLogTest {
     @Test
     void theLogKeepsWithinItsCountAndItsBytesAndLetsTheOldestGo() {
@@ -71,7 +71,7 @@ class ChangeLogTest {
         for (int id = 1; id <= 50; id++) {
             assertThat(scene.paths(id)).isEqualTo(expected.subList(id * 10, 1_900));
         }
-        assertThat(scene.reads).isLessThan(20); // some 12 blocks, two a page: all read the same ones
+        assertThat(scene.reads).isLessThan(20); // about 12 blocks, two per page; all watches share the reads
     }
 
     @Test

@@ -20,13 +20,16 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A position belongs to one history. The service that the client comes back to was emptied, or restored from a copy; what it
- * is at may be before the position, or already behind it.
+ * A position belongs to one history. In these tests, the client returns to a service that was wiped or restored from a
+ * backup, and whose zxid may be lower or higher than the position.
  */
 @ParameterizedClass(name = "transactions say their history: {0}")
 @ValueSource(booleans = {true, false})
 class HistoryTest {
-    /** So small a log has blocks of one change, of which the number was made that a transaction without one has. */
+    /**
+     * A log this small has one change per block; the hash of a transaction without a recorded one is derived from its
+     * block.
+     */
     private static final int SMALL_LOG = 16;
 
     private final WatchScene before = new WatchScene();
@@ -39,7 +42,7 @@ class HistoryTest {
         after.saysHistory = saysHistory;
     }
 
-    /** Where a watch has come to that saw everything of the service before. */
+    /** The position of a watch that has seen all changes of the old service. */
     private ChangePosition seen() {
         before.watch(99, "/", WatchScope.SUBTREE, ChangePosition.after(Zxid.ZERO));
         before.demand(99, 1_000);
@@ -119,7 +122,9 @@ class HistoryTest {
         assertThat(after.paths(1)).containsExactly("/a");
     }
 
-    /** Programs stored positions before these had a history: they are good if the service has come as far. */
+    /**
+     * Applications may have stored positions without a history hash; these are valid once the service has reached them.
+     */
     @Test
     void aPositionOfUnknownHistoryIsTakenIfTheServiceHasReachedIt() {
         sameBeginning(before, after);
@@ -149,7 +154,7 @@ class HistoryTest {
         assertThat(after.paths(1)).containsExactly("/a", "/a");
     }
 
-    /** Its client has seen more of what is lost, by other ways. */
+    /** The client has seen more of the lost history through other requests. */
     @Test
     void aQuietOneGoesOnWhateverElseItsClientHasSeen() {
         sameBeginning(before, after);
@@ -177,7 +182,7 @@ class HistoryTest {
         assertThat(after.paths(1)).containsExactly("/a");
     }
 
-    /** The service is further than this peer, which will get there. */
+    /** The service is ahead of this peer, which will catch up. */
     @Test
     void aPeerThatIsBehindIsNoOtherHistory() {
         sameBeginning(before, after);
@@ -192,7 +197,7 @@ class HistoryTest {
         assertThat(after.changed(1)).extracting(WatchItem.Changed::zxid).containsExactly(after.last());
     }
 
-    /** Which transactions that do not say their history cannot tell. */
+    /** Transactions without a history hash cannot distinguish this case. */
     @Test
     void andOneWhereTheSameWasDeletedSince() {
         WatchScene[] services = {
@@ -222,8 +227,8 @@ class HistoryTest {
     }
 
     /**
-     * Whatever was told before a restart, of the log in memory, is known of the log in the store: also what was told before
-     * transactions began to say it, and in whatever block they began.
+     * Every position issued from the in-memory log is recognized in the stored log after a restart. This includes
+     * positions from before transactions recorded a history hash, whichever block that began in.
      */
     @Test
     void everyPositionThatWasToldIsKnownAgainAfterARestart() {

@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** State and then changes, for who observes and for a watch whose changes are gone. */
+/** Streams of the state followed by changes, for observations and for watches whose changes are no longer retained. */
 class ObservationsTest {
     private final WatchScene scene = new WatchScene();
 
@@ -68,11 +68,11 @@ class ObservationsTest {
         scene.observe(1, "/");
         scene.demand(1, 3); // reset, the root, /a
         scene.sets("/a", "1");
-        scene.sets("/c", "1"); // not shown yet, and shown as it is then
-        scene.deletes("/b"); // never shown
+        scene.sets("/c", "1"); // not sent yet, so it is sent with its new data
+        scene.deletes("/b"); // never sent
         scene.demand(1, 2);
         scene.deletes("/c");
-        scene.creates("/bb"); // behind
+        scene.creates("/bb"); // after the last znode sent
         scene.demand(1, 100);
 
         assertThat(story(1))
@@ -104,7 +104,11 @@ class ObservationsTest {
         assertThat(story(2)).containsExactly("started", "DATA_CHANGED /a/1", "/a/3", "exact");
     }
 
-    /** Goes on with an observation that was broken off behind /a/1. @param atLeast what its client has seen */
+    /**
+     * Resumes an observation that was interrupted after /a/1.
+     *
+     * @param atLeast the last zxid that the client has seen
+     */
     private static ClientRequest.Observe restBehindA1(@Nullable Zxid atLeast) {
         return new ClientRequest.Observe(
                 ZnodePath.of("/a"),
@@ -152,7 +156,7 @@ class ObservationsTest {
 
     @Test
     void aPositionBeforeTheLogIsAnsweredWithTheStateAndThenChanges() {
-        WatchScene small = new WatchScene(WatchScene.BOUNDS, 16, 1 << 24); // a block for each change
+        WatchScene small = new WatchScene(WatchScene.BOUNDS, 16, 1 << 24); // one block per change
         small.creates("/a", "/a/b", "/a/b/c");
         for (int i = 0; i < 30; i++) {
             small.sets("/a", "" + i);
@@ -209,7 +213,7 @@ class ObservationsTest {
         assertThat(scene.ended.get(1L).code()).isEqualTo(ErrorCode.SUBSCRIBER_STALLED);
         assertThat(scene.ended.get(1L).path()).isEqualTo("/a");
         assertThat(scene.ended.get(1L).resume()).isEqualTo(ChangePosition.after(Zxid.of(1, 1)));
-        assertThat(scene.ended.get(2L).resume()).isNull(); // it never began
+        assertThat(scene.ended.get(2L).resume()).isNull(); // the stream never started
     }
 
     @Test
@@ -303,7 +307,7 @@ class ObservationsTest {
         return new String(data, StandardCharsets.UTF_8);
     }
 
-    /** What a client keeps. */
+    /** A client's copy of the state. */
     private static final class Copy {
         final TreeMap<ZnodePath, String> znodes = new TreeMap<>();
         private ChangePosition position;

@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Blocks are passed over by a filter of their paths: it must never deny what is there, and seldom claim what is not. */
+/** A Bloom filter of paths lets cursors skip blocks: it must have no false negatives and few false positives. */
 class PathFilterTest {
     private static final int WATCHES = 300;
 
-    /** As {@code catchUp} spends them: all that happened, for each. */
+    /** Without the filter, {@code catchUp} would scan this many changes for each watch. */
     private static final int CHANGES = 2_000;
 
     @Test
@@ -53,7 +53,10 @@ class PathFilterTest {
         return path.length() == 0 ? "/" : path.toString();
     }
 
-    /** What 300 watches, each of a znode, cost that come back behind 2,000 changes of which each concerns one of them. */
+    /**
+     * Measures the cost of 300 single-znode watches that resume 2,000 changes behind, where each change matches one
+     * watch.
+     */
     @Test
     void thousandsOfCursorsDoNotGoThroughTheSameChangesOneByOne() {
         WatchScene scene = new WatchScene(WatchScene.bounds(10_000, 20, 0), 100_000, 1 << 24);

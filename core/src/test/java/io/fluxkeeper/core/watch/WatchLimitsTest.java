@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The memory and the work that watches may cost. */
+/** The limits on the memory and work that watches may consume. */
 class WatchLimitsTest {
     private static final long BUDGET = 1 << 20;
     private static final String DEEP = "/abc".repeat(1_000);
@@ -101,7 +101,7 @@ class WatchLimitsTest {
         assertThat(budget.used()).isZero();
     }
 
-    /** Work for each level of a path shows as a copy of the path for each level: 2 MB here. */
+    /** Per-level work would show up as one copy of the path per level, which is 2 MB here. */
     @Test
     void aChangeOfADeepPathCostsAFewCopiesOfIt() {
         scene.watch(1, "/", WatchScope.SUBTREE, null);
@@ -131,7 +131,7 @@ class WatchLimitsTest {
                 .doesNotContain("/a");
     }
 
-    /** In its second run; the first loads classes. */
+    /** Measures the second run, because the first loads classes. */
     private static long allocatedBy(Runnable task) {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         task.run();

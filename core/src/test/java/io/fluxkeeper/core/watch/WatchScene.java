@@ -34,7 +34,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Watches over a tree, its change log, and a store that has what it was told. One connection, number 7. */
+/** A test fixture with watches on a tree, its change log and a store. It has one connection, number 7. */
 final class WatchScene implements WatchOutput, ChangeLog.Sink {
     static final int BOOKMARK_TICKS = 4;
     static final int STALL_TICKS = 40;
@@ -47,16 +47,16 @@ final class WatchScene implements WatchOutput, ChangeLog.Sink {
     final Map<Long, List<WatchItem>> got = new HashMap<>();
     private final IdentityHashMap<WatchItem, WatchItem> ofAnyHistory = new IdentityHashMap<>();
 
-    /** What the last item of each said of its history. */
+    /** The history hash in the last item of each subscription. */
     final Map<Long, Integer> histories = new HashMap<>();
 
-    /** Null for no further than this peer. */
+    /** The zxid that the service has reached; null if it is not ahead of this peer. */
     @Nullable Zxid serviceIsAt;
 
     final Map<Long, Refused> ended = new HashMap<>();
     final Set<Long> closed = new LinkedHashSet<>();
 
-    /** The size of the items emitted to each connection, until a test takes it. */
+    /** The size of the items emitted to each connection, until a test consumes them. */
     final Map<Long, Long> unsent = new HashMap<>();
 
     final TreeMap<String, byte[]> rows = new TreeMap<>();
@@ -70,7 +70,7 @@ final class WatchScene implements WatchOutput, ChangeLog.Sink {
     private long tick;
     private long timeMillis;
 
-    /** Whether transactions say their history, as from {@link SemanticsVersion#HISTORY_IN_CHANGES} on. */
+    /** Whether transactions record a history hash, as they do from {@link SemanticsVersion#HISTORY_IN_CHANGES} on. */
     boolean saysHistory = true;
 
     WatchScene() {
@@ -82,7 +82,7 @@ final class WatchScene implements WatchOutput, ChangeLog.Sink {
         watches = new Watches(bounds, log, tree, Zxid.ZERO, this);
     }
 
-    /** Goes on with what another one's rows were restored to. */
+    /** Continues from a change log that was restored from another fixture's rows. */
     WatchScene(Watches.Bounds bounds, ChangeLog restored, WatchScene as) {
         log = restored;
         counter = as.counter;
@@ -119,7 +119,7 @@ final class WatchScene implements WatchOutput, ChangeLog.Sink {
         }
     }
 
-    /** Most tests do not care; what was one object stays one. */
+    /** Removes the history hash, which most tests ignore; shared items remain shared. */
     private static WatchItem ofAnyHistory(WatchItem item) {
         if (item instanceof WatchItem.Started) {
             return new WatchItem.Started(item.zxid());
@@ -133,7 +133,7 @@ final class WatchScene implements WatchOutput, ChangeLog.Sink {
         return item instanceof WatchItem.Exact ? new WatchItem.Exact(item.zxid()) : item;
     }
 
-    /** The service has the leader's state, which this peer may not have reached. */
+    /** Reports the service's committed zxid, which this peer may not have reached. */
     @Override
     public void askHowFar() {
         watches.committed(serviceIsAt == null ? last() : serviceIsAt);
@@ -161,12 +161,12 @@ final class WatchScene implements WatchOutput, ChangeLog.Sink {
         rows.remove(block.key());
     }
 
-    /** The store commits, and what is there need not be in memory. */
+    /** Writes a checkpoint, so that the stored changes can be dropped from memory. */
     void storeHasAll() {
         log.committed(Zxid.of(1, counter), 0);
     }
 
-    /** @return whether one was waited for */
+    /** @return whether a read was pending */
     boolean answerRead() {
         String from = asked;
         if (from == null) {
@@ -220,7 +220,7 @@ final class WatchScene implements WatchOutput, ChangeLog.Sink {
         catchUp();
     }
 
-    /** One transaction that seems to change these paths; the tree does not know of it. */
+    /** Records a transaction that changes these paths, without changing the tree. */
     Zxid happens(String... paths) {
         Zxid zxid = Zxid.of(1, ++counter);
         List<Change> changes = new ArrayList<>();
@@ -242,7 +242,7 @@ final class WatchScene implements WatchOutput, ChangeLog.Sink {
         return zxid;
     }
 
-    /** What is written from now on has this time. */
+    /** Sets the timestamp of subsequent writes. */
     void at(long millis) {
         timeMillis = millis;
     }
@@ -291,7 +291,7 @@ final class WatchScene implements WatchOutput, ChangeLog.Sink {
         watches.applied(zxid, changes);
     }
 
-    /** As little as a request may be told from another one by. */
+    /** The minimal payload that distinguishes one request from another. */
     private byte[] entryOf(List<Change> changes) {
         StringBuilder entry = new StringBuilder().append(timeMillis);
         for (Change change : changes) {
@@ -300,7 +300,7 @@ final class WatchScene implements WatchOutput, ChangeLog.Sink {
         return bytes(entry.toString());
     }
 
-    /** The last transaction. */
+    /** The zxid of the last transaction. */
     Zxid last() {
         return Zxid.of(1, counter);
     }

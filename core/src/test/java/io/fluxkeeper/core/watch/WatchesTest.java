@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Watches: what each guarantees, and when. */
+/** The guarantees of each kind of watch. */
 class WatchesTest {
     private final WatchScene scene = new WatchScene();
 
@@ -212,7 +212,7 @@ class WatchesTest {
         assertThat(scene.paths(1)).containsExactly("/1");
 
         scene.watches.congested(7, true);
-        scene.watches.connectionClosed(7); // and with it that is over
+        scene.watches.connectionClosed(7); // also clears the congestion
         scene.watch(2, "/", WatchScope.SUBTREE, null);
         scene.demand(2, 1);
         assertThat(scene.items(2)).hasSize(1);
@@ -276,7 +276,7 @@ class WatchesTest {
         scene.demand(3, 2);
         scene.ticks(2 * WatchScene.BOOKMARK_TICKS);
 
-        assertThat(scene.ended).containsOnlyKeys(1L); // the others took something, or had nothing to take
+        assertThat(scene.ended).containsOnlyKeys(1L); // the others consumed items, or had none pending
         assertThat(scene.ended.get(1L).code()).isEqualTo(ErrorCode.SUBSCRIBER_STALLED);
         assertThat(scene.ended.get(1L).resume()).isEqualTo(new ChangePosition(Zxid.of(1, 2), 0));
         assertThat(scene.watches.size()).isEqualTo(2);
@@ -291,7 +291,7 @@ class WatchesTest {
         assertThat(costOfAWrite(100_000)).isEqualTo(costOfAWrite(3));
     }
 
-    /** Look-ups of a path, and subscriptions met. */
+    /** Returns the number of path lookups and of subscriptions visited. */
     private static List<Long> costOfAWrite(int subscriptions) {
         WatchScene crowded = new WatchScene(WatchScene.bounds(subscriptions, 20, 0), 10_000, 1 << 24);
         for (long id = 1; id <= subscriptions; id++) {
@@ -300,7 +300,7 @@ class WatchesTest {
                     id,
                     id,
                     id % 3 == 0
-                            ? subtree("/", 1) // above the write, but not so far down
+                            ? subtree("/", 1) // an ancestor of the write, but its depth does not reach it
                             : watchOf(path, id % 3 == 1 ? WatchScope.ZNODE : WatchScope.CHILDREN),
                     List.of(Identity.ANYONE),
                     false);
@@ -319,7 +319,7 @@ class WatchesTest {
         for (long id = 1; id <= 10_000; id++) {
             crowded.watch(id, "/elsewhere/" + id, WatchScope.SUBTREE, null);
             crowded.demand(id, 10);
-            crowded.watch(10_000 + id, "/a", WatchScope.SUBTREE, null); // stalled: these are cursors
+            crowded.watch(10_000 + id, "/a", WatchScope.SUBTREE, null); // stalled, so these become cursors
             crowded.demand(10_000 + id, 1);
         }
         crowded.happens("/a/first");
@@ -337,7 +337,7 @@ class WatchesTest {
     void whateverTheDemandEverySubscriberGetsTheSameEvents() {
         for (long seed = 1; seed <= 200; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
-            // the blocks of a log of so few bytes are small, and most of them are in the store alone
+            // With so few bytes, the log has small blocks, most of which are only in the store.
             WatchScene each = new WatchScene(WatchScene.BOUNDS, 10_000, random.nextBoolean() ? 1 << 24 : 16 << 10);
             for (long id = 1; id <= 5; id++) {
                 each.watch(id, "/a", WatchScope.SUBTREE, null);
@@ -372,7 +372,7 @@ class WatchesTest {
         }
     }
 
-    /** Tens of thousands of quiet watches are not told each second how far they are complete. */
+    /** Tens of thousands of idle watches do not each get a bookmark every second. */
     @Test
     void theBookmarksOfAConnectionAreBoundedAndEachOfItsWatchesHasItsTurn() {
         int watches = 5_000;

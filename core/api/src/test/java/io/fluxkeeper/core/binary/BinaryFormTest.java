@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
 
-/** The form in which peers and disks see numbers; another one could not read what was stored. */
+/** Pins the binary encoding of numbers on the wire and on disk; changing it would make stored data unreadable. */
 class BinaryFormTest {
     @Test
     void theHighByteComesFirst() {
@@ -21,7 +21,7 @@ class BinaryFormTest {
     @Test
     void whatWasWrittenIsReadAlsoFromTheMiddleOfAnArray() {
         BinaryWriter out = new BinaryWriter(16);
-        for (int i = 0; i < 100; i++) { // beyond the room it begins with
+        for (int i = 0; i < 100; i++) { // exceeds the initial capacity
             out.writeInt(Integer.MIN_VALUE + i).writeLong(Long.MAX_VALUE - i).writeByte(i);
         }
 

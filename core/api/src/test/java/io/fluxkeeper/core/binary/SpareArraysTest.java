@@ -18,13 +18,13 @@ class SpareArraysTest {
         assertThat(spare.take(first.length + 1)).isNotSameAs(first).hasSizeGreaterThan(first.length);
     }
 
-    /** The room would double what G1 gives it. */
+    /** Spare capacity would double the memory that G1 allocates for such an array. */
     @Test
     void oneWithARegionOfItsOwnHasNoRoom() {
         assertThat(spare.take(1_000_000)).hasSize(1_000_000);
     }
 
-    /** Else a few bytes could hold fast to a megabyte. */
+    /** Otherwise a few bytes could retain a megabyte. */
     @Test
     void aMuchLongerOneIsNot() {
         byte[] large = new byte[10_000];

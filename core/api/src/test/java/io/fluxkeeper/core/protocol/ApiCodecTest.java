@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The API's records as bytes: what goes in comes out, in both formats, and what is wrong is said in words. */
+/** API records round-trip in both formats, and malformed input produces a clear error message. */
 class ApiCodecTest {
     private static final ApiCodec JSON = ApiCodec.of(ApiCodec.Format.JSON);
     private static final ApiCodec CBOR = ApiCodec.of(ApiCodec.Format.CBOR);
@@ -296,7 +296,7 @@ class ApiCodecTest {
     private static void collectRecords(Class<?> type, Set<Class<?>> into) {
         if (type.isRecord()) {
             into.add(type);
-        } else if (type != ServerReply.ForZooKeeper.class) { // those never come in JSON or CBOR
+        } else if (type != ServerReply.ForZooKeeper.class) { // never encoded as JSON or CBOR
             Arrays.stream(type.getPermittedSubclasses()).forEach(sub -> collectRecords(sub, into));
         }
     }
@@ -437,7 +437,10 @@ class ApiCodecTest {
         assertRefusal(ClientRequest.Create.class, json, code, sentence);
     }
 
-    /** It goes with every change of the znode and of its children: a bound here is one of what a multi may change. */
+    /**
+     * The ACL is recorded with every change of the znode and its children, so this limit also bounds the size of a
+     * multi's changes.
+     */
     @Test
     void anAclHasAtMostSoManyCharacters() throws Exception {
         String line = "{\"permissions\":1,\"identity\":{\"scheme\":\"x509\",\"id\":\"%s\"}}";

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The messages of the compact pipeline as bytes. */
+/** The binary encoding of the compact pipeline's messages. */
 class CompactCodecTest {
     private static final CompactCodec COMPACT = CompactCodec.INSTANCE;
     private static final Zxid ZXID = new Zxid(9);
@@ -72,7 +72,7 @@ class CompactCodecTest {
                 .isEqualTo(reply);
     }
 
-    /** Written from {@code docs/pipeline.md}, as other clients are: these bytes never change. */
+    /** The expected bytes are written from {@code docs/pipeline.md}, as other clients are, and must never change. */
     @Test
     void requestsHaveTheDocumentedForm() {
         String stamp = "0000000000000005 0000000000000003 0000000000000001";
@@ -178,7 +178,7 @@ class CompactCodecTest {
         assertForm(new ClientRequest.Unpin(7), "0000000000000007");
     }
 
-    /** They may say more one day, and come too seldom for their form to matter. */
+    /** These messages may gain fields, and are too rare for their size to matter. */
     @Test
     void seldomMessagesAreJson() {
         assertThat(new String(COMPACT.write(new ClientRequest.Authenticate("digest", new byte[] {1})), UTF_8))
@@ -248,7 +248,7 @@ class CompactCodecTest {
                         + stated + "05 00000307 00000002 6e6f");
     }
 
-    /** Between others, and behind them. */
+    /** Large data between other fields, and at the end. */
     @Test
     void longDataComeWithWhatIsAroundThem() {
         Stat stat = new Stat(new Zxid(1), new Zxid(2), 3, 4, 5, 6, 7, new SessionId(8), 9, 10, new Zxid(11));
@@ -268,7 +268,7 @@ class CompactCodecTest {
                 .isEqualTo(listed);
     }
 
-    /** A newer peer has more of them. */
+    /** A newer peer may have more error codes. */
     @Test
     void anUnknownRefusalOfOneReadPromisesNothing() {
         byte[] bytes =
@@ -280,12 +280,12 @@ class CompactCodecTest {
                 .containsExactly(new ReadResult.Refused(ErrorCode.OUTCOME_UNKNOWN, ""));
     }
 
-    /** @param hex spaces between fields are for the reader */
+    /** @param hex the expected bytes; spaces are ignored */
     private static void assertForm(Object message, String hex) {
         assertThat(HexFormat.of().formatHex(COMPACT.write(message))).isEqualTo(hex.replace(" ", ""));
     }
 
-    /** It would be stored as another text. */
+    /** Otherwise a different string would be stored. */
     @Test
     void bytesThatAreNoTextAreRefused() {
         byte[] bytes = COMPACT.write(new ClientRequest.Create(

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class WriteReplyCodecTest {
     private static final Zxid ZXID = Zxid.of(3, 9);
 
-    /** Each field differs from every other, so that none can be taken for its neighbour. */
+    /** All fields have distinct values, so that swapped fields are detected. */
     private static final Stat STAT =
             new Stat(Zxid.of(1, 1), Zxid.of(1, 2), 100, 200, 3, -4, 5, new SessionId(6), 7, 8, Zxid.of(1, 9));
 

@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** ZooKeeper's format of limits and of what there is, and where both are. */
+/** ZooKeeper's formats and paths for quota limits and usage. */
 class QuotaLimitsTest {
     private static byte[] bytes(String text) {
         return text.getBytes(StandardCharsets.UTF_8);

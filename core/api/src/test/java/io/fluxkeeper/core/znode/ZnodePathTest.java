@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Which paths there are not, and in which words that is said. */
+/** Invalid paths and their error messages. */
 class ZnodePathTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
@@ -25,7 +25,7 @@ class ZnodePathTest {
                 .hasMessage(sentence);
     }
 
-    /** The ends of each range that ZooKeeper forbids, a surrogate pair among them. */
+    /** Tests the boundaries of each range that ZooKeeper forbids, including a surrogate pair. */
     @Test
     void hasNoCharacterThatZooKeeperForbids() {
         for (char forbidden : new char[] {0, 1, 0x1f, 0x7f, 0x9f, 0xd800, 0xdfff, 0xe000, 0xf8ff, 0xfff0, 0xffff}) {
