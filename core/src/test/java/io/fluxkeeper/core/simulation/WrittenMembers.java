@@ -121,7 +121,7 @@ final class WrittenMembers {
             changeMind();
         }
         boolean again =
-                simulation.isHealing() && !areAllBack() && random.nextInt(10) == 0; // an older list may have replaced it
+                simulation.isHealing() && !areAllBack() && random.nextInt(10) == 0; // an older list may have won
         MemberList list = wanted;
         if (list != null && (again || due && random.nextInt(5) == 0)) {
             write(list);
