@@ -17,8 +17,8 @@ public final class ClientClosedException extends FluxkeeperException {
     }
 
     /** Creates the exception for missing or incompatible libraries on the class path. */
-    public static ClientClosedException of(LinkageError misfit) {
+    public static ClientClosedException of(LinkageError linkageError) {
         return new ClientClosedException(
-                "the client cannot work: the libraries on the class path do not match: " + misfit, misfit);
+                "the client cannot work: the libraries on the class path do not match: " + linkageError, linkageError);
     }
 }

@@ -56,7 +56,7 @@ public final class FluxkeeperClient {
     private final ClientSession session;
 
     /** The session that writes are restricted to; null for any session. */
-    private final @Nullable SessionId only;
+    private final @Nullable SessionId boundSession;
 
     private final RootPath root;
 
@@ -64,9 +64,9 @@ public final class FluxkeeperClient {
         this(session, null, root);
     }
 
-    private FluxkeeperClient(ClientSession session, @Nullable SessionId only, RootPath root) {
+    private FluxkeeperClient(ClientSession session, @Nullable SessionId boundSession, RootPath root) {
         this.session = session;
-        this.only = only;
+        this.boundSession = boundSession;
         this.root = root;
     }
 
@@ -85,7 +85,7 @@ public final class FluxkeeperClient {
      * this client.
      */
     public FluxkeeperClient withoutRoot() {
-        return new FluxkeeperClient(session, only, RootPath.NONE);
+        return new FluxkeeperClient(session, boundSession, RootPath.NONE);
     }
 
     /**
@@ -163,13 +163,13 @@ public final class FluxkeeperClient {
                 FluxkeeperClient whole = withoutRoot();
                 return MissingZnodes.withParents(whole, root(), whole.create(spec.at(root())));
             }
-            Operation.Create create = BelowRoot.create(root, spec.operation());
+            Operation.Create create = RootPrefixer.create(root, spec.operation());
             if (create.mode().isEphemeral() && !session.options().session()) {
                 throw new IllegalArgumentException("an ephemeral znode needs a session; this client has none");
             }
             return session.write(
                     Routes.ZNODE_CREATE,
-                    only,
+                    boundSession,
                     stamp -> new ClientRequest.Create(
                             create.path(),
                             NullableBytes.of(create.data()),
@@ -197,7 +197,7 @@ public final class FluxkeeperClient {
                     .onErrorResume(
                             BadRequestException.class,
                             refused -> refused.code() == ErrorCode.REPLY_TOO_LARGE
-                                    ? DataInParts.whole(session, znode, freshness)
+                                    ? ChunkedRead.whole(session, znode, freshness)
                                     : Mono.error(refused));
         });
     }
@@ -213,7 +213,7 @@ public final class FluxkeeperClient {
         return checkedFlux(() -> {
             ZnodePath znode = root.resolve(path);
             new ClientRequest.GetData(znode, 0, bytesMax, null, ReadStamp.NONE); // validates the arguments
-            return DataInParts.of(session, znode, bytesMax, freshness);
+            return ChunkedRead.of(session, znode, bytesMax, freshness);
         });
     }
 
@@ -242,7 +242,7 @@ public final class FluxkeeperClient {
         return checked(() -> {
             Operation.SetAcl set = new Operation.SetAcl(root.resolve(path), acl, version);
             return session.write(
-                    Routes.ACL_SET, only, stamp -> new ClientRequest.SetAcl(set.path(), set.acl(), version, stamp));
+                    Routes.ACL_SET, boundSession, stamp -> new ClientRequest.SetAcl(set.path(), set.acl(), version, stamp));
         });
     }
 
@@ -317,7 +317,7 @@ public final class FluxkeeperClient {
     private Mono<ServerReply.DataSet> set(Operation.SetData set) {
         return session.write(
                 Routes.ZNODE_SET,
-                only,
+                boundSession,
                 stamp -> new ClientRequest.SetData(
                         set.path(), NullableBytes.of(set.data()), set.version(), set.previous(), stamp));
     }
@@ -347,7 +347,7 @@ public final class FluxkeeperClient {
     private Mono<ServerReply.Deleted> delete(Operation.Delete delete) {
         return session.write(
                 Routes.ZNODE_DELETE,
-                only,
+                boundSession,
                 stamp -> new ClientRequest.Delete(delete.path(), delete.version(), delete.previous(), stamp));
     }
 
@@ -374,7 +374,7 @@ public final class FluxkeeperClient {
         return checked(() -> {
             Operation.DeleteSubtree delete = new Operation.DeleteSubtree(root.resolve(path), whole);
             return session.write(
-                    Routes.SUBTREE_DELETE, only, stamp -> new ClientRequest.DeleteSubtree(delete.path(), whole, stamp));
+                    Routes.SUBTREE_DELETE, boundSession, stamp -> new ClientRequest.DeleteSubtree(delete.path(), whole, stamp));
         });
     }
 
@@ -436,7 +436,7 @@ public final class FluxkeeperClient {
      * Like {@link #childNames}, but page by page, each with the zxid it was read at and the znode's stat at that time.
      */
     public Flux<ServerReply.ChildNames> childPages(ChildrenSpec spec) {
-        return checkedFlux(() -> ChildrenListing.pages(session, BelowRoot.spec(root, spec)));
+        return checkedFlux(() -> ChildrenListing.pages(session, RootPrefixer.spec(root, spec)));
     }
 
     /**
@@ -445,12 +445,12 @@ public final class FluxkeeperClient {
      * in time. Fails with {@link NoNodeException} if the znode does not exist.
      */
     public Flux<ListedChild> list(ChildrenSpec spec, boolean data) {
-        return checkedFlux(() -> new ChildrenWithStats(session, BelowRoot.spec(root, spec), data).all());
+        return checkedFlux(() -> new ChildStatsListing(session, RootPrefixer.spec(root, spec), data).all());
     }
 
     /** Reads the first page of {@link #list}, for callers that do their own paging. */
     public Mono<ServerReply.Listed> listPage(ChildrenSpec spec, boolean data) {
-        return checked(() -> new ChildrenWithStats(session, BelowRoot.spec(root, spec), data).first());
+        return checked(() -> new ChildStatsListing(session, RootPrefixer.spec(root, spec), data).first());
     }
 
     /**
@@ -483,7 +483,7 @@ public final class FluxkeeperClient {
     /** Like {@link #multiRead(List)}, with the given freshness. */
     public Mono<ServerReply.ManyRead> multiRead(List<ReadOperation> reads, Freshness freshness) {
         return checked(() -> {
-            ClientRequest.MultiRead all = new ClientRequest.MultiRead(BelowRoot.reads(root, reads), ReadStamp.NONE);
+            ClientRequest.MultiRead all = new ClientRequest.MultiRead(RootPrefixer.reads(root, reads), ReadStamp.NONE);
             return session.read(
                     Routes.ZNODE_MULTI_READ, freshness, stamp -> new ClientRequest.MultiRead(all.reads(), stamp));
         });
@@ -502,12 +502,12 @@ public final class FluxkeeperClient {
             if (!session.options().session()) {
                 new ClientRequest.Multi(operations, null); // rejects ephemeral creates
             }
-            List<Operation> all = BelowRoot.operations(root, operations);
+            List<Operation> all = RootPrefixer.operations(root, operations);
             if (all.isEmpty() || all.size() > ClientRequest.MULTI_OPERATIONS_MAX) {
                 throw new IllegalArgumentException(
                         "a multi must have 1.." + ClientRequest.MULTI_OPERATIONS_MAX + " operations, not " + all.size());
             }
-            return session.write(Routes.ZNODE_MULTI, only, stamp -> new ClientRequest.Multi(all, stamp));
+            return session.write(Routes.ZNODE_MULTI, boundSession, stamp -> new ClientRequest.Multi(all, stamp));
         });
     }
 
@@ -530,13 +530,13 @@ public final class FluxkeeperClient {
         return checked(() -> {
             boolean numbered = session.options().session();
             ClientRequest.When valid = new ClientRequest.When(
-                    BelowRoot.conditions(root, conditions),
-                    BelowRoot.operations(root, then),
-                    BelowRoot.operations(root, otherwise),
+                    RootPrefixer.conditions(root, conditions),
+                    RootPrefixer.operations(root, then),
+                    RootPrefixer.operations(root, otherwise),
                     numbered ? ANY_STAMP : null);
             return session.write(
                     Routes.ZNODE_WHEN,
-                    only,
+                    boundSession,
                     stamp -> new ClientRequest.When(valid.when(), valid.then(), valid.otherwise(), stamp));
         });
     }
@@ -638,7 +638,7 @@ public final class FluxkeeperClient {
     }
 
     private Flux<TreeEvent> watched(WatchSpec spec) {
-        return new WatchFlux(new StreamSpec.Watched(BelowRoot.spec(root, spec)), session);
+        return new WatchFlux(new StreamSpec.Watched(RootPrefixer.spec(root, spec)), session);
     }
 
     /**
@@ -652,7 +652,7 @@ public final class FluxkeeperClient {
     }
 
     private Flux<TreeEvent> observed(ObserveSpec spec) {
-        Flux<TreeEvent> events = new WatchFlux(new StreamSpec.Observed(BelowRoot.spec(root, spec)), session);
+        Flux<TreeEvent> events = new WatchFlux(new StreamSpec.Observed(RootPrefixer.spec(root, spec)), session);
         return spec.endsAtExact()
                 ? events.concatWith(Mono.error(ClientClosedException::new)).takeUntil(TreeEvent.Exact.class::isInstance)
                 : events;
@@ -706,7 +706,7 @@ public final class FluxkeeperClient {
      * locks.
      */
     public Duration leaseLeft() {
-        return session.leaseLeft(only);
+        return session.leaseLeft(boundSession);
     }
 
     /**
@@ -733,20 +733,20 @@ public final class FluxkeeperClient {
     private <T> Mono<T> checked(Supplier<Mono<T>> call) {
         try {
             return root.relative(call.get());
-        } catch (IllegalArgumentException wrong) {
-            return Mono.error(badArguments(wrong));
+        } catch (IllegalArgumentException invalid) {
+            return Mono.error(badArguments(invalid));
         }
     }
 
     private <T> Flux<T> checkedFlux(Supplier<Flux<T>> stream) {
         try {
             return root.relative(stream.get());
-        } catch (IllegalArgumentException wrong) {
-            return Flux.error(badArguments(wrong));
+        } catch (IllegalArgumentException invalid) {
+            return Flux.error(badArguments(invalid));
         }
     }
 
-    static BadRequestException badArguments(IllegalArgumentException wrong) {
-        return new BadRequestException(ErrorCode.BAD_ARGUMENTS, String.valueOf(wrong.getMessage()), wrong);
+    static BadRequestException badArguments(IllegalArgumentException invalid) {
+        return new BadRequestException(ErrorCode.BAD_ARGUMENTS, String.valueOf(invalid.getMessage()), invalid);
     }
 }

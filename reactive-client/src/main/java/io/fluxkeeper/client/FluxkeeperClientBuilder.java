@@ -25,7 +25,7 @@ import reactor.core.publisher.Mono;
 /** Configures a client. Only the addresses are required; the defaults suit an ensemble in one location. */
 public final class FluxkeeperClientBuilder {
     private final List<Address> addresses = new ArrayList<>();
-    private final List<ClientRequest.Authenticate> proofs = new ArrayList<>();
+    private final List<ClientRequest.Authenticate> credentials = new ArrayList<>();
     private RootPath root = RootPath.NONE;
     private boolean session = true;
     private boolean closeOnExit;
@@ -40,8 +40,8 @@ public final class FluxkeeperClientBuilder {
     private Duration keepAliveTimeout = Duration.ofSeconds(10);
     private int pendingWritesMax = 10_000;
     private int pendingReadsMax = 10_000;
-    private boolean secured;
-    private @Nullable Path trusted;
+    private boolean tlsEnabled;
+    private @Nullable Path caFile;
     private @Nullable Path ownCertificate;
     private @Nullable Path ownKey;
     private @Nullable String serverName;
@@ -49,7 +49,7 @@ public final class FluxkeeperClientBuilder {
      * Built lazily from the four TLS fields above and cached, because the command line builds several clients but needs
      * only one TLS context.
      */
-    private @Nullable ClientTls ready;
+    private @Nullable ClientTls cachedTls;
 
     private @Nullable CallObserver observer;
     private @Nullable Timer timer;
@@ -95,8 +95,8 @@ public final class FluxkeeperClientBuilder {
         RootPath wanted;
         try {
             wanted = new RootPath(ZnodePath.of(path));
-        } catch (IllegalArgumentException wrong) {
-            throw new IllegalArgumentException("root: " + wrong.getMessage(), wrong);
+        } catch (IllegalArgumentException invalid) {
+            throw new IllegalArgumentException("root: " + invalid.getMessage(), invalid);
         }
         if (root.isNone()) {
             root = wanted;
@@ -124,11 +124,11 @@ public final class FluxkeeperClientBuilder {
      * Adds a credential with which the client authenticates to every peer, for ACL checks. Can be called several times.
      *
      * @param scheme {@code user} for one of the ensemble's users, {@code digest}, or {@code super} for an operator
-     * @param proof {@code NAME:PASSWORD}; for {@code user} also {@code NAME:TOKEN}; for {@code super}, the content of
+     * @param credential {@code NAME:PASSWORD}; for {@code user} also {@code NAME:TOKEN}; for {@code super}, the content of
      *     {@code operator.token} in the peer's data directory
      */
-    public FluxkeeperClientBuilder authenticate(String scheme, String proof) {
-        proofs.add(new ClientRequest.Authenticate(scheme, proof.getBytes(StandardCharsets.UTF_8)));
+    public FluxkeeperClientBuilder authenticate(String scheme, String credential) {
+        credentials.add(new ClientRequest.Authenticate(scheme, credential.getBytes(StandardCharsets.UTF_8)));
         return this;
     }
 
@@ -140,9 +140,9 @@ public final class FluxkeeperClientBuilder {
      * @throws IllegalArgumentException on connecting, if a file is unusable
      */
     public FluxkeeperClientBuilder tls(@Nullable Path ca) {
-        secured = true;
-        trusted = ca;
-        ready = null;
+        tlsEnabled = true;
+        caFile = ca;
+        cachedTls = null;
         return this;
     }
 
@@ -153,10 +153,10 @@ public final class FluxkeeperClientBuilder {
      * @param key the unencrypted private key, in PEM format
      */
     public FluxkeeperClientBuilder certificate(Path certificate, Path key) {
-        secured = true;
+        tlsEnabled = true;
         ownCertificate = certificate;
         ownKey = key;
-        ready = null;
+        cachedTls = null;
         return this;
     }
 
@@ -165,15 +165,15 @@ public final class FluxkeeperClientBuilder {
      */
     public FluxkeeperClientBuilder tlsServerName(String name) {
         serverName = name;
-        ready = null;
+        cachedTls = null;
         return this;
     }
 
     private @Nullable ClientTls tls() {
-        ClientTls known = ready;
-        if (known == null && secured) {
-            known = ClientTls.of(new TlsFiles(ownCertificate, ownKey, trusted), serverName);
-            ready = known;
+        ClientTls known = cachedTls;
+        if (known == null && tlsEnabled) {
+            known = ClientTls.of(new TlsFiles(ownCertificate, ownKey, caFile), serverName);
+            cachedTls = known;
         }
         return known;
     }
@@ -297,10 +297,10 @@ public final class FluxkeeperClientBuilder {
         return Mono.defer(() -> ClientSession.open(
                         options, ClientLoop.next(clock), chance == null ? SimulatedHost.newRandom() : chance))
                 .map(opened -> new FluxkeeperClient(opened, top))
-                .transform(opening -> createsRoot ? opening.flatMap(MissingZnodes::withRoot) : opening)
+                .transform(opening -> createsRoot ? opening.flatMap(MissingZnodes::ensureRoot) : opening)
                 .doOnNext(client -> {
                     if (closes && !SimulatedHost.isInUse()) {
-                        OpenAtExit.add(client);
+                        ShutdownHookCloser.add(client);
                     }
                 });
     }
@@ -320,7 +320,7 @@ public final class FluxkeeperClientBuilder {
             MissingZnodes.createAhead(new FluxkeeperClient(started, RootPath.NONE), root.top());
         }
         if (closeOnExit && !SimulatedHost.isInUse()) {
-            OpenAtExit.add(client);
+            ShutdownHookCloser.add(client);
         }
         return client;
     }
@@ -367,7 +367,7 @@ public final class FluxkeeperClientBuilder {
                 pendingWritesMax,
                 pendingReadsMax,
                 lasting,
-                proofs,
+                credentials,
                 tls(),
                 observer,
                 learnsPeers);

@@ -10,7 +10,7 @@ import reactor.util.retry.Retry;
  * Creates znodes that the client itself needs. Uses one plain create per znode, which works at every semantics version.
  */
 final class MissingZnodes {
-    private static final Duration PAUSE = Duration.ofMillis(20);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(20);
 
     private MissingZnodes() {}
 
@@ -34,7 +34,7 @@ final class MissingZnodes {
      * Emits a new client once its root exists, and closes the client on failure or cancellation. Checks for the root
      * before creating it, because a team may own its root without having permission to create it.
      */
-    static Mono<FluxkeeperClient> withRoot(FluxkeeperClient client) {
+    static Mono<FluxkeeperClient> ensureRoot(FluxkeeperClient client) {
         Mono<Void> rootExists = client.exists("/")
                 .hasElement()
                 .onErrorReturn(MissingZnodes::isUnreadable, true)
@@ -58,7 +58,7 @@ final class MissingZnodes {
                 .sort()
                 .flatMap(path ->
                         client.create(path.value(), null).onErrorComplete(RefusedException.class)) // exists, or denied
-                .retryWhen(Retry.fixedDelay(Long.MAX_VALUE, PAUSE).filter(RetryableException.class::isInstance))
+                .retryWhen(Retry.fixedDelay(Long.MAX_VALUE, RETRY_DELAY).filter(RetryableException.class::isInstance))
                 .onErrorComplete(FluxkeeperException.class) // the application's own calls report the same error
                 .subscribe();
     }

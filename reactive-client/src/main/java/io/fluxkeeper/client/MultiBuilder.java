@@ -15,7 +15,7 @@ import reactor.core.publisher.Mono;
 public final class MultiBuilder {
     private final FluxkeeperClient client;
     private final List<Operation> operations = new ArrayList<>();
-    private @Nullable IllegalArgumentException wrong;
+    private @Nullable IllegalArgumentException validationError;
 
     MultiBuilder(FluxkeeperClient client) {
         this.client = client;
@@ -84,7 +84,7 @@ public final class MultiBuilder {
 
     /** Like {@link #run}, but returns the full response. The results are in the order of the operations. */
     public Mono<ServerReply.MultiDone> commit() {
-        return wrong != null ? Mono.error(FluxkeeperClient.badArguments(wrong)) : client.multi(operations);
+        return validationError != null ? Mono.error(FluxkeeperClient.badArguments(validationError)) : client.multi(operations);
     }
 
     List<Operation> operations() {
@@ -92,8 +92,8 @@ public final class MultiBuilder {
     }
 
     /** The validation error of the first invalid operation, or null. */
-    @Nullable IllegalArgumentException wrong() {
-        return wrong;
+    @Nullable IllegalArgumentException validationError() {
+        return validationError;
     }
 
     /** Defers a validation error to {@link #commit}, so that it arrives as an error signal as with any other call. */
@@ -101,7 +101,7 @@ public final class MultiBuilder {
         try {
             operations.add(operation.get());
         } catch (IllegalArgumentException refused) {
-            wrong = wrong == null ? refused : wrong;
+            validationError = validationError == null ? refused : validationError;
         }
         return this;
     }

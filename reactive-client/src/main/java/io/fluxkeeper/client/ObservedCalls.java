@@ -35,9 +35,9 @@ final class ObservedCalls implements CallObserver {
     @Override
     public <R> Mono<R> observe(Routes.Route<?, R> route, Mono<R> call) {
         return Mono.deferContextual(around -> {
-            AtomicReference<@Nullable String> told = new AtomicReference<>();
-            Observation observation = begin(route, told, around);
-            String traceParent = told.get();
+            AtomicReference<@Nullable String> traceHeader = new AtomicReference<>();
+            Observation observation = begin(route, traceHeader, around);
+            String traceParent = traceHeader.get();
             Mono<R> traced = traceParent == null || !TraceParent.isValid(traceParent)
                     ? call
                     : call.contextWrite(context -> context.put(TRACE_PARENT, traceParent));
@@ -45,7 +45,7 @@ final class ObservedCalls implements CallObserver {
         });
     }
 
-    private Observation begin(Routes.Route<?, ?> route, AtomicReference<@Nullable String> told, ContextView around) {
+    private Observation begin(Routes.Route<?, ?> route, AtomicReference<@Nullable String> traceHeader, ContextView around) {
         SenderContext<AtomicReference<@Nullable String>> context = new SenderContext<>(
                 (carrier, name, value) -> {
                     if (carrier != null && name.equalsIgnoreCase(TraceParent.NAME)) {
@@ -53,7 +53,7 @@ final class ObservedCalls implements CallObserver {
                     }
                 },
                 Kind.CLIENT);
-        context.setCarrier(told);
+        context.setCarrier(traceHeader);
         context.setRemoteServiceName("fluxkeeper");
         Observation observation = Observation.createNotStarted(NAME, () -> context, registry)
                 .contextualName("fluxkeeper " + route.name())

@@ -38,7 +38,7 @@ public final class Outcome {
         if (result(operation) instanceof OperationResult.Created created) {
             return created.path();
         }
-        throw isNo(operation, "create");
+        throw wrongType(operation, "create");
     }
 
     /** The stat after a {@code create}, {@code set} or {@code setAcl}. */
@@ -51,7 +51,7 @@ public final class Outcome {
         } else if (result instanceof OperationResult.AclSet set) {
             return set.stat();
         }
-        throw isNo(operation, "create, set or setAcl");
+        throw wrongType(operation, "create, set or setAcl");
     }
 
     /** The previous value returned by a {@code getAndSet} or {@code getAndDelete}. */
@@ -62,7 +62,7 @@ public final class Outcome {
         } else if (result instanceof OperationResult.Deleted deleted && deleted.previous() != null) {
             return deleted.previous();
         }
-        throw isNo(operation, "getAndSet or getAndDelete");
+        throw wrongType(operation, "getAndSet or getAndDelete");
     }
 
     /** Whether znodes remain after a {@code deleteSubtree}. */
@@ -70,7 +70,7 @@ public final class Outcome {
         if (result(operation) instanceof OperationResult.SubtreeDeleted deleted) {
             return deleted.more();
         }
-        throw isNo(operation, "deleteSubtree");
+        throw wrongType(operation, "deleteSubtree");
     }
 
     private OperationResult result(int operation) {
@@ -81,7 +81,7 @@ public final class Outcome {
         return results.get(operation);
     }
 
-    private static IllegalArgumentException isNo(int operation, String kinds) {
+    private static IllegalArgumentException wrongType(int operation, String kinds) {
         return new IllegalArgumentException("operation " + operation + " is not a " + kinds);
     }
 

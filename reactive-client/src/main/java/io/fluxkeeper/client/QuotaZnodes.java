@@ -51,7 +51,7 @@ final class QuotaZnodes {
                 .commit();
         return replace.onErrorResume(
                         NoNodeException.class,
-                        missing -> isLimitedMissing(missing)
+                        missing -> isTargetMissing(missing)
                                 ? Mono.error(missing)
                                 : MissingZnodes.create(client, ZnodePath.of(directory))
                                         .then(create)
@@ -61,7 +61,7 @@ final class QuotaZnodes {
     }
 
     /** Operation 0 of the multi checks that the path itself exists. */
-    private static boolean isLimitedMissing(NoNodeException missing) {
+    private static boolean isTargetMissing(NoNodeException missing) {
         return Integer.valueOf(0).equals(missing.failedOperation());
     }
 

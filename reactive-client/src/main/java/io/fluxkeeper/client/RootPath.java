@@ -46,15 +46,15 @@ record RootPath(ZnodePath top) {
 
     /** Converts the paths in the call's response or error to client paths. */
     <T> Mono<T> relative(Mono<T> call) {
-        return isNone() ? call : call.map(this::answer).onErrorMap(RefusedException.class, this::refusal);
+        return isNone() ? call : call.map(this::relativeResponse).onErrorMap(RefusedException.class, this::relativeError);
     }
 
     <T> Flux<T> relative(Flux<T> stream) {
-        return isNone() ? stream : stream.map(this::answer).onErrorMap(RefusedException.class, this::refusal);
+        return isNone() ? stream : stream.map(this::relativeResponse).onErrorMap(RefusedException.class, this::relativeError);
     }
 
     @SuppressWarnings("unchecked") // each response is replaced by one of the same class
-    private <T> T answer(T answer) {
+    private <T> T relativeResponse(T answer) {
         if (answer instanceof ZnodePath path) {
             return (T) relative(path);
         } else if (answer instanceof ServerReply.Created created) {
@@ -72,7 +72,7 @@ record RootPath(ZnodePath top) {
     }
 
     private List<OperationResult> results(List<OperationResult> results) {
-        return results.stream().map(this::answer).toList();
+        return results.stream().map(this::relativeResponse).toList();
     }
 
     private TreeEvent event(TreeEvent.OfZnode event) {
@@ -84,17 +84,17 @@ record RootPath(ZnodePath top) {
     }
 
     /** The message keeps the absolute path, which is what an operator searches for. */
-    private FluxkeeperException refusal(RefusedException failure) {
-        ServerReply.Refused said = failure.refused();
+    private FluxkeeperException relativeError(RefusedException failure) {
+        ServerReply.Refused original = failure.refused();
         ServerReply.Refused refused = new ServerReply.Refused(
-                said.zxid(),
-                said.code(),
-                relativeIfInside(said.path()),
-                said.message(),
-                said.failedOperation(),
-                said.expected(),
-                said.actual(),
-                said.resume());
+                original.zxid(),
+                original.code(),
+                relativeIfInside(original.path()),
+                original.message(),
+                original.failedOperation(),
+                original.expected(),
+                original.actual(),
+                original.resume());
         return failure instanceof ListingEndedException ended
                 ? new ListingEndedException(refused, ended.after())
                 : Refusals.exceptionOf(refused, 0);

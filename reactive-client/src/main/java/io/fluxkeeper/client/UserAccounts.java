@@ -63,7 +63,7 @@ public final class UserAccounts {
         Mono<Account> account = password == null
                 ? Mono.just(new Account(null, new TreeMap<>()))
                 : hash(password).map(hash -> new Account(hash, new TreeMap<>()));
-        return named(name)
+        return validateName(name)
                 .then(account)
                 .flatMap(made -> create(name, made)
                         .onErrorResume(
@@ -96,7 +96,7 @@ public final class UserAccounts {
             byte[] random = new byte[TOKEN_BYTES];
             new SecureRandom().nextBytes(random);
             String token = HexFormat.of().formatHex(random);
-            return named(tokenName)
+            return validateName(tokenName)
                     .then(change(name, account -> account.withToken(tokenName, token)))
                     .thenReturn(token);
         });
@@ -111,7 +111,7 @@ public final class UserAccounts {
      * Removes a user and closes its connections. ACL entries that name the user apply again if the user is re-added.
      */
     public Mono<Void> remove(String name) {
-        return named(name).then(client.delete(Users.pathOf(name))).then();
+        return validateName(name).then(client.delete(Users.pathOf(name))).then();
     }
 
     private Mono<Void> change(String name, UnaryOperator<Account> change) {
@@ -121,12 +121,12 @@ public final class UserAccounts {
                         change.apply(Account.of(data.data())).toBytes(),
                         data.stat().version()))
                 .then();
-        return named(name)
+        return validateName(name)
                 .then(once.retryWhen(Retry.max(RETRIES_MAX).filter(BadVersionException.class::isInstance)))
                 .onErrorMap(IllegalArgumentException.class, FluxkeeperClient::badArguments); // e.g. too many tokens
     }
 
-    private static Mono<Void> named(String name) {
+    private static Mono<Void> validateName(String name) {
         return Mono.defer(() -> {
             String wrong = Users.whatIsWrongWithName(name);
             return wrong == null

@@ -14,7 +14,7 @@ public final class WhenBuilder {
     private final List<Condition> conditions;
     private List<Operation> then = List.of();
     private List<Operation> otherwise = List.of();
-    private @Nullable IllegalArgumentException wrong;
+    private @Nullable IllegalArgumentException validationError;
 
     WhenBuilder(FluxkeeperClient client, List<Condition> conditions) {
         this.client = client;
@@ -58,15 +58,15 @@ public final class WhenBuilder {
 
     /** Like {@link #run}, but returns the full response, which has a result for each operation. */
     public Mono<ServerReply.Chosen> commit() {
-        return wrong != null
-                ? Mono.error(FluxkeeperClient.badArguments(wrong))
+        return validationError != null
+                ? Mono.error(FluxkeeperClient.badArguments(validationError))
                 : client.when(conditions, then, otherwise);
     }
 
     private List<Operation> collected(Consumer<MultiBuilder> adds) {
         MultiBuilder multi = client.multi();
         adds.accept(multi);
-        wrong = wrong == null ? multi.wrong() : wrong;
+        validationError = validationError == null ? multi.validationError() : validationError;
         return multi.operations();
     }
 }

@@ -49,23 +49,23 @@ public final class ZnodeCache {
             @Nullable Cached after) {}
 
     private final ConcurrentSkipListMap<ZnodePath, Cached> znodes = new ConcurrentSkipListMap<>();
-    private final CopyOnWriteArrayList<CacheChanges> listeners = new CopyOnWriteArrayList<>();
+    private final CopyOnWriteArrayList<CacheSubscription> listeners = new CopyOnWriteArrayList<>();
     private final Sinks.One<ZnodeCache> ready = Sinks.one();
     private final Disposable source;
 
     /**
      * The last znode received during a full reload. Cached znodes between it and the next one received were deleted.
      */
-    private @Nullable ZnodePath shown;
+    private @Nullable ZnodePath lastReloaded;
 
-    private boolean showing;
+    private boolean reloading;
     private volatile Zxid zxid = Zxid.ZERO;
-    private volatile boolean over;
+    private volatile boolean closed;
     private volatile @Nullable Throwable failure;
 
     /** @param events an observation, whose signals must be serialized */
     ZnodeCache(Flux<TreeEvent> events) {
-        source = events.subscribe(this::take, this::end, () -> end(null));
+        source = events.subscribe(this::onEvent, this::end, () -> end(null));
     }
 
     /** Emits this cache once it has loaded the full state. Fails if the observation fails. */
@@ -97,10 +97,10 @@ public final class ZnodeCache {
         return new Flux<>() {
             @Override
             public void subscribe(CoreSubscriber<? super Change> actual) {
-                CacheChanges listener = new CacheChanges(actual, listeners::remove);
+                CacheSubscription listener = new CacheSubscription(actual, listeners::remove);
                 listeners.add(listener);
                 actual.onSubscribe(listener);
-                if (over) {
+                if (closed) {
                     listener.end(failure);
                 }
                 listener.begin();
@@ -114,25 +114,25 @@ public final class ZnodeCache {
         end(null);
     }
 
-    private void take(TreeEvent event) {
+    private void onEvent(TreeEvent event) {
         if (event instanceof TreeEvent.Changed changed) {
             boolean deleted = changed.type() == EventType.DELETED;
             Stat stat = changed.stat();
             put(changed.path(), deleted || stat == null ? null : new Cached(changed.path(), stat, changed.data()));
-            if (!showing && ChangePosition.after(changed.zxid()).equals(changed.position())) {
+            if (!reloading && ChangePosition.after(changed.zxid()).equals(changed.position())) {
                 zxid = changed.zxid(); // advance only at the transaction's last event
             }
         } else if (event instanceof TreeEvent.Reset) {
-            showing = true;
-            shown = null;
+            reloading = true;
+            lastReloaded = null;
         } else if (event instanceof TreeEvent.Present present) {
             Stat stat = present.stat();
             sweepUpTo(present.path());
             put(present.path(), stat == null ? null : new Cached(present.path(), stat, present.data()));
-            shown = present.path();
+            lastReloaded = present.path();
         } else {
             sweepUpTo(null);
-            showing = false;
+            reloading = false;
             zxid = event.zxid();
             ready.tryEmitValue(this);
         }
@@ -144,7 +144,7 @@ public final class ZnodeCache {
      * @param end exclusive upper bound; null for none
      */
     private void sweepUpTo(@Nullable ZnodePath end) {
-        SortedMap<ZnodePath, Cached> rest = shown == null ? znodes : znodes.tailMap(shown, false);
+        SortedMap<ZnodePath, Cached> rest = lastReloaded == null ? znodes : znodes.tailMap(lastReloaded, false);
         SortedMap<ZnodePath, Cached> gone = end == null ? rest : rest.headMap(end);
         for (ZnodePath path : gone.keySet()) {
             put(path, null);
@@ -155,18 +155,18 @@ public final class ZnodeCache {
         Cached before = after == null ? znodes.remove(path) : znodes.put(path, after);
         boolean same = before == null ? after == null : after != null && before.stat.equals(after.stat);
         if (!same) {
-            for (CacheChanges listener : listeners) {
+            for (CacheSubscription listener : listeners) {
                 listener.changed(new Change(path, before, after));
             }
         }
     }
 
     private void end(@Nullable Throwable why) {
-        if (over) {
+        if (closed) {
             return; // closed after a failure
         }
         failure = why;
-        over = true;
+        closed = true;
         if (why == null) {
             ready.tryEmitEmpty();
         } else {

@@ -1,9 +1,9 @@
 package io.fluxkeeper.client;
 
-import static io.fluxkeeper.client.Scene.call;
-import static io.fluxkeeper.client.Scene.get;
-import static io.fluxkeeper.client.Scene.opened;
-import static io.fluxkeeper.client.Scene.zxid;
+import static io.fluxkeeper.client.ClientFixture.call;
+import static io.fluxkeeper.client.ClientFixture.get;
+import static io.fluxkeeper.client.ClientFixture.opened;
+import static io.fluxkeeper.client.ClientFixture.zxid;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -20,10 +20,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** The caller's deadline covers the whole call, regardless of how many peers there are and how they behave. */
-class DeadlineTest {
+class DeadlineIT {
     private static final Duration HEAD_START = Duration.ofMillis(500);
 
-    private final Scene scene = new Scene(1);
+    private final ClientFixture scene = new ClientFixture(1);
     private final TestServer server = scene.server;
     private final SilentAddress silent = new SilentAddress();
 
@@ -36,7 +36,7 @@ class DeadlineTest {
     private FluxkeeperClientBuilder silentFirst() {
         return FluxkeeperClient.builder()
                 .addresses(silent.toString(), server.address())
-                .random(Scene.noChance())
+                .random(ClientFixture.noChance())
                 .timer(scene.timer);
     }
 
@@ -71,7 +71,7 @@ class DeadlineTest {
                 .toFuture();
         TestServer.Received<EnsembleStatus> slow = server.expect(EnsembleStatus.class);
         scene.timer.advance(Duration.ofSeconds(8));
-        slow.reply(Scene.status(1, zxid(5)));
+        slow.reply(ClientFixture.status(1, zxid(5)));
         scene.timer.fire(Duration.ofSeconds(9));
         List<PeerStatus> answers = get(asked);
         assertThat(answers.get(0).failure()).hasMessage(silent + " did not answer in time");
@@ -89,11 +89,11 @@ class DeadlineTest {
                 busy.set(true);
             }
         }));
-        server.expect(GetData.class).reply(Scene.data(2));
+        server.expect(GetData.class).reply(ClientFixture.data(2));
         await().untilTrue(busy);
         try {
             CompletableFuture<PeerStatus> asked = call(client.statusOfAllPeers().next());
-            server.expect(EnsembleStatus.class).reply(Scene.status(1, zxid(5)));
+            server.expect(EnsembleStatus.class).reply(ClientFixture.status(1, zxid(5)));
             assertThat(get(asked).status().zxid()).isEqualTo(zxid(5));
         } finally {
             answered.set(true);

@@ -18,7 +18,7 @@ import reactor.core.publisher.Sinks;
 import reactor.test.StepVerifier;
 
 /** Tests the contents of a cached subtree and the change events that the cache emits. */
-class ZnodeCacheTest {
+class ZnodeCacheIT {
     private final Sinks.Many<TreeEvent> events = Sinks.many().unicast().onBackpressureBuffer();
     private final ZnodeCache cache = new ZnodeCache(events.asFlux());
 
@@ -53,7 +53,7 @@ class ZnodeCacheTest {
                         new ChangePosition(zxid(6), 1),
                         EventType.CREATED,
                         ZnodePath.of("/a"),
-                        Scene.stat(6),
+                        ClientFixture.stat(6),
                         null))
                 .orThrow();
         assertThat(cache.zxid()).isEqualTo(zxid(5));
@@ -98,7 +98,7 @@ class ZnodeCacheTest {
         reset(1);
         present(1, "/a", "1");
         exact(1);
-        StepVerifier.create(cache.changes().map(ZnodeCacheTest::told), 0)
+        StepVerifier.create(cache.changes().map(ZnodeCacheIT::told), 0)
                 .then(() -> {
                     changed(2, EventType.CREATED, "/b", "1");
                     changed(3, EventType.CREATED, "/c", "1");
@@ -188,7 +188,7 @@ class ZnodeCacheTest {
 
     private void present(long counter, String path, String data) {
         long version = data.equals("new") ? counter : 1;
-        events.tryEmitNext(new TreeEvent.Present(zxid(counter), ZnodePath.of(path), Scene.stat(version), bytes(data)))
+        events.tryEmitNext(new TreeEvent.Present(zxid(counter), ZnodePath.of(path), ClientFixture.stat(version), bytes(data)))
                 .orThrow();
     }
 
@@ -202,13 +202,13 @@ class ZnodeCacheTest {
                         ChangePosition.after(zxid(counter)),
                         type,
                         ZnodePath.of(path),
-                        data == null ? null : Scene.stat(counter),
+                        data == null ? null : ClientFixture.stat(counter),
                         data == null ? null : bytes(data)))
                 .orThrow();
     }
 
     private static Zxid zxid(long counter) {
-        return Scene.zxid(counter);
+        return ClientFixture.zxid(counter);
     }
 
     private static byte[] bytes(String text) {

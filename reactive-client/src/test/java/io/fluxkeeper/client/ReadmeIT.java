@@ -1,8 +1,8 @@
 package io.fluxkeeper.client;
 
-import static io.fluxkeeper.client.Scene.opened;
-import static io.fluxkeeper.client.Scene.stat;
-import static io.fluxkeeper.client.Scene.zxid;
+import static io.fluxkeeper.client.ClientFixture.opened;
+import static io.fluxkeeper.client.ClientFixture.stat;
+import static io.fluxkeeper.client.ClientFixture.zxid;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import example.Configuration;
@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that the module's README is accurate. */
-class ReadmeTest {
+class ReadmeIT {
     private static final Path MODULE =
             Files.exists(Path.of("reactive-client")) ? Path.of("reactive-client") : Path.of("");
 
@@ -48,7 +48,7 @@ class ReadmeTest {
             observe.send(new WatchItem.Exact(zxid(4)));
             observe.send(new WatchItem.Changed(
                     zxid(5), 0, true, EventType.DATA_CHANGED, ZnodePath.of("/config"), stat(5), bytes("two")));
-            observe.refuse(Scene.refused(ErrorCode.NO_AUTH, 6)); // ends the stream
+            observe.refuse(ClientFixture.refused(ErrorCode.NO_AUTH, 6)); // ends the stream
             server.expect(CloseSession.class).reply(new ServerReply.SessionClosed(zxid(7)));
             assertThat(sample).failsWithin(java.time.Duration.ofSeconds(10));
         }

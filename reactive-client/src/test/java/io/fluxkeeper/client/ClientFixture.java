@@ -19,7 +19,7 @@ import java.util.concurrent.TimeoutException;
 import reactor.core.publisher.Mono;
 
 /** A test fixture with a client, its test servers and a manual clock. */
-final class Scene implements AutoCloseable {
+final class ClientFixture implements AutoCloseable {
     static final SessionId SESSION = new SessionId(Zxid.of(1, 1).value());
     static final byte[] PASSWORD = "sixteen bytes 16".getBytes(StandardCharsets.US_ASCII);
     static final Duration SESSION_TIMEOUT = Duration.ofSeconds(9);
@@ -31,7 +31,7 @@ final class Scene implements AutoCloseable {
     final TestServer server;
 
     /** The client tries the servers in the order of their creation. */
-    Scene(int serverCount) {
+    ClientFixture(int serverCount) {
         for (int i = 0; i < serverCount; i++) {
             servers.add(TestServer.start());
         }

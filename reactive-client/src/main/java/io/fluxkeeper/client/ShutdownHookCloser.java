@@ -6,17 +6,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import reactor.core.publisher.Flux;
 
 /** Closes clients at JVM shutdown, so that other clients need not wait for their sessions to expire. */
-final class OpenAtExit {
+final class ShutdownHookCloser {
     /** An unresponsive service must not delay shutdown for longer than this. */
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     private static final Set<FluxkeeperClient> OPEN = ConcurrentHashMap.newKeySet();
 
     static {
-        Runtime.getRuntime().addShutdownHook(new Thread(OpenAtExit::closeAll, "fluxkeeper-close"));
+        Runtime.getRuntime().addShutdownHook(new Thread(ShutdownHookCloser::closeAll, "fluxkeeper-close"));
     }
 
-    private OpenAtExit() {}
+    private ShutdownHookCloser() {}
 
     /** Registers the client until it terminates. */
     static void add(FluxkeeperClient client) {
@@ -28,7 +28,7 @@ final class OpenAtExit {
         Flux.fromIterable(OPEN)
                 .flatMap(client -> client.close().onErrorComplete())
                 .then()
-                .timeout(PATIENCE)
+                .timeout(CLOSE_TIMEOUT)
                 .onErrorComplete() // the remaining sessions will expire
                 .block();
     }

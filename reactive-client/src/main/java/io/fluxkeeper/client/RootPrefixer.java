@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Objects;
 
 /** Prefixes the paths in a caller's specs, operations and conditions with the client's {@link RootPath}. */
-final class BelowRoot {
+final class RootPrefixer {
     private static final Operations OPERATIONS = new Operations();
     private static final Conditions CONDITIONS = new Conditions();
 
-    private BelowRoot() {}
+    private RootPrefixer() {}
 
     static ChildrenSpec spec(RootPath root, ChildrenSpec spec) {
         return new ChildrenSpec(

@@ -1,11 +1,11 @@
 package io.fluxkeeper.client;
 
-import static io.fluxkeeper.client.Scene.call;
-import static io.fluxkeeper.client.Scene.data;
-import static io.fluxkeeper.client.Scene.get;
-import static io.fluxkeeper.client.Scene.opened;
-import static io.fluxkeeper.client.Scene.refused;
-import static io.fluxkeeper.client.Scene.zxid;
+import static io.fluxkeeper.client.ClientFixture.call;
+import static io.fluxkeeper.client.ClientFixture.data;
+import static io.fluxkeeper.client.ClientFixture.get;
+import static io.fluxkeeper.client.ClientFixture.opened;
+import static io.fluxkeeper.client.ClientFixture.refused;
+import static io.fluxkeeper.client.ClientFixture.zxid;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -34,10 +34,10 @@ import org.junit.jupiter.api.Test;
 import reactor.test.StepVerifier;
 
 /** Tests watches: resuming from a position after a reconnect, and back-pressure from the subscriber. */
-class WatchTest {
+class WatchIT {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
-    private final Scene scene = new Scene(2);
+    private final ClientFixture scene = new ClientFixture(2);
     private final TestServer server = scene.server;
     private final TestServer other = scene.servers.get(1);
 
@@ -48,7 +48,7 @@ class WatchTest {
 
     private static WatchItem.Changed changed(long counter, int ordinal, boolean last) {
         return new WatchItem.Changed(
-                zxid(counter), ordinal, last, EventType.DATA_CHANGED, ZnodePath.of("/a"), Scene.stat(counter), null);
+                zxid(counter), ordinal, last, EventType.DATA_CHANGED, ZnodePath.of("/a"), ClientFixture.stat(counter), null);
     }
 
     private static WatchItem.Changed changed(long counter) {
@@ -72,7 +72,7 @@ class WatchTest {
                                     null,
                                     true,
                                     true,
-                                    Scene.SESSION,
+                                    ClientFixture.SESSION,
                                     zxid(1)));
                     watch.send(new WatchItem.Started(zxid(1)));
                     watch.send(changed(2, 0, false));
@@ -84,7 +84,7 @@ class WatchTest {
                         new ChangePosition(zxid(2), 1),
                         EventType.DATA_CHANGED,
                         ZnodePath.of("/a"),
-                        Scene.stat(2),
+                        ClientFixture.stat(2),
                         null))
                 .assertNext(event -> assertThat(event.position()).isEqualTo(ChangePosition.after(zxid(6))))
                 .thenCancel()
@@ -205,7 +205,7 @@ class WatchTest {
     @Test
     void aWatchWhoseChangesAreGoneTellsTheStateAndGoesOnWithItAtTheNextPeer() {
         FluxkeeperClient client = scene.connect();
-        StepVerifier.create(client.watch(WatchSpec.subtree("/a").after(zxid(1))).map(WatchTest::told))
+        StepVerifier.create(client.watch(WatchSpec.subtree("/a").after(zxid(1))).map(WatchIT::told))
                 .then(() -> {
                     TestServer.Received<Watch> watch = server.expect(Watch.class);
                     watch.send(new WatchItem.Reset(zxid(50)));
@@ -217,9 +217,9 @@ class WatchTest {
                     assertThat(second.request.from()).isEqualTo(ChangePosition.after(zxid(1)));
                     assertThat(second.request.shown()).isNull();
                     second.send(new WatchItem.Reset(zxid(51)));
-                    second.send(new WatchItem.Present(zxid(51), ZnodePath.of("/a"), Scene.stat(3), null));
+                    second.send(new WatchItem.Present(zxid(51), ZnodePath.of("/a"), ClientFixture.stat(3), null));
                     second.send(changed(52));
-                    second.send(new WatchItem.Present(zxid(52), ZnodePath.of("/a/b"), Scene.stat(3), null));
+                    second.send(new WatchItem.Present(zxid(52), ZnodePath.of("/a/b"), ClientFixture.stat(3), null));
                 })
                 .expectNext("Reset 51 null", "Present 51 null", "Changed 52 null", "Present 52 null")
                 .then(() -> {
@@ -248,11 +248,11 @@ class WatchTest {
     void anObservationAsksForTheStateAndGoesOnBehindItsEnd() {
         FluxkeeperClient client = scene.connect();
         StepVerifier.create(client.observe(ObserveSpec.subtree("/a").downTo(2).includingData())
-                        .map(WatchTest::told))
+                        .map(WatchIT::told))
                 .then(() -> {
                     TestServer.Received<Observe> observe = server.expect(Observe.class);
                     assertThat(observe.request)
-                            .isEqualTo(new Observe(ZnodePath.of("/a"), 2, null, null, true, Scene.SESSION, zxid(1)));
+                            .isEqualTo(new Observe(ZnodePath.of("/a"), 2, null, null, true, ClientFixture.SESSION, zxid(1)));
                     observe.send(new WatchItem.Reset(zxid(5)));
                     observe.send(new WatchItem.Exact(zxid(5)));
                     observe.send(changed(6));
@@ -319,7 +319,7 @@ class WatchTest {
     @Test
     void aConflatedWatchTellsASlowSubscriberTheNewestOfEachPathAndSkipsNoPathOnResume() {
         FluxkeeperClient client = scene.connect();
-        StepVerifier.create(client.watch(WatchSpec.subtree("/").conflate()).map(WatchTest::told), 0)
+        StepVerifier.create(client.watch(WatchSpec.subtree("/").conflate()).map(WatchIT::told), 0)
                 .then(() -> {
                     TestServer.Received<Watch> watch = server.expect(Watch.class);
                     watch.awaitDemand(258); // independent of the subscriber's demand
@@ -342,12 +342,12 @@ class WatchTest {
     void aConflatedWatchHasNoPositionBeforeTheStateIsTold() {
         FluxkeeperClient client = scene.connect();
         WatchSpec spec = WatchSpec.subtree("/").after(zxid(1)).conflate();
-        StepVerifier.create(client.watch(spec).map(WatchTest::told), 0)
+        StepVerifier.create(client.watch(spec).map(WatchIT::told), 0)
                 .then(() -> {
                     TestServer.Received<Watch> watch = server.expect(Watch.class);
                     watch.send(new WatchItem.Reset(zxid(50)));
-                    watch.send(new WatchItem.Present(zxid(50), ZnodePath.of("/a"), Scene.stat(3), null));
-                    watch.send(new WatchItem.Present(zxid(50), ZnodePath.of("/b"), Scene.stat(3), null));
+                    watch.send(new WatchItem.Present(zxid(50), ZnodePath.of("/a"), ClientFixture.stat(3), null));
+                    watch.send(new WatchItem.Present(zxid(50), ZnodePath.of("/b"), ClientFixture.stat(3), null));
                     watch.send(new WatchItem.Exact(zxid(50)));
                     watch.send(changed(60)); // replaces the pending event for /a
                     seen(client, 60);
@@ -362,7 +362,7 @@ class WatchTest {
 
     private static WatchItem.Changed changedAt(String path, long counter) {
         return new WatchItem.Changed(
-                zxid(counter), 0, true, EventType.DATA_CHANGED, ZnodePath.of(path), Scene.stat(counter), null);
+                zxid(counter), 0, true, EventType.DATA_CHANGED, ZnodePath.of(path), ClientFixture.stat(counter), null);
     }
 
     @Test
@@ -370,7 +370,7 @@ class WatchTest {
         FluxkeeperClient client = scene.connect();
         StepVerifier.create(client.watch("/a"))
                 .then(() -> server.expect(Watch.class).refuse(refused(ErrorCode.TOO_BUSY, 1)))
-                .then(() -> scene.timer.fire(Scene.RETRY_MIN))
+                .then(() -> scene.timer.fire(ClientFixture.RETRY_MIN))
                 .then(() -> server.expect(Watch.class).refuse(refused(ErrorCode.NO_AUTH, 1)))
                 .expectErrorSatisfies(error ->
                         assertThat(error).isInstanceOf(RefusedException.class).hasMessage("NO_AUTH: says the script"))
@@ -394,14 +394,14 @@ class WatchTest {
     void oneThatHadItsRoomWaitsForItAgainButNotForEver() {
         CompletableFuture<FluxkeeperClient> connecting =
                 scene.builder().withoutSession().connect().toFuture();
-        server.expect(EnsembleStatus.class).reply(Scene.status(1, zxid(1)));
+        server.expect(EnsembleStatus.class).reply(ClientFixture.status(1, zxid(1)));
         FluxkeeperClient client = get(connecting);
         StepVerifier.create(client.watch("/a"))
                 .then(() -> server.expect(Watch.class).send(new WatchItem.Started(zxid(2))))
                 .then(() -> await().until(() -> client.lastSeen().equals(zxid(2))))
                 .then(() -> {
                     server.drop();
-                    other.expect(EnsembleStatus.class).reply(Scene.status(2, zxid(5)));
+                    other.expect(EnsembleStatus.class).reply(ClientFixture.status(2, zxid(5)));
                     other.expect(Watch.class).refuse(refused(ErrorCode.LIMIT_REACHED, 5));
                     await().until(() -> scene.timer.delays().stream().anyMatch(delay -> delay.toMillis() < 1_000));
                     scene.timer.advance(Duration.ofMillis(500));
@@ -415,7 +415,7 @@ class WatchTest {
 
     private void comesBackTo(TestServer next, Zxid attached) {
         server.drop();
-        next.expect(OpenSession.class).reply(Scene.opened(attached, 0, 10));
+        next.expect(OpenSession.class).reply(ClientFixture.opened(attached, 0, 10));
     }
 
     @Test

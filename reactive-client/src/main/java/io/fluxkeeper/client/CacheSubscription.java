@@ -19,24 +19,24 @@ import reactor.core.publisher.Operators;
  * A subscription to a cache's changes. Undelivered changes are merged into one per znode, so the backlog is bounded by
  * the number of znodes in the cache now plus the number at the last delivery.
  */
-final class CacheChanges implements Subscription {
-    private static final Logger LOG = LoggerFactory.getLogger(CacheChanges.class);
+final class CacheSubscription implements Subscription {
+    private static final Logger LOG = LoggerFactory.getLogger(CacheSubscription.class);
 
     private final CoreSubscriber<? super Change> actual;
-    private final Consumer<CacheChanges> onGone;
+    private final Consumer<CacheSubscription> onGone;
     private final AtomicLong demand = new AtomicLong();
 
     /** Work-in-progress counter. Starts at 1, so that nothing is emitted before {@code onSubscribe} has returned. */
-    private final AtomicInteger turns = new AtomicInteger(1);
+    private final AtomicInteger wip = new AtomicInteger(1);
 
     /** Guarded by itself. */
     private final Map<ZnodePath, Change> waiting = new LinkedHashMap<>();
 
-    private volatile boolean over;
+    private volatile boolean done;
     private volatile @Nullable Throwable failure;
     private volatile boolean cancelled;
 
-    CacheChanges(CoreSubscriber<? super Change> actual, Consumer<CacheChanges> onGone) {
+    CacheSubscription(CoreSubscriber<? super Change> actual, Consumer<CacheSubscription> onGone) {
         this.actual = actual;
         this.onGone = onGone;
     }
@@ -56,7 +56,7 @@ final class CacheChanges implements Subscription {
 
     void end(@Nullable Throwable why) {
         failure = why;
-        over = true;
+        done = true;
         emit();
     }
 
@@ -76,35 +76,35 @@ final class CacheChanges implements Subscription {
 
     /** Called after {@code onSubscribe}; emits the changes that arrived in the meantime. */
     void begin() {
-        takeTurns();
+        drainLoop();
     }
 
     /**
      * Only one thread emits at a time. A concurrent caller increments the counter, which makes that thread loop again.
      */
     private void emit() {
-        if (turns.getAndIncrement() == 0) {
-            takeTurns();
+        if (wip.getAndIncrement() == 0) {
+            drainLoop();
         }
     }
 
-    private void takeTurns() {
+    private void drainLoop() {
         int missed = 1;
         do {
             emitWaiting();
-            missed = turns.addAndGet(-missed);
+            missed = wip.addAndGet(-missed);
         } while (missed != 0);
     }
 
     private void emitWaiting() {
         while (!cancelled) {
-            boolean ends = over;
+            boolean ends = done;
             Change next = demand.get() > 0 ? poll() : null;
             if (next != null) {
                 if (demand.get() != Long.MAX_VALUE) {
                     demand.decrementAndGet();
                 }
-                give(next);
+                deliver(next);
             } else {
                 if (ends && isEmpty()) {
                     finish();
@@ -118,7 +118,7 @@ final class CacheChanges implements Subscription {
      * A subscriber that throws is treated as cancelled (Reactive Streams rule 2.13). The cache and other subscribers
      * are not affected.
      */
-    private void give(Change change) {
+    private void deliver(Change change) {
         try {
             actual.onNext(change);
         } catch (RuntimeException | Error thrown) {

@@ -14,7 +14,7 @@ import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
 /** Reads a value that may not fit in one response, requesting each part once the previous one has been consumed. */
-final class DataInParts {
+final class ChunkedRead {
     /** Small enough that a part does not delay other responses on the connection. */
     private static final int PART_BYTES = 256 << 10;
 
@@ -28,7 +28,7 @@ final class DataInParts {
     /** Bytes read so far. Confined to the client's event loop. */
     private int read;
 
-    private DataInParts(ClientSession session, ZnodePath path, int bytesMax) {
+    private ChunkedRead(ClientSession session, ZnodePath path, int bytesMax) {
         this.session = session;
         this.path = path;
         this.bytesMax = bytesMax;
@@ -36,7 +36,7 @@ final class DataInParts {
 
     static Flux<Data> of(ClientSession session, ZnodePath path, int bytesMax, Freshness freshness) {
         return Flux.defer(() -> {
-            DataInParts parts = new DataInParts(session, path, bytesMax);
+            ChunkedRead parts = new ChunkedRead(session, path, bytesMax);
             return parts.part(null, freshness).expand(parts::next);
         });
     }
@@ -44,7 +44,7 @@ final class DataInParts {
     static Mono<Data> whole(ClientSession session, ZnodePath path, Freshness freshness) {
         return of(session, path, PART_BYTES, freshness)
                 .collectList()
-                .map(DataInParts::joined)
+                .map(ChunkedRead::joined)
                 .retryWhen(Retry.max(RETRIES_MAX)
                         .filter(ValueChangedException.class::isInstance)
                         .onRetryExhaustedThrow((retries, last) -> last.failure()));

@@ -1,13 +1,13 @@
 package io.fluxkeeper.client;
 
-import static io.fluxkeeper.client.Scene.call;
-import static io.fluxkeeper.client.Scene.data;
-import static io.fluxkeeper.client.Scene.dataSet;
-import static io.fluxkeeper.client.Scene.get;
-import static io.fluxkeeper.client.Scene.opened;
-import static io.fluxkeeper.client.Scene.refused;
-import static io.fluxkeeper.client.Scene.send;
-import static io.fluxkeeper.client.Scene.zxid;
+import static io.fluxkeeper.client.ClientFixture.call;
+import static io.fluxkeeper.client.ClientFixture.data;
+import static io.fluxkeeper.client.ClientFixture.dataSet;
+import static io.fluxkeeper.client.ClientFixture.get;
+import static io.fluxkeeper.client.ClientFixture.opened;
+import static io.fluxkeeper.client.ClientFixture.refused;
+import static io.fluxkeeper.client.ClientFixture.send;
+import static io.fluxkeeper.client.ClientFixture.zxid;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -33,8 +33,8 @@ import reactor.blockhound.BlockingOperationError;
 import reactor.core.Disposable;
 
 /** Tests that the client releases every buffer, and that blocking calls on its event loop are detected. */
-class ResourcesTest {
-    private final Scene scene = new Scene(2);
+class ResourcesIT {
+    private final ClientFixture scene = new ClientFixture(2);
     private final TestServer server = scene.server;
     private final TestServer other = scene.servers.get(1);
 

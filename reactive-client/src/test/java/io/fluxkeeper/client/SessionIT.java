@@ -1,11 +1,11 @@
 package io.fluxkeeper.client;
 
-import static io.fluxkeeper.client.Scene.call;
-import static io.fluxkeeper.client.Scene.dataSet;
-import static io.fluxkeeper.client.Scene.get;
-import static io.fluxkeeper.client.Scene.opened;
-import static io.fluxkeeper.client.Scene.refused;
-import static io.fluxkeeper.client.Scene.zxid;
+import static io.fluxkeeper.client.ClientFixture.call;
+import static io.fluxkeeper.client.ClientFixture.dataSet;
+import static io.fluxkeeper.client.ClientFixture.get;
+import static io.fluxkeeper.client.ClientFixture.opened;
+import static io.fluxkeeper.client.ClientFixture.refused;
+import static io.fluxkeeper.client.ClientFixture.zxid;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -29,8 +29,8 @@ import org.junit.jupiter.api.Test;
 import reactor.test.StepVerifier;
 
 /** Tests the session lifecycle: opening, failover between peers, lease, expiry and closing. */
-class SessionTest {
-    private final Scene scene = new Scene(2);
+class SessionIT {
+    private final ClientFixture scene = new ClientFixture(2);
     private final TestServer server = scene.server;
     private final TestServer other = scene.servers.get(1);
 
@@ -59,13 +59,13 @@ class SessionTest {
         client.sessionStates().subscribe(states::add);
         server.stop();
         TestServer.Received<OpenSession> again = other.expect(OpenSession.class);
-        assertThat(again.request.session()).isEqualTo(Scene.SESSION);
+        assertThat(again.request.session()).isEqualTo(ClientFixture.SESSION);
         assertThat(client.sessionStates().blockFirst()).isInstanceOf(SessionState.Suspended.class);
         again.reply(opened(zxid(7), 0, 10));
         await().untilAsserted(() -> assertThat(states)
                 .containsExactly(
                         new SessionState.Connected(),
-                        new SessionState.Suspended(Scene.SESSION_TIMEOUT),
+                        new SessionState.Suspended(ClientFixture.SESSION_TIMEOUT),
                         new SessionState.ReAttached()));
     }
 
@@ -85,10 +85,10 @@ class SessionTest {
         TestServer.Received<OpenSession> second = other.expect(OpenSession.class);
         assertThat(second.request.atLeast()).isEqualTo(zxid(3));
         second.refuse(refused(ErrorCode.NOT_SERVING, 3));
-        scene.timer.fire(Scene.RETRY_MIN);
+        scene.timer.fire(ClientFixture.RETRY_MIN);
         server.expect(OpenSession.class).refuse(refused(ErrorCode.NOT_SERVING, 3));
         other.expect(OpenSession.class).refuse(refused(ErrorCode.NOT_SERVING, 3));
-        scene.timer.fire(Scene.RETRY_MIN.multipliedBy(2));
+        scene.timer.fire(ClientFixture.RETRY_MIN.multipliedBy(2));
         server.expect(OpenSession.class);
     }
 
@@ -127,7 +127,7 @@ class SessionTest {
                 .connectTimeout(Duration.ofSeconds(20))
                 .connect()
                 .toFuture();
-        await().until(() -> scene.timer.delays().contains(Scene.RETRY_MIN));
+        await().until(() -> scene.timer.delays().contains(ClientFixture.RETRY_MIN));
         scene.timer.fire(Duration.ofSeconds(5));
         assertThatThrownBy(() -> get(connecting))
                 .isInstanceOf(NotReachableException.class)
@@ -166,7 +166,7 @@ class SessionTest {
         assertThatThrownBy(() -> get(waits))
                 .isInstanceOfSatisfying(
                         SessionExpiredException.class,
-                        expired -> assertThat(expired.session()).isEqualTo(Scene.SESSION))
+                        expired -> assertThat(expired.session()).isEqualTo(ClientFixture.SESSION))
                 .hasMessage("session s1:1 has expired or was closed");
         assertThatThrownBy(() -> get(read)).isInstanceOf(SessionExpiredException.class);
         StepVerifier.create(client.sessionStates())
@@ -202,7 +202,7 @@ class SessionTest {
         scene.timer.advance(Duration.ofSeconds(2));
         server.stop();
         other.expect(OpenSession.class);
-        Duration left = Scene.SESSION_TIMEOUT.minusSeconds(2);
+        Duration left = ClientFixture.SESSION_TIMEOUT.minusSeconds(2);
         await().untilAsserted(() ->
                 assertThat(states).containsExactly(new SessionState.Connected(), new SessionState.Suspended(left)));
 
@@ -226,7 +226,7 @@ class SessionTest {
         other.expect(OpenSession.class).reply(opened(zxid(7), 0, 10));
         await().until(() -> states.size() == 3);
 
-        assertThat(scene.timer.delays()).doesNotContain(Scene.SESSION_TIMEOUT);
+        assertThat(scene.timer.delays()).doesNotContain(ClientFixture.SESSION_TIMEOUT);
         assertThat(states.get(2)).isEqualTo(new SessionState.ReAttached());
     }
 
@@ -244,16 +244,16 @@ class SessionTest {
     @Test
     void aSubscriberThatThrowsAtARefusalDoesNotStopTheCallsBehindIt() {
         FluxkeeperClient client = scene.connect();
-        client.set("/a", new byte[16 << 20]).subscribe(set -> {}, SessionTest::thrown);
+        client.set("/a", new byte[16 << 20]).subscribe(set -> {}, SessionIT::thrown);
         CompletableFuture<?> behindIt = call(client.get("/a"));
-        server.expect(GetData.class).reply(Scene.data(2));
+        server.expect(GetData.class).reply(ClientFixture.data(2));
         get(behindIt);
     }
 
     @Test
     void aSubscriberThatThrowsAtItsTimeoutDoesNotStopTheOthers() {
         FluxkeeperClient client = scene.connect(scene.builder().requestTimeout(Duration.ofSeconds(2)), 10);
-        client.exists("/a").subscribe(there -> {}, SessionTest::thrown);
+        client.exists("/a").subscribe(there -> {}, SessionIT::thrown);
         server.expect(Exists.class);
         CompletableFuture<?> second = call(client.exists("/b"));
         server.expect(Exists.class);
@@ -270,7 +270,7 @@ class SessionTest {
     @Test
     void aSubscriberThatThrowsAtTheEndDoesNotStopTheEnd() {
         FluxkeeperClient client = scene.connect();
-        client.exists("/a").subscribe(there -> {}, SessionTest::thrown);
+        client.exists("/a").subscribe(there -> {}, SessionIT::thrown);
         server.expect(Exists.class);
         CompletableFuture<?> second = call(client.exists("/b"));
         server.expect(Exists.class);
@@ -294,17 +294,17 @@ class SessionTest {
                 .toFuture();
         server.expect(EnsembleStatus.class);
         scene.timer.fire(Duration.ofSeconds(1));
-        other.expect(EnsembleStatus.class).reply(Scene.status(2, zxid(5)));
+        other.expect(EnsembleStatus.class).reply(ClientFixture.status(2, zxid(5)));
         get(connecting);
     }
 
     @Test
     void theLeaseRunsFromTheSendingOfTheLastConfirmedHeartbeat() {
         FluxkeeperClient client = scene.connect();
-        assertThat(client.leaseLeft()).isEqualTo(Scene.SESSION_TIMEOUT);
-        scene.timer.fire(Scene.HEARTBEAT);
+        assertThat(client.leaseLeft()).isEqualTo(ClientFixture.SESSION_TIMEOUT);
+        scene.timer.fire(ClientFixture.HEARTBEAT);
         TestServer.Received<Heartbeat> beat = server.expect(Heartbeat.class);
-        assertThat(beat.request.session()).isEqualTo(Scene.SESSION);
+        assertThat(beat.request.session()).isEqualTo(ClientFixture.SESSION);
         assertThat(client.leaseLeft()).isEqualTo(Duration.ofSeconds(6));
         scene.timer.advance(Duration.ofSeconds(1));
         beat.reply(new ServerReply.HeartbeatCounted(zxid(1)));
@@ -318,9 +318,9 @@ class SessionTest {
     @Test
     void aPeerThatConfirmsNoHeartbeatIsLeftWhileThereIsStillTime() {
         FluxkeeperClient client = scene.connect();
-        scene.timer.fire(Scene.HEARTBEAT);
+        scene.timer.fire(ClientFixture.HEARTBEAT);
         server.expect(Heartbeat.class);
-        scene.timer.fire(Scene.HEARTBEAT);
+        scene.timer.fire(ClientFixture.HEARTBEAT);
         other.expect(OpenSession.class);
         assertThat(client.leaseLeft()).isEqualTo(Duration.ofSeconds(3));
     }
@@ -383,7 +383,7 @@ class SessionTest {
         CompletableFuture<?> read = call(client.get("/a"));
         server.expect(GetData.class).replyBytes(new byte[] {1, 2, 3});
         other.expect(OpenSession.class).reply(opened(zxid(9), 0, 10));
-        other.expect(GetData.class).reply(Scene.data(9));
+        other.expect(GetData.class).reply(ClientFixture.data(9));
         get(read);
     }
 
@@ -393,7 +393,7 @@ class SessionTest {
         other.stop();
         CompletableFuture<List<PeerStatus>> asked =
                 call(client.statusOfAllPeers().collectList());
-        server.expect(EnsembleStatus.class).reply(Scene.status(1, zxid(5)));
+        server.expect(EnsembleStatus.class).reply(ClientFixture.status(1, zxid(5)));
         List<PeerStatus> answers = new ArrayList<>(get(asked));
         assertThat(answers).extracting(PeerStatus::address).containsExactly(server.address(), other.address());
         assertThat(answers.get(0).status().zxid()).isEqualTo(zxid(5));

@@ -1,14 +1,14 @@
 package io.fluxkeeper.client;
 
-import static io.fluxkeeper.client.Scene.call;
-import static io.fluxkeeper.client.Scene.data;
-import static io.fluxkeeper.client.Scene.dataSet;
-import static io.fluxkeeper.client.Scene.get;
-import static io.fluxkeeper.client.Scene.opened;
-import static io.fluxkeeper.client.Scene.refused;
-import static io.fluxkeeper.client.Scene.send;
-import static io.fluxkeeper.client.Scene.stat;
-import static io.fluxkeeper.client.Scene.zxid;
+import static io.fluxkeeper.client.ClientFixture.call;
+import static io.fluxkeeper.client.ClientFixture.data;
+import static io.fluxkeeper.client.ClientFixture.dataSet;
+import static io.fluxkeeper.client.ClientFixture.get;
+import static io.fluxkeeper.client.ClientFixture.opened;
+import static io.fluxkeeper.client.ClientFixture.refused;
+import static io.fluxkeeper.client.ClientFixture.send;
+import static io.fluxkeeper.client.ClientFixture.stat;
+import static io.fluxkeeper.client.ClientFixture.zxid;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -41,8 +41,8 @@ import reactor.test.StepVerifier;
 import reactor.util.retry.Retry;
 
 /** Tests read freshness, read retries, and the round trip of every operation. */
-class ReadsTest {
-    private final Scene scene = new Scene(2);
+class ReadsIT {
+    private final ClientFixture scene = new ClientFixture(2);
     private final TestServer server = scene.server;
     private final TestServer other = scene.servers.get(1);
 
@@ -57,12 +57,12 @@ class ReadsTest {
         CompletableFuture<?> write = call(client.set("/a", null));
         TestServer.Received<SetData> sent = server.expect(SetData.class);
         send(client.get("/a"));
-        assertThat(server.expect(GetData.class).request.stamp()).isEqualTo(new ReadStamp(Scene.SESSION, 1, zxid(1)));
+        assertThat(server.expect(GetData.class).request.stamp()).isEqualTo(new ReadStamp(ClientFixture.SESSION, 1, zxid(1)));
         sent.reply(dataSet(5));
         get(write);
         send(client.get("/a"));
         TestServer.Received<GetData> second = server.expect(GetData.class);
-        assertThat(second.request.stamp()).isEqualTo(new ReadStamp(Scene.SESSION, 1, zxid(5)));
+        assertThat(second.request.stamp()).isEqualTo(new ReadStamp(ClientFixture.SESSION, 1, zxid(5)));
         second.reply(data(4)); // the zxid in the stamp never decreases
         send(client.get("/a"));
         assertThat(server.expect(GetData.class).request.stamp().atLeast()).isEqualTo(zxid(5));
@@ -112,9 +112,9 @@ class ReadsTest {
         FluxkeeperClient client = scene.connect();
         send(client.get("/a", Freshness.linearizable()));
         assertThat(server.expect(GetData.class).request.stamp())
-                .isEqualTo(new ReadStamp(Scene.SESSION, 0, zxid(1), true));
+                .isEqualTo(new ReadStamp(ClientFixture.SESSION, 0, zxid(1), true));
         send(client.existence("/a", Freshness.atLeast(zxid(7))));
-        assertThat(server.expect(Exists.class).request.stamp()).isEqualTo(new ReadStamp(Scene.SESSION, 0, zxid(7)));
+        assertThat(server.expect(Exists.class).request.stamp()).isEqualTo(new ReadStamp(ClientFixture.SESSION, 0, zxid(7)));
         send(client.exists("/a", Freshness.linearizable()));
         assertThat(server.expect(Exists.class).request.stamp().linearizable()).isTrue();
         send(client.children("/a", Freshness.linearizable()));
@@ -122,7 +122,7 @@ class ReadsTest {
         send(client.children("/a", "b", 5, Freshness.atLeast(Zxid.ZERO)));
         assertThat(server.expect(Children.class).request.stamp())
                 .as("never behind what this client has seen")
-                .isEqualTo(new ReadStamp(Scene.SESSION, 0, zxid(1)));
+                .isEqualTo(new ReadStamp(ClientFixture.SESSION, 0, zxid(1)));
     }
 
     @Test
@@ -155,9 +155,9 @@ class ReadsTest {
         FluxkeeperClient client = scene.connect(scene.builder().requestTimeout(Duration.ofSeconds(2)), 10);
         CompletableFuture<ServerReply.Data> read = call(client.get("/a"));
         server.expect(GetData.class).refuse(refused(ErrorCode.TOO_BUSY, 4));
-        scene.timer.fire(Scene.RETRY_MIN);
+        scene.timer.fire(ClientFixture.RETRY_MIN);
         server.expect(GetData.class).refuse(refused(ErrorCode.TOO_BUSY, 4));
-        await().until(() -> scene.timer.delays().contains(Scene.RETRY_MIN.multipliedBy(2)));
+        await().until(() -> scene.timer.delays().contains(ClientFixture.RETRY_MIN.multipliedBy(2)));
         scene.timer.advance(Duration.ofMillis(30));
         server.expectNothing();
         scene.timer.advance(Duration.ofSeconds(2));
@@ -171,7 +171,7 @@ class ReadsTest {
     void aReadWithoutAPeerToAskSaysWhyThereIsNone() {
         FluxkeeperClient client = scene.connect(scene.builder().requestTimeout(Duration.ofSeconds(2)), 10);
         scene.servers.forEach(TestServer::stop);
-        await().until(() -> scene.timer.delays().contains(Scene.RETRY_MIN));
+        await().until(() -> scene.timer.delays().contains(ClientFixture.RETRY_MIN));
         CompletableFuture<ServerReply.Data> read = call(client.get("/a"));
         await().atMost(Duration.ofSeconds(20)).until(() -> {
             scene.timer.advance(Duration.ofMillis(200));
@@ -298,7 +298,7 @@ class ReadsTest {
         get(synced);
 
         CompletableFuture<ServerReply.Status> status = call(client.status());
-        server.expect(EnsembleStatus.class).reply(Scene.status(1, zxid(6)));
+        server.expect(EnsembleStatus.class).reply(ClientFixture.status(1, zxid(6)));
         assertThat(get(status).peer().value()).isEqualTo(1);
     }
 

@@ -10,13 +10,13 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Lists children with their stats and data, requesting each page once the previous one has been consumed. */
-final class ChildrenWithStats {
+final class ChildStatsListing {
     private final ClientSession session;
     private final ChildrenSpec spec;
     private final boolean data;
 
     /** @throws IllegalArgumentException if the spec is pinned; only name listings can be pinned */
-    ChildrenWithStats(ClientSession session, ChildrenSpec spec, boolean data) {
+    ChildStatsListing(ClientSession session, ChildrenSpec spec, boolean data) {
         if (spec.pinned()) {
             throw new IllegalArgumentException("asOfOneMoment() supports only names, not stats and data");
         }

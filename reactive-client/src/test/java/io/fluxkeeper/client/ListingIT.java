@@ -1,11 +1,11 @@
 package io.fluxkeeper.client;
 
-import static io.fluxkeeper.client.Scene.call;
-import static io.fluxkeeper.client.Scene.get;
-import static io.fluxkeeper.client.Scene.opened;
-import static io.fluxkeeper.client.Scene.refused;
-import static io.fluxkeeper.client.Scene.stat;
-import static io.fluxkeeper.client.Scene.zxid;
+import static io.fluxkeeper.client.ClientFixture.call;
+import static io.fluxkeeper.client.ClientFixture.get;
+import static io.fluxkeeper.client.ClientFixture.opened;
+import static io.fluxkeeper.client.ClientFixture.refused;
+import static io.fluxkeeper.client.ClientFixture.stat;
+import static io.fluxkeeper.client.ClientFixture.zxid;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
 import reactor.test.StepVerifier;
 
 /** Tests streamed child listings: pages follow the subscriber's demand, also across reconnects. */
-class ListingTest {
-    private final Scene scene = new Scene(2);
+class ListingIT {
+    private final ClientFixture scene = new ClientFixture(2);
     private final TestServer server = scene.server;
     private final TestServer other = scene.servers.get(1);
 
@@ -119,7 +119,7 @@ class ListingTest {
                 .then(() -> {
                     server.expect(Children.class).refuse(refused(ErrorCode.PIN_ENDED, 8));
                     CompletableFuture<?> behindIt = call(client.get("/p"));
-                    server.expect(GetData.class).reply(Scene.data(9));
+                    server.expect(GetData.class).reply(ClientFixture.data(9));
                     get(behindIt);
                 })
                 .thenRequest(2)

@@ -22,7 +22,7 @@ import reactor.netty.tcp.TcpResources;
  * Tests an application whose class path lacks a class or mixes incompatible versions. The failure occurs inside a
  * library on an event loop, and must reach the caller immediately, with its cause.
  */
-class MisfitLibrariesTest {
+class IncompatibleLibrariesIT {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     @ParameterizedTest
@@ -37,7 +37,7 @@ class MisfitLibrariesTest {
             CompletableFuture<String> connecting = application.connect(server.address());
             if (isAnswered) {
                 await().atMost(PATIENCE).until(() -> connecting.isDone() || server.connectionCount() == 1);
-                server.expect(OpenSession.class).reply(Scene.opened(Scene.zxid(1), 0, 10));
+                server.expect(OpenSession.class).reply(ClientFixture.opened(ClientFixture.zxid(1), 0, 10));
             }
             assertThat(connecting)
                     .succeedsWithin(PATIENCE)

@@ -1,9 +1,9 @@
 package io.fluxkeeper.client;
 
-import static io.fluxkeeper.client.Scene.call;
-import static io.fluxkeeper.client.Scene.get;
-import static io.fluxkeeper.client.Scene.refused;
-import static io.fluxkeeper.client.Scene.zxid;
+import static io.fluxkeeper.client.ClientFixture.call;
+import static io.fluxkeeper.client.ClientFixture.get;
+import static io.fluxkeeper.client.ClientFixture.refused;
+import static io.fluxkeeper.client.ClientFixture.zxid;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,8 +20,8 @@ import reactor.core.publisher.Flux;
 import reactor.test.StepVerifier;
 
 /** Tests chunked reads of data that may be too large for one response. */
-class DataInPartsTest {
-    private final Scene scene = new Scene(1);
+class ChunkedReadIT {
+    private final ClientFixture scene = new ClientFixture(1);
     private final TestServer server = scene.server;
 
     @AfterEach

@@ -16,7 +16,7 @@ import reactor.netty.DisposableServer;
 import reactor.netty.tcp.TcpServer;
 
 /** A client that can never connect fails immediately with the reason, instead of waiting for its timeout. */
-class RefusedConnectionTest {
+class RefusedConnectionIT {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private static CompletableFuture<FluxkeeperClient> connect(String... addresses) {
@@ -74,7 +74,7 @@ class RefusedConnectionTest {
         Disposable connecting = FluxkeeperClient.builder()
                 .addresses("127.0.0.1:" + forwarder.port())
                 .retryDelay(Duration.ofSeconds(1), Duration.ofSeconds(1))
-                .random(new Scene.NoChance())
+                .random(new ClientFixture.NoChance())
                 .timer(timer)
                 .connect()
                 .subscribe();
@@ -87,15 +87,15 @@ class RefusedConnectionTest {
     @Test
     void aPeerThatTakesTheClientIsEnough() {
         CloseableChannel peer = refusing();
-        try (Scene scene = new Scene(1)) {
+        try (ClientFixture scene = new ClientFixture(1)) {
             CompletableFuture<FluxkeeperClient> connecting = scene.builder()
                     .addresses("127.0.0.1:" + peer.address().getPort())
                     .connect()
                     .toFuture();
             scene.server
                     .expect(io.fluxkeeper.core.protocol.ClientRequest.OpenSession.class)
-                    .reply(Scene.opened(Scene.zxid(1), 0, 10));
-            Scene.get(connecting);
+                    .reply(ClientFixture.opened(ClientFixture.zxid(1), 0, 10));
+            ClientFixture.get(connecting);
         }
         peer.dispose();
     }

@@ -1,14 +1,14 @@
 package io.fluxkeeper.client;
 
-import static io.fluxkeeper.client.Scene.call;
-import static io.fluxkeeper.client.Scene.dataSet;
-import static io.fluxkeeper.client.Scene.gap;
-import static io.fluxkeeper.client.Scene.get;
-import static io.fluxkeeper.client.Scene.opened;
-import static io.fluxkeeper.client.Scene.refused;
-import static io.fluxkeeper.client.Scene.send;
-import static io.fluxkeeper.client.Scene.stat;
-import static io.fluxkeeper.client.Scene.zxid;
+import static io.fluxkeeper.client.ClientFixture.call;
+import static io.fluxkeeper.client.ClientFixture.dataSet;
+import static io.fluxkeeper.client.ClientFixture.gap;
+import static io.fluxkeeper.client.ClientFixture.get;
+import static io.fluxkeeper.client.ClientFixture.opened;
+import static io.fluxkeeper.client.ClientFixture.refused;
+import static io.fluxkeeper.client.ClientFixture.send;
+import static io.fluxkeeper.client.ClientFixture.stat;
+import static io.fluxkeeper.client.ClientFixture.zxid;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -37,8 +37,8 @@ import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 
 /** Tests exactly-once writes on the client side: numbering, resending, rejection and timeout. */
-class WritesTest {
-    private final Scene scene = new Scene(1);
+class WritesIT {
+    private final ClientFixture scene = new ClientFixture(1);
     private final TestServer server = scene.server;
 
     @AfterEach
@@ -56,9 +56,9 @@ class WritesTest {
         TestServer.Received<SetData> sentSecond = server.expect(SetData.class);
 
         assertThat(sentFirst.request.path()).isEqualTo(ZnodePath.of("/second"));
-        assertThat(sentFirst.request.stamp()).isEqualTo(new WriteStamp(Scene.SESSION, 1, 0));
+        assertThat(sentFirst.request.stamp()).isEqualTo(new WriteStamp(ClientFixture.SESSION, 1, 0));
         assertThat(sentSecond.request.path()).isEqualTo(ZnodePath.of("/first"));
-        assertThat(sentSecond.request.stamp()).isEqualTo(new WriteStamp(Scene.SESSION, 2, 0));
+        assertThat(sentSecond.request.stamp()).isEqualTo(new WriteStamp(ClientFixture.SESSION, 2, 0));
         sentFirst.reply(dataSet(2));
         sentSecond.reply(dataSet(3));
         get(first);
@@ -76,7 +76,7 @@ class WritesTest {
 
         sent.refuse(refused(ErrorCode.UNKNOWN_ROUTE, 0));
         TestServer.Received<Multi> nothing = server.expect(Multi.class);
-        assertThat(nothing.request.stamp()).isEqualTo(new WriteStamp(Scene.SESSION, 1, 0));
+        assertThat(nothing.request.stamp()).isEqualTo(new WriteStamp(ClientFixture.SESSION, 1, 0));
         assertThat(nothing.request.operations()).containsExactly(new Operation.Check(ZnodePath.ROOT, -1));
         assertThat(unknown).isNotDone();
         tooEarly.refuse(gap(1));
@@ -125,10 +125,10 @@ class WritesTest {
         assertThat(sent.connection).isEqualTo(1);
 
         server.drop();
-        scene.timer.fire(Scene.RETRY_MIN);
+        scene.timer.fire(ClientFixture.RETRY_MIN);
         TestServer.Received<OpenSession> again = server.expect(OpenSession.class);
-        assertThat(again.request.session()).isEqualTo(Scene.SESSION);
-        assertThat(again.request.password()).isEqualTo(Scene.PASSWORD);
+        assertThat(again.request.session()).isEqualTo(ClientFixture.SESSION);
+        assertThat(again.request.password()).isEqualTo(ClientFixture.PASSWORD);
         assertThat(again.request.atLeast()).isEqualTo(zxid(3));
         again.reply(opened(zxid(9), 2, 10));
 
@@ -136,8 +136,8 @@ class WritesTest {
         TestServer.Received<SetData> thirdAgain = server.expect(SetData.class);
         assertThat(firstAgain.connection).isEqualTo(2);
         assertThat(firstAgain.request.path()).isEqualTo(ZnodePath.of("/1"));
-        assertThat(firstAgain.request.stamp()).isEqualTo(new WriteStamp(Scene.SESSION, 1, 0));
-        assertThat(thirdAgain.request.stamp()).isEqualTo(new WriteStamp(Scene.SESSION, 3, 0));
+        assertThat(firstAgain.request.stamp()).isEqualTo(new WriteStamp(ClientFixture.SESSION, 1, 0));
+        assertThat(thirdAgain.request.stamp()).isEqualTo(new WriteStamp(ClientFixture.SESSION, 3, 0));
         firstAgain.reply(dataSet(2));
         thirdAgain.reply(dataSet(10));
         assertThat(get(first).zxid()).isEqualTo(zxid(2));
@@ -154,11 +154,11 @@ class WritesTest {
             get(answered);
         }
         server.drop();
-        scene.timer.fire(Scene.RETRY_MIN);
+        scene.timer.fire(ClientFixture.RETRY_MIN);
         server.expect(OpenSession.class).reply(opened(zxid(50), 1, 10));
 
         send(client.set("/2", null));
-        assertThat(server.expect(SetData.class).request.stamp()).isEqualTo(new WriteStamp(Scene.SESSION, 2, 1));
+        assertThat(server.expect(SetData.class).request.stamp()).isEqualTo(new WriteStamp(ClientFixture.SESSION, 2, 1));
     }
 
     @Test
@@ -169,7 +169,7 @@ class WritesTest {
         server.drop();
         await().until(() -> client.sessionStates().blockFirst() instanceof SessionState.Suspended);
         send(client.set("/2", null));
-        scene.timer.fire(Scene.RETRY_MIN);
+        scene.timer.fire(ClientFixture.RETRY_MIN);
         server.expect(OpenSession.class).reply(opened(zxid(9), 0, 10));
         assertThat(server.expect(SetData.class).request.stamp().cxid()).isEqualTo(1);
         assertThat(server.expect(SetData.class).request.stamp().cxid()).isEqualTo(2);
@@ -191,7 +191,7 @@ class WritesTest {
             assertThat(again.request.stamp().cxid()).isEqualTo(cxid);
             again.reply(dataSet(cxid + 1));
         }
-        answers.forEach(Scene::get);
+        answers.forEach(ClientFixture::get);
         server.expectNothing();
     }
 
@@ -204,7 +204,7 @@ class WritesTest {
         server.expect(SetData.class).refuse(gap(1));
         server.expect(SetData.class);
         server.expect(SetData.class).refuse(gap(1));
-        scene.timer.fire(Scene.RETRY_MIN);
+        scene.timer.fire(ClientFixture.RETRY_MIN);
         assertThat(server.expect(SetData.class).request.stamp().cxid()).isEqualTo(1);
         assertThat(server.expect(SetData.class).request.stamp().cxid()).isEqualTo(2);
     }
@@ -214,12 +214,12 @@ class WritesTest {
         FluxkeeperClient client = scene.connect();
         CompletableFuture<?> first = call(client.set("/1", null));
         server.expect(SetData.class).refuse(refused(ErrorCode.TOO_BUSY, 0));
-        await().until(() -> scene.timer.delays().contains(Scene.RETRY_MIN));
+        await().until(() -> scene.timer.delays().contains(ClientFixture.RETRY_MIN));
         CompletableFuture<?> second = call(client.set("/2", null));
-        scene.timer.fire(Scene.RETRY_MIN);
+        scene.timer.fire(ClientFixture.RETRY_MIN);
         TestServer.Received<SetData> again = server.expect(SetData.class);
         assertThat(again.request.path()).isEqualTo(ZnodePath.of("/1"));
-        assertThat(again.request.stamp()).isEqualTo(new WriteStamp(Scene.SESSION, 1, 0));
+        assertThat(again.request.stamp()).isEqualTo(new WriteStamp(ClientFixture.SESSION, 1, 0));
         TestServer.Received<SetData> next = server.expect(SetData.class);
         assertThat(next.request.stamp().cxid()).isEqualTo(2);
         again.reply(dataSet(2));
@@ -237,13 +237,13 @@ class WritesTest {
         TestServer.Received<SetData> first = server.expect(SetData.class);
         server.expect(SetData.class);
         CompletableFuture<?> read = call(client.get("/a"));
-        server.expect(GetData.class).reply(Scene.data(5)); // arrives after any write sent so far
+        server.expect(GetData.class).reply(ClientFixture.data(5)); // arrives after any write sent so far
         get(read);
         server.expectNothing();
         first.reply(dataSet(2));
-        assertThat(server.expect(SetData.class).request.stamp()).isEqualTo(new WriteStamp(Scene.SESSION, 3, 1));
+        assertThat(server.expect(SetData.class).request.stamp()).isEqualTo(new WriteStamp(ClientFixture.SESSION, 3, 1));
         client.close().subscribe();
-        assertThat(server.expect(CloseSession.class).request.stamp()).isEqualTo(new WriteStamp(Scene.SESSION, 4, 1));
+        assertThat(server.expect(CloseSession.class).request.stamp()).isEqualTo(new WriteStamp(ClientFixture.SESSION, 4, 1));
     }
 
     @Test
@@ -268,7 +268,7 @@ class WritesTest {
         sent.reply(dataSet(2));
         TestServer.Received<SetData> next = server.expect(SetData.class);
         assertThat(next.request.path()).isEqualTo(ZnodePath.of("/kept"));
-        assertThat(next.request.stamp()).isEqualTo(new WriteStamp(Scene.SESSION, 2, 1));
+        assertThat(next.request.stamp()).isEqualTo(new WriteStamp(ClientFixture.SESSION, 2, 1));
         next.reply(dataSet(3));
         get(kept);
     }
@@ -279,14 +279,14 @@ class WritesTest {
         FluxkeeperClient client = scene.connect();
         send(client.set("/sent", null));
         server.expect(SetData.class).refuse(refused(ErrorCode.TOO_BUSY, 0));
-        await().until(() -> scene.timer.delays().contains(Scene.RETRY_MIN));
+        await().until(() -> scene.timer.delays().contains(ClientFixture.RETRY_MIN));
         Disposable cancelled = client.set("/cancelled", null).subscribe();
         CompletableFuture<?> kept = call(client.set("/kept", null));
         CompletableFuture<?> onTheClientsThread = call(client.get("/a")).thenAccept(read -> {
             cancelled.dispose();
-            scene.timer.advance(Scene.RETRY_MIN);
+            scene.timer.advance(ClientFixture.RETRY_MIN);
         });
-        server.expect(GetData.class).reply(Scene.data(1));
+        server.expect(GetData.class).reply(ClientFixture.data(1));
         get(onTheClientsThread);
         assertThat(server.expect(SetData.class).request.path()).isEqualTo(ZnodePath.of("/sent"));
         TestServer.Received<SetData> next = server.expect(SetData.class);
@@ -303,15 +303,15 @@ class WritesTest {
         server.expect(SetData.class);
         cancelled.dispose();
         server.drop();
-        scene.timer.fire(Scene.RETRY_MIN);
+        scene.timer.fire(ClientFixture.RETRY_MIN);
         server.expect(OpenSession.class).reply(opened(zxid(9), 0, 10));
         TestServer.Received<SetData> again = server.expect(SetData.class);
-        assertThat(again.request.stamp()).isEqualTo(new WriteStamp(Scene.SESSION, 1, 0));
+        assertThat(again.request.stamp()).isEqualTo(new WriteStamp(ClientFixture.SESSION, 1, 0));
         again.reply(dataSet(10));
         send(client.get("/a"));
         server.expect(GetData.class);
         send(client.set("/next", null));
-        assertThat(server.expect(SetData.class).request.stamp()).isEqualTo(new WriteStamp(Scene.SESSION, 2, 1));
+        assertThat(server.expect(SetData.class).request.stamp()).isEqualTo(new WriteStamp(ClientFixture.SESSION, 2, 1));
     }
 
     @Test
@@ -329,7 +329,7 @@ class WritesTest {
             assertThat(bad).hasMessage("BAD_VERSION: version is 5, not 3");
         });
         send(client.set("/a", null));
-        assertThat(server.expect(SetData.class).request.stamp()).isEqualTo(new WriteStamp(Scene.SESSION, 2, 1));
+        assertThat(server.expect(SetData.class).request.stamp()).isEqualTo(new WriteStamp(ClientFixture.SESSION, 2, 1));
     }
 
     @Test
@@ -349,7 +349,7 @@ class WritesTest {
         server.expect(GetData.class).reply(new ServerReply.Data(zxid(2), null, stat(2)));
         get(behindIt);
         send(client.set("/a", null));
-        assertThat(server.expect(SetData.class).request.stamp()).isEqualTo(new WriteStamp(Scene.SESSION, 2, 1));
+        assertThat(server.expect(SetData.class).request.stamp()).isEqualTo(new WriteStamp(ClientFixture.SESSION, 2, 1));
     }
 
     @Test
@@ -365,8 +365,8 @@ class WritesTest {
         assertThatThrownBy(() -> get(call(client.create("/e", null, CreateMode.EPHEMERAL))))
                 .isInstanceOf(BadRequestException.class)
                 .hasMessage("BAD_ARGUMENTS: an ephemeral znode needs a session; this client has none");
-        scene.timer.fire(Scene.RETRY_MIN);
-        server.expect(EnsembleStatus.class).reply(Scene.status(1, zxid(5)));
+        scene.timer.fire(ClientFixture.RETRY_MIN);
+        server.expect(EnsembleStatus.class).reply(ClientFixture.status(1, zxid(5)));
         send(client.get("/a"));
         server.expect(GetData.class);
     }
@@ -374,7 +374,7 @@ class WritesTest {
     private FluxkeeperClient connectedWithoutSession(FluxkeeperClientBuilder builder) {
         CompletableFuture<FluxkeeperClient> connecting =
                 builder.withoutSession().connect().toFuture();
-        server.expect(EnsembleStatus.class).reply(Scene.status(1, zxid(1)));
+        server.expect(EnsembleStatus.class).reply(ClientFixture.status(1, zxid(1)));
         return get(connecting);
     }
 
@@ -391,7 +391,7 @@ class WritesTest {
         CompletableFuture<?> behindIt = call(client.get("/a")); // its reply follows the rejection
         server.expect(GetData.class).reply(new ServerReply.Data(zxid(3), null, stat(3)));
         get(behindIt);
-        scene.timer.fire(Scene.RETRY_MIN);
+        scene.timer.fire(ClientFixture.RETRY_MIN);
 
         send(client.get("/a"));
         server.expect(GetData.class);
@@ -407,7 +407,7 @@ class WritesTest {
         assertTooLong("watch", client.watch(longPath).next());
 
         send(client.set("/b", null));
-        assertThat(server.expect(SetData.class).request.stamp()).isEqualTo(new WriteStamp(Scene.SESSION, 1, 0));
+        assertThat(server.expect(SetData.class).request.stamp()).isEqualTo(new WriteStamp(ClientFixture.SESSION, 1, 0));
     }
 
     private static void assertTooLong(String route, Mono<?> call) {

@@ -1,11 +1,11 @@
 package io.fluxkeeper.client;
 
-import static io.fluxkeeper.client.Scene.call;
-import static io.fluxkeeper.client.Scene.dataSet;
-import static io.fluxkeeper.client.Scene.get;
-import static io.fluxkeeper.client.Scene.opened;
-import static io.fluxkeeper.client.Scene.refused;
-import static io.fluxkeeper.client.Scene.zxid;
+import static io.fluxkeeper.client.ClientFixture.call;
+import static io.fluxkeeper.client.ClientFixture.dataSet;
+import static io.fluxkeeper.client.ClientFixture.get;
+import static io.fluxkeeper.client.ClientFixture.opened;
+import static io.fluxkeeper.client.ClientFixture.refused;
+import static io.fluxkeeper.client.ClientFixture.zxid;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -33,12 +33,12 @@ import org.junit.jupiter.api.Test;
 import reactor.test.StepVerifier;
 
 /** Tests a client that opens a new session after expiry: what continues, what fails, and which events it emits. */
-class LastingClientTest {
-    private static final SessionId FIRST = Scene.SESSION;
+class SessionRenewalIT {
+    private static final SessionId FIRST = ClientFixture.SESSION;
     private static final SessionId SECOND = new SessionId(zxid(20).value());
     private static final SessionId THIRD = new SessionId(zxid(30).value());
 
-    private final Scene scene = new Scene(1);
+    private final ClientFixture scene = new ClientFixture(1);
     private final TestServer server = scene.server;
 
     @AfterEach
@@ -57,18 +57,18 @@ class LastingClientTest {
     /** Drops the connection, and reports on reconnect that the session has expired. */
     private TestServer.Received<OpenSession> expire(SessionId session) {
         server.drop();
-        scene.timer.fire(Scene.RETRY_MIN);
+        scene.timer.fire(ClientFixture.RETRY_MIN);
         TestServer.Received<OpenSession> attach = server.expect(OpenSession.class);
         assertThat(attach.request.session()).isEqualTo(session);
         attach.refuse(refused(ErrorCode.SESSION_EXPIRED, 10));
-        scene.timer.fire(Scene.RETRY_MIN.multipliedBy(2));
+        scene.timer.fire(ClientFixture.RETRY_MIN.multipliedBy(2));
         return server.expect(OpenSession.class);
     }
 
     /** Completes a read, which resets the retry backoff. */
     private void read(FluxkeeperClient client) {
         CompletableFuture<?> read = call(client.get("/a"));
-        server.expect(GetData.class).reply(Scene.data(30));
+        server.expect(GetData.class).reply(ClientFixture.data(30));
         get(read);
     }
 
@@ -94,11 +94,11 @@ class LastingClientTest {
         assertThat(states)
                 .containsExactly(
                         new SessionState.Connected(),
-                        new SessionState.Suspended(Scene.SESSION_TIMEOUT),
+                        new SessionState.Suspended(ClientFixture.SESSION_TIMEOUT),
                         new SessionState.Expired(),
                         new SessionState.Connected());
-        assertThat(client.leaseLeft()).isEqualTo(Scene.SESSION_TIMEOUT);
-        scene.timer.fire(Scene.HEARTBEAT);
+        assertThat(client.leaseLeft()).isEqualTo(ClientFixture.SESSION_TIMEOUT);
+        scene.timer.fire(ClientFixture.HEARTBEAT);
         assertThat(server.expect(Heartbeat.class).request.session()).isEqualTo(SECOND);
     }
 
@@ -144,7 +144,7 @@ class LastingClientTest {
         TestServer.Received<GetData> readAgain = server.expect(GetData.class);
         assertThat(readAgain.request.stamp().session()).isEqualTo(SECOND);
         first.reply(dataSet(21));
-        readAgain.reply(Scene.data(22));
+        readAgain.reply(ClientFixture.data(22));
         get(waits);
         get(read);
     }
@@ -171,7 +171,7 @@ class LastingClientTest {
         refusedOne.refuse(refused(ErrorCode.SESSION_EXPIRED, 10));
         assertThatThrownBy(() -> get(first)).isInstanceOf(SessionExpiredException.class);
         assertThatThrownBy(() -> get(second)).isInstanceOf(SessionExpiredException.class);
-        scene.timer.fire(Scene.RETRY_MIN);
+        scene.timer.fire(ClientFixture.RETRY_MIN);
         server.expect(OpenSession.class).reply(session(SECOND));
         CompletableFuture<?> third = call(client.set("/c", null));
         TestServer.Received<SetData> next = server.expect(SetData.class);
@@ -187,7 +187,7 @@ class LastingClientTest {
         CompletableFuture<?> sent = call(bound.set("/a", null));
         server.expect(SetData.class).reply(dataSet(2));
         get(sent);
-        Scene.send(client.set("/sent", null));
+        ClientFixture.send(client.set("/sent", null));
         server.expect(SetData.class);
         CompletableFuture<?> waits = call(bound.set("/waits", null));
 
@@ -269,14 +269,14 @@ class LastingClientTest {
     void doesNotInsistOnWhatItSawOfAServiceThatHasLostItsData() {
         FluxkeeperClient client = connect();
         CompletableFuture<?> read = call(client.get("/a"));
-        server.expect(GetData.class).reply(Scene.data(500));
+        server.expect(GetData.class).reply(ClientFixture.data(500));
         get(read);
         assertThat(client.lastSeen()).isEqualTo(zxid(500));
         expire(FIRST).reply(session(SECOND));
         CompletableFuture<?> again = call(client.get("/a"));
         TestServer.Received<GetData> asked = server.expect(GetData.class);
         assertThat(asked.request.stamp().atLeast()).isEqualTo(zxid(20));
-        asked.reply(Scene.data(21));
+        asked.reply(ClientFixture.data(21));
         get(again);
         assertThat(client.lastSeen()).isEqualTo(zxid(21));
     }
@@ -286,7 +286,7 @@ class LastingClientTest {
     void waitsLongerEachTimeASessionEndsAtOnce() {
         FluxkeeperClient client = connect();
         SessionId[] sessions = {FIRST, SECOND, THIRD};
-        Duration wait = Scene.RETRY_MIN;
+        Duration wait = ClientFixture.RETRY_MIN;
         for (int i = 0; i < 2; i++) {
             client.get("/a").subscribe(data -> {}, failed -> {});
             server.expect(GetData.class).refuse(refused(ErrorCode.SESSION_EXPIRED, 10));
@@ -303,7 +303,7 @@ class LastingClientTest {
         CompletableFuture<List<SessionEvent>> events =
                 client.sessionEvents().collectList().toFuture();
         server.drop();
-        scene.timer.fire(Scene.RETRY_MIN);
+        scene.timer.fire(ClientFixture.RETRY_MIN);
         server.expect(OpenSession.class).reply(opened(zxid(7), 0, 10));
         client.get("/a").subscribe(data -> {}, failed -> {});
         server.expect(GetData.class).refuse(refused(ErrorCode.SESSION_EXPIRED, 10));

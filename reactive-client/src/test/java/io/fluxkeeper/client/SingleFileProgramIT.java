@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A single-file program ({@code java Hello.java}) must print its uncaught exception like any other program. */
 @Timeout(120)
-class SingleFileProgramTest {
+class SingleFileProgramIT {
     @Test
     void showsTheFailure(@TempDir Path directory) throws IOException, InterruptedException {
         Path program = directory.resolve("Hello.java");

@@ -1,7 +1,7 @@
 package io.fluxkeeper.client;
 
-import static io.fluxkeeper.client.Scene.stat;
-import static io.fluxkeeper.client.Scene.zxid;
+import static io.fluxkeeper.client.ClientFixture.stat;
+import static io.fluxkeeper.client.ClientFixture.zxid;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.client.recipe.lock.Lease;
@@ -23,10 +23,10 @@ import reactor.core.Disposable;
 import reactor.core.publisher.Sinks;
 
 /** Tests a lock whose znode is created but whose create response is lost. */
-class LockWithoutAnswerTest {
+class LockLostResponseIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-    private final Scene scene = new Scene(1);
+    private final ClientFixture scene = new ClientFixture(1);
     private final Sinks.One<Lease> granted = Sinks.one();
     private TestServer.Received<Multi> taking;
     private Disposable call;

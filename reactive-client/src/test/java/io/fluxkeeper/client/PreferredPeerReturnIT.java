@@ -1,9 +1,9 @@
 package io.fluxkeeper.client;
 
-import static io.fluxkeeper.client.Scene.call;
-import static io.fluxkeeper.client.Scene.get;
-import static io.fluxkeeper.client.Scene.status;
-import static io.fluxkeeper.client.Scene.zxid;
+import static io.fluxkeeper.client.ClientFixture.call;
+import static io.fluxkeeper.client.ClientFixture.get;
+import static io.fluxkeeper.client.ClientFixture.status;
+import static io.fluxkeeper.client.ClientFixture.zxid;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.protocol.ClientRequest.EnsembleStatus;
@@ -15,10 +15,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests that a client moves back to its preferred peer. */
-class HomecomingTest {
+class PreferredPeerReturnIT {
     private static final Duration PAUSE = Duration.ofMinutes(1);
 
-    private final Scene scene = new Scene(2);
+    private final ClientFixture scene = new ClientFixture(2);
 
     @AfterEach
     void close() {
