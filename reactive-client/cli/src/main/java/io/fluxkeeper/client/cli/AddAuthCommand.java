@@ -19,7 +19,7 @@ final class AddAuthCommand extends ServiceCommand {
     private String proof = "";
 
     @Override
-    int run(Service service) throws InterruptedException {
+    int run(BlockingClient service) throws InterruptedException {
         service.authenticate(scheme, proof);
         return Cli.OK;
     }

@@ -13,7 +13,7 @@ final class ArgumentFiles {
     private ArgumentFiles() {}
 
     /** Escapes data arguments by doubling their leading {@code @}; picocli removes the extra one. */
-    static String[] withoutData(String... args) {
+    static String[] escapeData(String... args) {
         String[] safe = args.clone();
         boolean afterPath = false;
         for (int i = 0; i < args.length; i++) {

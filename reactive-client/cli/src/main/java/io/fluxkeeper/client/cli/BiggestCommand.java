@@ -25,7 +25,7 @@ final class BiggestCommand extends SurveyCommand {
     private record Sized(ZnodePath path, int bytes, int children) {}
 
     @Override
-    int run(Service service) throws InterruptedException {
+    int run(BlockingClient service) throws InterruptedException {
         Comparator<Sized> bySize = byChildren
                 ? Comparator.comparingInt(Sized::children).thenComparingInt(Sized::bytes)
                 : Comparator.comparingInt(Sized::bytes).thenComparingInt(Sized::children);
@@ -33,11 +33,11 @@ final class BiggestCommand extends SurveyCommand {
         biggest = shown;
         add(path, survey(service));
         print(shown.all());
-        return verdict();
+        return reportUnreadable();
     }
 
     @Override
-    public void onZnode(SubtreeSurvey.Branch branch, ZnodePath znode, @Nullable Stat stat) {
+    public void onZnode(SubtreeWalker.Branch branch, ZnodePath znode, @Nullable Stat stat) {
         super.onZnode(branch, znode, stat);
         if (stat != null) {
             add(znode, stat);
@@ -51,7 +51,7 @@ final class BiggestCommand extends SurveyCommand {
     }
 
     private void print(List<Sized> znodes) {
-        if (surroundings().json()) {
+        if (environment().json()) {
             znodes.forEach(znode -> print(
                     () -> "",
                     () -> new JsonLine()
@@ -63,6 +63,6 @@ final class BiggestCommand extends SurveyCommand {
         List<List<String>> rows = new ArrayList<>(List.of(HEADER));
         znodes.forEach(znode ->
                 rows.add(List.of(Integer.toString(znode.bytes), Integer.toString(znode.children), znode.path.value())));
-        Lines.table(rows).forEach(surroundings().console().out()::println);
+        OutputFormat.table(rows).forEach(environment().console().out()::println);
     }
 }

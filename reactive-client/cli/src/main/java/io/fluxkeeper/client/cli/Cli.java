@@ -32,11 +32,11 @@ public final class Cli {
      * @return the exit code
      */
     public static int run(String[] args, InputStream in, PrintStream out, PrintStream err, AtomicBoolean ending) {
-        return run(args, new Console(in, out, err, ending, Console.SILENCE));
+        return run(args, new Console(in, out, err, ending, Console.NOTICE_DELAY));
     }
 
     static int run(String[] args, Console console) {
-        try (Root root = new Root(console)) {
+        try (RootCommand root = new RootCommand(console)) {
             return execute(root, console, args);
         } finally {
             console.out().flush();
@@ -45,11 +45,11 @@ public final class Cli {
     }
 
     /** Parses and runs one command: the process's arguments, or one line of the shell. */
-    static int execute(Surroundings root, Console console, String... args) {
-        return commandLine(root, console).execute(ArgumentFiles.withoutData(args));
+    static int execute(CommandEnvironment root, Console console, String... args) {
+        return commandLine(root, console).execute(ArgumentFiles.escapeData(args));
     }
 
-    static CommandLine commandLine(Surroundings root, Console console) {
+    static CommandLine commandLine(CommandEnvironment root, Console console) {
         CommandLine commandLine = new CommandLine(root);
         // Negative numbers are values, not options: `set --version -1 /a x`.
         commandLine.setUnmatchedOptionsArePositionalParams(false);
@@ -58,21 +58,21 @@ public final class Cli {
         commandLine.setOut(new PrintWriter(console.stdout(), true, StandardCharsets.UTF_8));
         commandLine.setErr(new PrintWriter(console.stderr(), true, StandardCharsets.UTF_8));
         commandLine.setParameterExceptionHandler(
-                (wrong, args) -> refuse(wrong.getCommandLine(), Mistakes.inWords(wrong, args), console));
+                (wrong, args) -> usageError(wrong.getCommandLine(), UsageErrors.describe(wrong, args), console));
         commandLine.setExecutionStrategy(parsed -> {
-            String mistaken = Mistakes.hostBehindHelp(parsed);
+            String mistaken = UsageErrors.hostAfterHelpError(parsed);
             return mistaken == null
                     ? new CommandLine.RunLast().execute(parsed)
-                    : refuse(commandLine, mistaken, console);
+                    : usageError(commandLine, mistaken, console);
         });
         commandLine.setExecutionExceptionHandler((failure, at, parsed) -> Failures.report(failure, console));
         return commandLine;
     }
 
-    private static int refuse(CommandLine at, String why, Console console) {
+    private static int usageError(CommandLine at, String why, Console console) {
         String command = at.getCommandSpec().qualifiedName().strip();
         String help = command.isEmpty() ? "help" : command + " --help"; // inside the shell
-        console.complain(why + " (see " + help + ")");
+        console.printError(why + " (see " + help + ")");
         return USAGE;
     }
 }

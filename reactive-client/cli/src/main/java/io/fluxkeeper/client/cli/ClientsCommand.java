@@ -1,6 +1,6 @@
 package io.fluxkeeper.client.cli;
 
-import io.fluxkeeper.client.cli.Service.Answer;
+import io.fluxkeeper.client.cli.BlockingClient.PeerResponse;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.protocol.ServerReply.ConnectedClient;
 import io.fluxkeeper.core.znode.Identity;
@@ -24,23 +24,23 @@ final class ClientsCommand extends ServiceCommand {
             List.of("PEER", "ADDRESS", "PROTOCOL", "SINCE", "SESSION", "REQUESTS", "WATCHES", "IDENTITIES");
 
     @Override
-    int run(Service service) throws InterruptedException {
-        List<Answer<List<ConnectedClient>>> peers =
-                service.askEach(client -> client.peer().clients().collectList());
+    int run(BlockingClient service) throws InterruptedException {
+        List<PeerResponse<List<ConnectedClient>>> peers =
+                service.queryEach(client -> client.peer().clients().collectList());
         List<List<String>> rows = new ArrayList<>(List.of(HEADER));
-        for (Answer<List<ConnectedClient>> peer : peers) {
+        for (PeerResponse<List<ConnectedClient>> peer : peers) {
             for (ConnectedClient client : peer.value() == null ? List.<ConnectedClient>of() : peer.value()) {
-                if (surroundings().json()) {
+                if (environment().json()) {
                     print(() -> "", () -> json(peer.address(), client));
                 } else {
                     rows.add(row(peer.address(), client));
                 }
             }
         }
-        if (!surroundings().json()) {
-            Lines.table(rows).forEach(surroundings().console().out()::println);
+        if (!environment().json()) {
+            OutputFormat.table(rows).forEach(environment().console().out()::println);
         }
-        return PeerFailures.tell(peers, surroundings().console());
+        return PeerFailures.report(peers, environment().console());
     }
 
     /** Formats the client's identities for JSON output. */

@@ -10,21 +10,21 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * The standard streams of a command.
  *
  * @param ending set once no further command should start
- * @param silence how long a command waits before it prints a "waiting for" notice
+ * @param noticeDelay how long a command waits before it prints a "waiting for" notice
  */
-record Console(InputStream in, PrintStream stdout, PrintStream stderr, AtomicBoolean ending, Duration silence) {
+record Console(InputStream in, PrintStream stdout, PrintStream stderr, AtomicBoolean ending, Duration noticeDelay) {
     /** The default delay before a "waiting for" notice; users suspect a hang after about a second. */
-    static final Duration SILENCE = Duration.ofSeconds(1);
+    static final Duration NOTICE_DELAY = Duration.ofSeconds(1);
 
     /**
-     * Commands must print through this or {@link #complain}; both escape terminal control characters in untrusted text.
+     * Commands must print through this or {@link #printError}; both escape terminal control characters in untrusted text.
      */
     TerminalOutput out() {
         return new TerminalOutput(stdout);
     }
 
     /** Prints the first line of the message to standard error. */
-    void complain(String message) {
+    void printError(String message) {
         stdout.flush();
         new TerminalOutput(stderr)
                 .println("fluxkeeper: "

@@ -51,7 +51,7 @@ record Context(String name, SortedMap<String, String> values) {
     }
 
     /** Builds the {@code --auth} value, reading the password from its file or variable. Null if auth is not set. */
-    @Nullable String proof(Map<String, String> environment) {
+    @Nullable String credential(Map<String, String> environment) {
         String auth = values.get(AUTH);
         if (auth == null) {
             return null;
@@ -60,13 +60,13 @@ record Context(String name, SortedMap<String, String> values) {
         if (variable != null) {
             String secret = environment.get(variable);
             if (secret == null || secret.isEmpty()) {
-                throw wrong("the password variable " + variable + " is not set");
+                throw error("the password variable " + variable + " is not set");
             }
             return auth + ":" + secret;
         }
         Path file = file(PASSWORD_FILE);
         if (file == null) {
-            throw wrong(AUTH + " requires " + PASSWORD_FILE + " or " + PASSWORD_VARIABLE);
+            throw error(AUTH + " requires " + PASSWORD_FILE + " or " + PASSWORD_VARIABLE);
         }
         try {
             String secret = TypedText.decode(Files.readAllBytes(file))
@@ -74,16 +74,16 @@ record Context(String name, SortedMap<String, String> values) {
                     .findFirst()
                     .orElse("");
             if (secret.isEmpty()) {
-                throw wrong("the first line of the password file " + file + " is empty");
+                throw error("the first line of the password file " + file + " is empty");
             }
             return auth + ":" + secret;
         } catch (IOException unreadable) {
-            throw wrong(PASSWORD_FILE + ": " + file + " cannot be read");
+            throw error(PASSWORD_FILE + ": " + file + " cannot be read");
         }
     }
 
     /** Returns an error message, or null if the value is valid. The message never echoes a possible password. */
-    static @Nullable String whatIsWrongWith(String key, String value) {
+    static @Nullable String validate(String key, String value) {
         if (key.equals(AUTH)) {
             String name = value.startsWith(USER) ? value.substring(USER.length()) : value;
             return name.isEmpty() || name.indexOf(':') >= 0
@@ -96,7 +96,7 @@ record Context(String name, SortedMap<String, String> values) {
                 : null;
     }
 
-    private ContextException wrong(String what) {
+    private ContextException error(String what) {
         return new ContextException("context " + name + ": " + what);
     }
 }

@@ -56,7 +56,7 @@ final class ContextCommand implements Callable<Integer> {
     private List<String> words = new ArrayList<>();
 
     @ParentCommand
-    private @Nullable Root root;
+    private @Nullable RootCommand root;
 
     @Spec
     private @Nullable CommandSpec spec;
@@ -70,10 +70,10 @@ final class ContextCommand implements Callable<Integer> {
             if (!given.isEmpty() && !action.equals("set")) {
                 throw new ContextException("connection options are only allowed with context set");
             }
-            ContextFile file = ContextFile.read(ContextFile.place(System.getenv()));
+            ContextFile file = ContextFile.read(ContextFile.location(System.getenv()));
             switch (action) {
                 case "list" -> list(file);
-                case "show" -> show(file, name == null ? file.used() : name);
+                case "show" -> show(file, name == null ? file.current() : name);
                 case "set" -> set(file, needed(name, action), given);
                 case "use" -> file.use(name);
                 case "delete" -> file.delete(needed(name, action));
@@ -100,7 +100,7 @@ final class ContextCommand implements Callable<Integer> {
         List<List<String>> rows = new ArrayList<>(List.of(HEADER));
         for (String name : file.names()) {
             Context context = file.get(name);
-            boolean used = name.equals(file.used());
+            boolean used = name.equals(file.current());
             if (root().json()) {
                 root().console()
                         .out()
@@ -110,7 +110,7 @@ final class ContextCommand implements Callable<Integer> {
                     used ? "*" : "", name, orNone(context.get(Context.CONNECT)), orNone(context.get(Context.AUTH))));
         }
         if (!root().json()) {
-            Lines.table(rows).forEach(this::print);
+            OutputFormat.table(rows).forEach(this::print);
         }
     }
 
@@ -127,7 +127,7 @@ final class ContextCommand implements Callable<Integer> {
             root().console()
                     .out()
                     .printlnVerbatim(
-                            json(context).put("used", name.equals(file.used())).toString());
+                            json(context).put("used", name.equals(file.current())).toString());
             return;
         }
         print("[" + name + "]");
@@ -148,7 +148,7 @@ final class ContextCommand implements Callable<Integer> {
             throw new ContextException("no options to save; give some, as in context set " + name + " -c HOST:PORT");
         }
         given.replaceAll((key, value) -> {
-            String wrong = value.isEmpty() ? null : Context.whatIsWrongWith(key, value);
+            String wrong = value.isEmpty() ? null : Context.validate(key, value);
             if (wrong != null) {
                 throw new ContextException(wrong);
             }
@@ -162,7 +162,7 @@ final class ContextCommand implements Callable<Integer> {
         root().console().out().println(line);
     }
 
-    private Root root() {
+    private RootCommand root() {
         return Objects.requireNonNull(root);
     }
 }

@@ -41,7 +41,7 @@ final class ContextFile {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
     private static final Pattern HEADER = Pattern.compile("\\[\\s*(.*?)\\s*]");
     private static final Pattern SETTING = Pattern.compile("([^=:]*?)\\s*[=:]\\s*(.*)");
-    private static final Pattern COMMENT_BEHIND = Pattern.compile("\\s+[#;].*");
+    private static final Pattern TRAILING_COMMENT = Pattern.compile("\\s+[#;].*");
     private static final Pattern QUOTED = Pattern.compile("([\"'])(.*)\\1");
 
     /** Non-breaking and zero-width spaces, which appear in text pasted from word processors and web pages. */
@@ -51,18 +51,18 @@ final class ContextFile {
      * @param section the context that the line belongs to; null before the first header
      * @param key null for a comment or a header
      */
-    private record Line(
+    private record ContextLine(
             String text, @Nullable String section, @Nullable String key, String value) {}
 
     private final Path file;
-    private final List<Line> lines = new ArrayList<>();
+    private final List<ContextLine> lines = new ArrayList<>();
 
     private ContextFile(Path file) {
         this.file = file;
     }
 
     /** Returns the location of the contexts file for the given environment. */
-    static Path place(Map<String, String> environment) {
+    static Path location(Map<String, String> environment) {
         String named = environment.getOrDefault(VARIABLE, "");
         if (!named.isEmpty()) {
             return Path.of(named);
@@ -84,7 +84,7 @@ final class ContextFile {
             if (Files.size(file) > BYTES_MAX) {
                 throw new ContextException(file + " is too large for a contexts file");
             }
-            contexts.take(TypedText.decode(Files.readAllBytes(file)));
+            contexts.parse(TypedText.decode(Files.readAllBytes(file)));
         } catch (NoSuchFileException none) {
             return contexts;
         } catch (CharacterCodingException binary) {
@@ -95,53 +95,53 @@ final class ContextFile {
         return contexts;
     }
 
-    private void take(String text) {
+    private void parse(String text) {
         String section = null;
         for (String line : text.lines().toList()) {
             String words = BLANK.matcher(line).replaceAll(" ").strip();
-            Matcher header = HEADER.matcher(COMMENT_BEHIND.matcher(words).replaceFirst(""));
+            Matcher header = HEADER.matcher(TRAILING_COMMENT.matcher(words).replaceFirst(""));
             if (words.isEmpty() || words.startsWith("#") || words.startsWith(";")) {
-                lines.add(new Line(line, section, null, ""));
+                lines.add(new ContextLine(line, section, null, ""));
             } else if (header.matches()) {
                 section = unquoted(header.group(1));
                 if (!NAME.matcher(section).matches()) {
-                    throw wrong("a name must have at most 64 letters, digits, '.', '_' and '-', not '" + section + "'");
+                    throw error("a name must have at most 64 letters, digits, '.', '_' and '-', not '" + section + "'");
                 }
                 if (names().contains(section)) {
-                    throw wrong("context " + section + " is defined twice");
+                    throw error("context " + section + " is defined twice");
                 }
-                lines.add(new Line(line, section, null, section));
+                lines.add(new ContextLine(line, section, null, section));
             } else {
                 lines.add(setting(line, words, section));
             }
         }
     }
 
-    private Line setting(String line, String words, @Nullable String section) {
+    private ContextLine setting(String line, String words, @Nullable String section) {
         Matcher setting = SETTING.matcher(words);
         if (!setting.matches()) {
-            throw wrong("expected KEY = VALUE, or [NAME] to begin a context");
+            throw error("expected KEY = VALUE, or [NAME] to begin a context");
         }
         String key = unquoted(setting.group(1)).toLowerCase(Locale.ROOT).replace('_', '-');
         String value = setting.group(2);
         boolean quoted = QUOTED.matcher(value).matches();
         value = quoted
                 ? unquoted(value)
-                : unquoted(COMMENT_BEHIND.matcher(value).replaceFirst(""));
+                : unquoted(TRAILING_COMMENT.matcher(value).replaceFirst(""));
         List<String> known = section == null ? List.of(USE) : Context.KEYS;
         if (!known.contains(key)) {
-            throw wrong("unknown key '" + key + "' "
+            throw error("unknown key '" + key + "' "
                     + (section == null ? "before the first [NAME]" : "in a context") + "; valid keys: "
                     + String.join(", ", known));
         }
         if (find(section, key) != null) {
-            throw wrong(key + " is set twice");
+            throw error(key + " is set twice");
         }
-        String wrong = section == null ? null : Context.whatIsWrongWith(key, value);
+        String wrong = section == null ? null : Context.validate(key, value);
         if (wrong != null) {
-            throw wrong(wrong);
+            throw error(wrong);
         }
-        return new Line(line, section, key, value);
+        return new ContextLine(line, section, key, value);
     }
 
     private static String unquoted(String text) {
@@ -149,11 +149,11 @@ final class ContextFile {
         return quoted.matches() ? quoted.group(2) : text;
     }
 
-    private ContextException wrong(String what) {
+    private ContextException error(String what) {
         return new ContextException(file + ": line " + (lines.size() + 1) + ": " + what);
     }
 
-    private @Nullable Line find(@Nullable String section, String key) {
+    private @Nullable ContextLine find(@Nullable String section, String key) {
         return lines.stream()
                 .filter(line -> key.equals(line.key) && Objects.equals(section, line.section))
                 .findFirst()
@@ -164,13 +164,13 @@ final class ContextFile {
     List<String> names() {
         return lines.stream()
                 .filter(line -> line.key == null && !line.value.isEmpty())
-                .map(Line::value)
+                .map(ContextLine::value)
                 .toList();
     }
 
     /** Returns the name of the current context, or null if there is none. */
-    @Nullable String used() {
-        Line use = find(null, USE);
+    @Nullable String current() {
+        ContextLine use = find(null, USE);
         return use == null || use.value.isEmpty() ? null : use.value;
     }
 
@@ -178,12 +178,12 @@ final class ContextFile {
     Context get(String name) {
         if (!names().contains(name)) {
             throw new ContextException("there is no context '" + name + "' in " + file
-                    + Nearest.of(name, names())
+                    + SpellingSuggester.of(name, names())
                             .map(near -> "; did you mean " + near + "?")
                             .orElse(""));
         }
         TreeMap<String, String> values = new TreeMap<>();
-        for (Line line : lines) {
+        for (ContextLine line : lines) {
             if (name.equals(line.section) && line.key != null && !line.value.isEmpty()) {
                 values.put(line.key, line.value);
             }
@@ -202,9 +202,9 @@ final class ContextFile {
         }
         if (!names().contains(name)) {
             if (!lines.isEmpty()) {
-                lines.add(new Line("", null, null, ""));
+                lines.add(new ContextLine("", null, null, ""));
             }
-            lines.add(new Line("[" + name + "]", name, null, name));
+            lines.add(new ContextLine("[" + name + "]", name, null, name));
         }
         changes.forEach((key, value) -> put(name, key, value));
     }
@@ -220,7 +220,7 @@ final class ContextFile {
 
     void delete(String name) {
         get(name);
-        if (name.equals(used())) {
+        if (name.equals(current())) {
             use(null);
         }
         int end = 0;
@@ -233,8 +233,8 @@ final class ContextFile {
     }
 
     private void put(@Nullable String section, String key, String value) {
-        Line old = find(section, key);
-        Line line = new Line(key + " = " + value, section, key, value);
+        ContextLine old = find(section, key);
+        ContextLine line = new ContextLine(key + " = " + value, section, key, value);
         if (old != null && value.isEmpty()) {
             lines.remove(old);
         } else if (old != null) {
@@ -248,7 +248,7 @@ final class ContextFile {
     private int endOf(@Nullable String section) {
         int end = 0;
         for (int i = 0; i < lines.size(); i++) {
-            Line line = lines.get(i);
+            ContextLine line = lines.get(i);
             if (Objects.equals(section, line.section) && !line.text.isBlank()) {
                 end = i + 1;
             }
@@ -267,7 +267,7 @@ final class ContextFile {
             Path whole = Files.createTempFile(
                     directory, ".contexts", ".new", posix ? only("rw-------") : new FileAttribute<?>[0]);
             try {
-                Files.write(whole, lines.stream().map(Line::text).toList());
+                Files.write(whole, lines.stream().map(ContextLine::text).toList());
                 Files.move(whole, target, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
             } finally {
                 Files.deleteIfExists(whole);

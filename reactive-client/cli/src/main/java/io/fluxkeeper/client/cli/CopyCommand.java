@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
         })
 final class CopyCommand extends ServiceCommand {
     /** Options that select another ensemble as the destination. */
-    private static final class Elsewhere {
+    private static final class TargetEnsemble {
         @Option(
                 names = "--to",
                 order = 4,
@@ -55,7 +55,7 @@ final class CopyCommand extends ServiceCommand {
     private boolean acls;
 
     @ArgGroup
-    private @Nullable Elsewhere elsewhere;
+    private @Nullable TargetEnsemble elsewhere;
 
     @Parameters(
             index = "0",
@@ -75,38 +75,38 @@ final class CopyCommand extends ServiceCommand {
     private @Nullable CommandSpec spec;
 
     @Override
-    int run(Service service) throws InterruptedException {
+    int run(BlockingClient service) throws InterruptedException {
         if (elsewhere == null) {
             return copy(service, service);
         }
-        try (Service other = other(elsewhere)) {
+        try (BlockingClient other = other(elsewhere)) {
             return copy(service, other);
         }
     }
 
-    private void requireOrdinary(Service service, Service other) {
-        if (ServiceZnodes.contain(service.root(), from)) {
-            throw wrong(ServiceZnodes.TOP + " is reserved and cannot be copied");
+    private void requireNotReserved(BlockingClient service, BlockingClient other) {
+        if (ReservedZnodes.contain(service.root(), from)) {
+            throw usageError(ReservedZnodes.TOP + " is reserved and cannot be copied");
         }
-        if (ServiceZnodes.contain(other.root(), to) || to.isRoot() && replace) {
-            throw wrong((to.isRoot() ? to : ServiceZnodes.TOP) + " is reserved and cannot be replaced");
+        if (ReservedZnodes.contain(other.root(), to) || to.isRoot() && replace) {
+            throw usageError((to.isRoot() ? to : ReservedZnodes.TOP) + " is reserved and cannot be replaced");
         }
     }
 
-    private Service other(Elsewhere where) {
-        Root root = (Root) surroundings();
+    private BlockingClient other(TargetEnsemble where) {
+        RootCommand root = (RootCommand) environment();
         try {
             return where.addresses != null
                     ? root.serviceAt(where.addresses)
-                    : root.serviceOf(ContextFile.read(ContextFile.place(System.getenv()))
+                    : root.serviceOf(ContextFile.read(ContextFile.location(System.getenv()))
                             .get(Objects.requireNonNull(where.context)));
         } catch (ContextException | IllegalArgumentException cannot) {
-            throw wrong((where.addresses != null ? "--to: " : "--to-context: ") + cannot.getMessage());
+            throw usageError((where.addresses != null ? "--to: " : "--to-context: ") + cannot.getMessage());
         }
     }
 
     /** Describes how source and destination would overlap in one ensemble; null if they would not. */
-    private @Nullable String overlap(Service service, Service other) {
+    private @Nullable String overlap(BlockingClient service, BlockingClient other) {
         ZnodePath source = service.root().resolve(from);
         ZnodePath target = other.root().resolve(to);
         if (source.contains(target)) {
@@ -115,32 +115,32 @@ final class CopyCommand extends ServiceCommand {
         return target.contains(source) ? to + " contains the source" : null;
     }
 
-    private int copy(Service service, Service other) throws InterruptedException {
+    private int copy(BlockingClient service, BlockingClient other) throws InterruptedException {
         String overlap = overlap(service, other);
         if (overlap != null && other == service) {
-            throw wrong(overlap);
+            throw usageError(overlap);
         }
-        requireOrdinary(service, other);
+        requireNotReserved(service, other);
         FluxkeeperClient source = other == service ? service.forWrites() : service.forReads();
         FluxkeeperClient target = other.forWrites();
-        if (!replace && isThere(target, other)) {
-            surroundings().console().complain("NODE_EXISTS: " + to + " exists; --replace deletes it first");
+        if (!replace && destinationExists(target, other)) {
+            environment().console().printError("NODE_EXISTS: " + to + " exists; --replace deletes it first");
             return Cli.REFUSED;
         }
         requireAllReadable(source);
         SubtreeCopy.Plan plan = new SubtreeCopy.Plan(from, to, recursive ? null : 0, replace, acls);
         SubtreeCopy copy = new SubtreeCopy(plan, source, service, target, other);
         if (overlap != null && copy.isSameEnsemble()) {
-            throw wrong("source and destination are in the same ensemble, and " + overlap);
+            throw usageError("source and destination are in the same ensemble, and " + overlap);
         }
         Zxid moment;
         try {
             moment = copy.run();
         } finally {
             if (copy.isIncomplete()) {
-                surroundings()
+                environment()
                         .console()
-                        .complain(to + " is incomplete (marked by " + plan.marker() + "); retry with --replace");
+                        .printError(to + " is incomplete (marked by " + plan.marker() + "); retry with --replace");
             }
         }
         print(copy, moment);
@@ -148,27 +148,27 @@ final class CopyCommand extends ServiceCommand {
     }
 
     /** Whether the destination exists. The root always does, so it counts only if it has user znodes. */
-    private boolean isThere(FluxkeeperClient target, Service other) throws InterruptedException {
+    private boolean destinationExists(FluxkeeperClient target, BlockingClient other) throws InterruptedException {
         if (to.isRoot()) {
             return other.await(target.children("/", null, 2)).names().stream()
-                    .anyMatch(name -> !ServiceZnodes.contain(target.root(), to.child(name)));
+                    .anyMatch(name -> !ReservedZnodes.contain(target.root(), to.child(name)));
         }
-        return other.awaitPossibly(target.exists(to.value())) != null;
+        return other.awaitNullable(target.exists(to.value())) != null;
     }
 
     /** Fails if any source znode is unreadable, because the copy would silently omit it. */
     private void requireAllReadable(FluxkeeperClient source) throws InterruptedException {
         if (recursive) {
-            new SubtreeSurvey(source, new SubtreeSurvey.Visitor() {
+            new SubtreeWalker(source, new SubtreeWalker.Visitor() {
                         @Override
-                        public void onZnode(SubtreeSurvey.Branch branch, ZnodePath znode, @Nullable Stat stat) {
-                            if (stat == null && !ServiceZnodes.contain(source.root(), znode)) {
+                        public void onZnode(SubtreeWalker.Branch branch, ZnodePath znode, @Nullable Stat stat) {
+                            if (stat == null && !ReservedZnodes.contain(source.root(), znode)) {
                                 throw SubtreeCopy.unreadable(znode);
                             }
                         }
 
                         @Override
-                        public void onBranchEnd(SubtreeSurvey.Branch branch) {}
+                        public void onBranchEnd(SubtreeWalker.Branch branch) {}
                     })
                     .run(from);
         }
@@ -186,7 +186,7 @@ final class CopyCommand extends ServiceCommand {
                         .put("ephemerals", copy.ephemerals()));
     }
 
-    private ParameterException wrong(String message) {
+    private ParameterException usageError(String message) {
         return new ParameterException(Objects.requireNonNull(spec).commandLine(), message);
     }
 }

@@ -1,7 +1,7 @@
 package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.client.inspect.Biggest;
-import io.fluxkeeper.client.cli.SubtreeSurvey.Branch;
+import io.fluxkeeper.client.cli.SubtreeWalker.Branch;
 import io.fluxkeeper.core.znode.Stat;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -26,7 +26,7 @@ final class CountCommand extends SurveyCommand {
     private @Nullable Biggest<Branch> biggest;
 
     @Override
-    int run(Service service) throws InterruptedException {
+    int run(BlockingClient service) throws InterruptedException {
         Biggest<Branch> shown = new Biggest<>(
                 top,
                 Comparator.comparingLong((Branch branch) -> branch.znodes)
@@ -42,7 +42,7 @@ final class CountCommand extends SurveyCommand {
             others.bytes -= child.bytes;
         }
         print(znodes + 1, bytes + stat.dataLength(), children);
-        return verdict();
+        return reportUnreadable();
     }
 
     @Override
@@ -57,7 +57,7 @@ final class CountCommand extends SurveyCommand {
 
     private void print(long znodes, long bytes, List<Branch> children) {
         long more = branches - children.size();
-        if (surroundings().json()) {
+        if (environment().json()) {
             print(() -> "", () -> json(path.value(), znodes, bytes));
             children.forEach(child -> print(() -> "", () -> json(child.path.value(), child.znodes, child.bytes)));
             if (more > 0) {
@@ -71,7 +71,7 @@ final class CountCommand extends SurveyCommand {
         if (more > 0) {
             rows.add(row(others.znodes, others.bytes, "(" + more + " more)"));
         }
-        Lines.table(rows).forEach(surroundings().console().out()::println);
+        OutputFormat.table(rows).forEach(environment().console().out()::println);
     }
 
     private static List<String> row(long znodes, long bytes, String what) {

@@ -82,7 +82,7 @@ final class CreateCommand extends ServiceCommand {
     private @Nullable AclText acl;
 
     @Mixin
-    private DataChoice source = new DataChoice();
+    private DataOptions source = new DataOptions();
 
     @Parameters(
             index = "0",
@@ -103,9 +103,9 @@ final class CreateCommand extends ServiceCommand {
     private @Nullable CommandSpec spec;
 
     @Override
-    int run(Service service) throws InterruptedException {
+    int run(BlockingClient service) throws InterruptedException {
         check();
-        byte[] value = source.bytes(data, surroundings());
+        byte[] value = source.bytes(data, environment());
         service.begin(); // the time spent reading the data does not count
         FluxkeeperClient client = service.forWrites();
         CreateSpec wanted = wanted().data(value);
@@ -116,14 +116,14 @@ final class CreateCommand extends ServiceCommand {
             if (parents) {
                 throw noParent;
             }
-            surroundings().console().complain(noParent.getMessage() + "; --parents creates what is missing");
+            environment().console().printError(noParent.getMessage() + "; --parents creates what is missing");
             return Cli.REFUSED;
         }
         print(created);
-        return ephemeral && !surroundings().outlivesCommand() ? hold(client, service) : Cli.OK;
+        return ephemeral && !environment().outlivesCommand() ? hold(client, service) : Cli.OK;
     }
 
-    private ServerReply.Created createWithParents(CreateSpec wanted, FluxkeeperClient client, Service service)
+    private ServerReply.Created createWithParents(CreateSpec wanted, FluxkeeperClient client, BlockingClient service)
             throws InterruptedException {
         try {
             return service.awaitWrite(client.create(wanted.withParents()));
@@ -139,10 +139,10 @@ final class CreateCommand extends ServiceCommand {
     }
 
     /** Parents get the same ACL, because anyone could delete the znode from a parent with an open ACL. */
-    private void createParents(FluxkeeperClient client, Service service) throws InterruptedException {
+    private void createParents(FluxkeeperClient client, BlockingClient service) throws InterruptedException {
         for (int end = path.indexOf('/', 1); end > 0; end = path.indexOf('/', end + 1)) {
             try {
-                service.awaitWrite(client.create(path.substring(0, end), null, CreateMode.PERSISTENT, who()));
+                service.awaitWrite(client.create(path.substring(0, end), null, CreateMode.PERSISTENT, aclOrNull()));
             } catch (NodeExistsException there) {
                 // go on with the next level
             }
@@ -159,13 +159,13 @@ final class CreateCommand extends ServiceCommand {
     }
 
     /** Keeps the session, and thus the ephemeral znode, alive until interrupted. */
-    private int hold(FluxkeeperClient client, Service service) throws InterruptedException {
-        surroundings().console().out().flush();
+    private int hold(FluxkeeperClient client, BlockingClient service) throws InterruptedException {
+        environment().console().out().flush();
         SessionState last = service.awaitEnd(client.sessionStates().last());
         String how = last instanceof SessionState.Expired ? "EXPIRED" : "CLOSED";
-        surroundings()
+        environment()
                 .console()
-                .complain("SESSION_EXPIRED: the session has ended (" + how + "), so the znode is deleted");
+                .printError("SESSION_EXPIRED: the session has ended (" + how + "), so the znode is deleted");
         return Cli.REFUSED;
     }
 
@@ -186,12 +186,12 @@ final class CreateCommand extends ServiceCommand {
     }
 
     private CreateSpec wanted() {
-        CreateSpec wanted = CreateSpec.of(path).mode(mode()).acl(who()).timeToLive(timeToLive);
+        CreateSpec wanted = CreateSpec.of(path).mode(mode()).acl(aclOrNull()).timeToLive(timeToLive);
         wanted = orGet ? wanted.orGet() : wanted;
         return longNumber ? wanted.withLongNumber() : wanted;
     }
 
-    private @Nullable List<Acl> who() {
+    private @Nullable List<Acl> aclOrNull() {
         return acl == null ? null : acl.unlessOpen();
     }
 

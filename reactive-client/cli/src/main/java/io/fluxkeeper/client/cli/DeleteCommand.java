@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
         description = {"Deletes a znode.", ""})
 final class DeleteCommand extends ServiceCommand {
     /** Mutually exclusive options: an expected version applies to a single znode only. */
-    private static final class Extent {
+    private static final class DeleteMode {
         @Option(
                 names = {"-v", "--version"},
                 order = 1,
@@ -38,7 +38,7 @@ final class DeleteCommand extends ServiceCommand {
     }
 
     @ArgGroup
-    private Extent extent = new Extent();
+    private DeleteMode extent = new DeleteMode();
 
     @Option(names = "--previous", order = 3, description = "Print its previous data, up to 511 bytes.")
     private boolean previous;
@@ -50,7 +50,7 @@ final class DeleteCommand extends ServiceCommand {
     private @Nullable CommandSpec spec;
 
     @Override
-    int run(Service service) throws InterruptedException {
+    int run(BlockingClient service) throws InterruptedException {
         if (extent.recursive) {
             return deleteAll(service);
         }
@@ -60,7 +60,7 @@ final class DeleteCommand extends ServiceCommand {
                         ? client.getAndDelete(path.value(), extent.version)
                         : client.delete(path.value(), extent.version));
         Previous deleted = reply.previous();
-        if (surroundings().json() || deleted != null) {
+        if (environment().json() || deleted != null) {
             printData(
                     deleted == null ? null : deleted.data(),
                     () -> new JsonLine()
@@ -71,7 +71,7 @@ final class DeleteCommand extends ServiceCommand {
         return Cli.OK;
     }
 
-    private int deleteAll(Service service) throws InterruptedException {
+    private int deleteAll(BlockingClient service) throws InterruptedException {
         if (previous) {
             throw new ParameterException(
                     Objects.requireNonNull(spec).commandLine(), "--previous cannot be combined with --recursive");
@@ -81,22 +81,22 @@ final class DeleteCommand extends ServiceCommand {
                     Objects.requireNonNull(spec).commandLine(),
                     "--recursive: / is the root; to delete " + service.root() + ", connect without it");
         }
-        if (path.isRoot() || ServiceZnodes.contain(service.root(), path)) {
+        if (path.isRoot() || ReservedZnodes.contain(service.root(), path)) {
             throw new ParameterException(
                     Objects.requireNonNull(spec).commandLine(),
                     "--recursive: " + path + " belongs to the service and cannot be deleted");
         }
-        SubtreeDeletion deletion = new SubtreeDeletion(service.forWrites(), service, path);
+        RecursiveDelete deletion = new RecursiveDelete(service.forWrites(), service, path);
         boolean gone = false;
         try {
             gone = deletion.run();
         } finally {
             if (!gone && deletion.deleted() > 0) {
-                surroundings().console().complain("stopped after deleting " + znodes(deletion));
+                environment().console().printError("stopped after deleting " + znodes(deletion));
             }
         }
         if (!gone) {
-            surroundings().console().complain("NOT_EMPTY: new znodes keep appearing below " + path);
+            environment().console().printError("NOT_EMPTY: new znodes keep appearing below " + path);
             return Cli.REFUSED;
         }
         print(
@@ -108,7 +108,7 @@ final class DeleteCommand extends ServiceCommand {
         return Cli.OK;
     }
 
-    private static String znodes(SubtreeDeletion deletion) {
+    private static String znodes(RecursiveDelete deletion) {
         return deletion.deleted() == 1 ? "1 znode" : deletion.deleted() + " znodes";
     }
 }

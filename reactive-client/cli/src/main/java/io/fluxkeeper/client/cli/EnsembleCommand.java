@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
 final class EnsembleCommand extends ServiceCommand {
     private static final List<String> HEADER = List.of("ID", "ADDRESS", "WANTED", "VOTES", "NOW");
     private static final String NONE = "-";
-    private static final long LOOK_AGAIN_MILLIS = 500;
+    private static final long POLL_MILLIS = 500;
 
     @Parameters(
             arity = "0..*",
@@ -53,7 +53,7 @@ final class EnsembleCommand extends ServiceCommand {
     private @Nullable CommandSpec spec;
 
     @Override
-    int run(Service service) throws InterruptedException {
+    int run(BlockingClient service) throws InterruptedException {
         Map<Integer, String> changes = changes();
         FluxkeeperClient client = changes.isEmpty() ? service.forReads() : service.forWrites();
         if (!changes.isEmpty()) {
@@ -61,29 +61,29 @@ final class EnsembleCommand extends ServiceCommand {
             try {
                 service.awaitDone(all ? members.replace(changes) : members.change(changes));
             } catch (IllegalArgumentException wrong) {
-                throw mistake(String.valueOf(wrong.getMessage()));
+                throw usageError(String.valueOf(wrong.getMessage()));
             }
         }
         List<List<String>> shown = List.of();
         while (true) {
             ServerReply.Members present = service.await(client.members().list());
-            boolean done = changes.isEmpty() || noWait || isAsWanted(present);
+            boolean done = changes.isEmpty() || noWait || isChangeComplete(present);
             Map<String, String> roles = roles(service, present);
             List<List<String>> rows = rows(present, roles);
-            if (surroundings().json()) {
+            if (environment().json()) {
                 if (done) {
                     present.members().forEach(member -> print(() -> "", () -> json(member, roles)));
                 }
             } else if (!rows.equals(shown)) {
-                Lines.table(rows).forEach(surroundings().console().out()::println);
+                OutputFormat.table(rows).forEach(environment().console().out()::println);
                 shown = rows;
             }
             if (done) {
-                tellWhoMayStop(present, changes);
+                printStoppablePeers(present, changes);
                 return Cli.OK;
             }
-            surroundings().console().out().flush();
-            Thread.sleep(LOOK_AGAIN_MILLIS);
+            environment().console().out().flush();
+            Thread.sleep(POLL_MILLIS);
         }
     }
 
@@ -94,28 +94,28 @@ final class EnsembleCommand extends ServiceCommand {
             try {
                 int id = Integer.parseInt(change, 0, Math.max(0, equals), 10);
                 if (changes.put(id, change.substring(equals + 1)) != null) {
-                    throw mistake("peer " + id + " is listed twice");
+                    throw usageError("peer " + id + " is listed twice");
                 }
             } catch (NumberFormatException noId) {
-                throw mistake("a member must be ID=HOST:PEERPORT:CLIENTPORT or ID=none, not '" + change + "'");
+                throw usageError("a member must be ID=HOST:PEERPORT:CLIENTPORT or ID=none, not '" + change + "'");
             }
         }
         if (all && changes.isEmpty()) {
-            throw mistake("--all requires the complete list of members");
+            throw usageError("--all requires the complete list of members");
         }
         return changes;
     }
 
-    private ParameterException mistake(String what) {
+    private ParameterException usageError(String what) {
         return new ParameterException(Objects.requireNonNull(spec).commandLine(), what);
     }
 
-    private static boolean isAsWanted(ServerReply.Members present) {
+    private static boolean isChangeComplete(ServerReply.Members present) {
         return present.members().stream()
                 .allMatch(member -> member.votes() == member.wanted().equals("voter"));
     }
 
-    private void tellWhoMayStop(ServerReply.Members present, Map<Integer, String> changes) {
+    private void printStoppablePeers(ServerReply.Members present, Map<Integer, String> changes) {
         List<Integer> gone = new ArrayList<>();
         changes.forEach((id, place) -> {
             if (place.equals(EnsembleMembers.NONE)
@@ -124,8 +124,8 @@ final class EnsembleCommand extends ServiceCommand {
                 gone.add(id);
             }
         });
-        if (!gone.isEmpty() && !surroundings().json()) {
-            surroundings()
+        if (!gone.isEmpty() && !environment().json()) {
+            environment()
                     .console()
                     .out()
                     .println("Peers that can be stopped: "
@@ -135,10 +135,10 @@ final class EnsembleCommand extends ServiceCommand {
     }
 
     /** Returns the current role of each member, indexed by client address. */
-    private static Map<String, String> roles(Service service, ServerReply.Members present) throws InterruptedException {
+    private static Map<String, String> roles(BlockingClient service, ServerReply.Members present) throws InterruptedException {
         List<String> places = new ArrayList<>();
         present.members().forEach(member -> {
-            String place = placeForClients(member);
+            String place = clientAddress(member);
             if (place != null) {
                 places.add(place);
             }
@@ -147,13 +147,13 @@ final class EnsembleCommand extends ServiceCommand {
         if (!places.isEmpty()) {
             for (PeerStatus peer : service.statusOf(places)) {
                 ServerReply.Status status = peer.status();
-                roles.put(peer.address(), status == null ? "not reached" : inWords(status));
+                roles.put(peer.address(), status == null ? "not reached" : describe(status));
             }
         }
         return roles;
     }
 
-    private static @Nullable String placeForClients(Member member) {
+    private static @Nullable String clientAddress(Member member) {
         String address = member.address();
         if (address == null) {
             return null;
@@ -162,7 +162,7 @@ final class EnsembleCommand extends ServiceCommand {
         return address.substring(0, address.lastIndexOf(':', last - 1)) + address.substring(last);
     }
 
-    private static String inWords(ServerReply.Status status) {
+    private static String describe(ServerReply.Status status) {
         return switch (status.role()) {
             case "LEADING" -> "leads";
             case "FOLLOWING" -> status.serving() ? "follows" : "catches up";
@@ -180,7 +180,7 @@ final class EnsembleCommand extends ServiceCommand {
                     address == null ? NONE : address,
                     member.wanted(),
                     member.votes() ? "yes" : "no",
-                    roles.getOrDefault(String.valueOf(placeForClients(member)), NONE)));
+                    roles.getOrDefault(String.valueOf(clientAddress(member)), NONE)));
         }
         return rows;
     }
@@ -191,6 +191,6 @@ final class EnsembleCommand extends ServiceCommand {
                 .put("address", member.address())
                 .put("wanted", member.wanted())
                 .put("votes", member.votes())
-                .put("now", roles.get(String.valueOf(placeForClients(member))));
+                .put("now", roles.get(String.valueOf(clientAddress(member))));
     }
 }

@@ -42,30 +42,30 @@ final class EventProgram {
         try {
             process = program.start();
         } catch (IOException notStarted) {
-            console.complain(String.valueOf(notStarted.getMessage()));
+            console.printError(String.valueOf(notStarted.getMessage()));
             return false;
         }
         try {
             feed(process, withData && event instanceof TreeEvent.OfZnode told ? told.data() : null);
             int code = process.waitFor();
             if (code != 0) {
-                console.complain(command.get(0) + " exited with code " + code + " for " + new EventLines(false).text(event));
+                console.printError(command.get(0) + " exited with code " + code + " for " + new EventFormatter(false).text(event));
             }
             return code == 0;
         } finally {
             if (process.isAlive()) {
-                ProgramEnd.stop(process, GRACE);
+                ProcessTerminator.stop(process, GRACE);
             }
         }
     }
 
     private static void describe(TreeEvent event, Map<String, String> environment) {
         environment.put("FLUXKEEPER_ZXID", event.zxid().toString());
-        environment.put("FLUXKEEPER_TYPE", EventLines.type(event));
+        environment.put("FLUXKEEPER_TYPE", EventFormatter.type(event));
         environment.remove("FLUXKEEPER_PATH"); // may be inherited from a parent watch command
         environment.remove("FLUXKEEPER_VERSION");
         environment.remove("FLUXKEEPER_POSITION");
-        String position = EventLines.position(event);
+        String position = EventFormatter.position(event);
         if (position != null) {
             environment.put("FLUXKEEPER_POSITION", position);
         }

@@ -29,7 +29,7 @@ import reactor.core.scheduler.Schedulers;
         })
 final class ExportCommand extends ServiceCommand {
     /** The maximum number of ACL reads in flight. */
-    private static final int LISTS_MAX = 32;
+    private static final int ACL_READS_MAX = 32;
 
     @Option(names = "--acl", description = "Include the ACLs of znodes that have one.")
     private boolean withAcl;
@@ -48,10 +48,10 @@ final class ExportCommand extends ServiceCommand {
     private record Seen(TreeEvent event, @Nullable List<Acl> acl) {}
 
     @Override
-    int run(Service service) throws InterruptedException {
+    int run(BlockingClient service) throws InterruptedException {
         FluxkeeperClient client = service.forReads();
-        if (service.awaitPossibly(client.exists(path.value())) == null) {
-            surroundings().console().complain("NO_NODE: " + path + " does not exist");
+        if (service.awaitNullable(client.exists(path.value())) == null) {
+            environment().console().printError("NO_NODE: " + path + " does not exist");
             return Cli.REFUSED;
         }
         // Znodes can change during the read, so the lines are consistent only after the final event. Spool them.
@@ -60,12 +60,12 @@ final class ExportCommand extends ServiceCommand {
                             ObserveSpec.subtree(path.value()).includingData())
                     .takeUntil(event -> event instanceof TreeEvent.Exact)
                     .filter(event -> !(event instanceof TreeEvent.OfZnode znode
-                            && ServiceZnodes.contain(client.root(), znode.path())))
-                    .flatMapSequential(event -> with(client, event), LISTS_MAX)
-                    .publishOn(Schedulers.boundedElastic(), LISTS_MAX)
+                            && ReservedZnodes.contain(client.root(), znode.path())))
+                    .flatMapSequential(event -> fetchAcl(client, event), ACL_READS_MAX)
+                    .publishOn(Schedulers.boundedElastic(), ACL_READS_MAX)
                     .<IOException>handle((seen, failures) -> {
                         try {
-                            note(seen, lines);
+                            spool(seen, lines);
                         } catch (IOException cannot) {
                             failures.next(cannot);
                         }
@@ -75,28 +75,28 @@ final class ExportCommand extends ServiceCommand {
             if (failure.isPresent()) {
                 throw failure.get();
             }
-            lines.forEach(surroundings().console().out()::printlnVerbatim);
-            lost.forEach(each -> surroundings()
+            lines.forEach(environment().console().out()::printlnVerbatim);
+            lost.forEach(each -> environment()
                     .console()
-                    .complain("SYSTEM_ERROR: " + each
+                    .printError("SYSTEM_ERROR: " + each
                             + " is exported without its data, which is damaged at all reachable peers"));
             return lost.isEmpty() ? Cli.OK : Cli.REFUSED;
         } catch (IOException cannot) {
-            surroundings().console().complain("cannot write the export to a temporary file: " + cannot.getMessage());
+            environment().console().printError("cannot write the export to a temporary file: " + cannot.getMessage());
             return Cli.REFUSED;
         }
     }
 
-    private void note(Seen seen, SpooledLines lines) throws IOException {
+    private void spool(Seen seen, SpooledLines lines) throws IOException {
         if (seen.event instanceof TreeEvent.Reset) {
             lines.clear();
             lost.clear();
         } else if (seen.event instanceof TreeEvent.OfZnode znode) {
             lost.remove(znode.path().value());
-            if (lasts(znode) && Lines.lacksData(znode)) {
+            if (isPersistent(znode) && OutputFormat.lacksData(znode)) {
                 lost.add(znode.path().value());
             }
-            if (lasts(znode)) {
+            if (isPersistent(znode)) {
                 lines.put(znode.path(), line(znode, seen.acl).toString());
             } else {
                 lines.remove(znode.path());
@@ -104,12 +104,12 @@ final class ExportCommand extends ServiceCommand {
         }
     }
 
-    private static boolean lasts(TreeEvent.OfZnode znode) {
+    private static boolean isPersistent(TreeEvent.OfZnode znode) {
         return znode.stat() != null && znode.stat().ephemeralOwner().equals(SessionId.NONE);
     }
 
-    private Mono<Seen> with(FluxkeeperClient client, TreeEvent event) {
-        return withAcl && event instanceof TreeEvent.OfZnode znode && lasts(znode)
+    private Mono<Seen> fetchAcl(FluxkeeperClient client, TreeEvent event) {
+        return withAcl && event instanceof TreeEvent.OfZnode znode && isPersistent(znode)
                 ? client.acl(znode.path().value())
                         .map(access -> Optional.ofNullable(access.acl()))
                         .onErrorResume(NoNodeException.class, gone -> Mono.just(Optional.empty()))

@@ -21,12 +21,12 @@ final class Failures {
         if (failure instanceof InterruptedException) {
             return Cli.INTERRUPTED;
         }
-        console.complain(inWords(failure));
+        console.printError(describe(failure));
         return exitCode(failure);
     }
 
     /** Whether the request is unsupported: the peer is too old, or the semantics version has not been raised. */
-    static boolean isUnknownThere(BadRequestException refused) {
+    static boolean isUnsupported(BadRequestException refused) {
         return refused.code() == ErrorCode.UNIMPLEMENTED || refused.code() == ErrorCode.UNKNOWN_ROUTE;
     }
 
@@ -41,7 +41,7 @@ final class Failures {
         return Cli.REFUSED;
     }
 
-    private static String inWords(Throwable failure) {
+    private static String describe(Throwable failure) {
         String message = failure.getMessage() == null ? failure.toString() : failure.getMessage();
         if (failure instanceof ListingEndedException ended && ended.after() != null) {
             return message + " (--after " + ended.after() + ")";

@@ -15,7 +15,7 @@ final class GetAclCommand extends ServiceCommand {
     private ZnodePath path = ZnodePath.ROOT;
 
     @Override
-    int run(Service service) throws InterruptedException {
+    int run(BlockingClient service) throws InterruptedException {
         ServerReply.Access reply = service.await(service.forReads().acl(path.value()));
         String acl = AclText.of(reply.acl());
         printLines(

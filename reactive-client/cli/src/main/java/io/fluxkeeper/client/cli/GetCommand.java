@@ -27,7 +27,7 @@ final class GetCommand extends ServiceCommand {
     private boolean raw;
 
     @ArgGroup
-    private @Nullable FreshnessChoice freshness;
+    private @Nullable FreshnessOptions freshness;
 
     @Parameters(paramLabel = "PATH", converter = Arguments.PathConverter.class, description = "The znode.")
     private ZnodePath path = ZnodePath.ROOT;
@@ -36,20 +36,20 @@ final class GetCommand extends ServiceCommand {
     private @Nullable CommandSpec spec;
 
     @Override
-    int run(Service service) throws InterruptedException {
-        if (raw && (withStat || surroundings().json())) {
+    int run(BlockingClient service) throws InterruptedException {
+        if (raw && (withStat || environment().json())) {
             throw new ParameterException(
                     Objects.requireNonNull(spec).commandLine(), "--raw cannot be combined with --json or --stat");
         }
-        ServerReply.Data reply = service.await(service.forReads().get(path.value(), FreshnessChoice.of(freshness)));
+        ServerReply.Data reply = service.await(service.forReads().get(path.value(), FreshnessOptions.of(freshness)));
         byte[] data = reply.data();
         if (!raw) {
             printData(data, () -> json(reply));
-            if (withStat && !surroundings().json()) {
-                Lines.of(reply.stat()).forEach(surroundings().console().out()::println);
+            if (withStat && !environment().json()) {
+                OutputFormat.of(reply.stat()).forEach(environment().console().out()::println);
             }
         } else if (data != null) {
-            surroundings().console().out().writeVerbatim(data);
+            environment().console().out().writeVerbatim(data);
         }
         return Cli.OK;
     }

@@ -3,7 +3,7 @@ package io.fluxkeeper.client.cli;
 import io.fluxkeeper.client.BadRequestException;
 import io.fluxkeeper.client.NotReachableException;
 import io.fluxkeeper.client.PeerStatus;
-import io.fluxkeeper.client.cli.Service.Answer;
+import io.fluxkeeper.client.cli.BlockingClient.PeerResponse;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.protocol.ServerReply;
 import java.time.Duration;
@@ -28,7 +28,7 @@ import reactor.core.Exceptions;
         })
 final class HandoverCommand extends ServiceCommand {
     /** The interval at which to poll for the new leader. */
-    private static final Duration LOOK = Duration.ofMillis(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     @Option(
             names = "--to",
@@ -39,21 +39,21 @@ final class HandoverCommand extends ServiceCommand {
     private @Nullable PeerId to;
 
     @Override
-    int run(Service service) throws InterruptedException {
+    int run(BlockingClient service) throws InterruptedException {
         List<PeerStatus> before = service.statusOfAllPeers();
         PeerStatus old = find(before, status -> status.role().equals("LEADING") && status.serving())
                 .orElse(null);
         if (old == null) {
-            surroundings().console().complain(whoLeads(before));
+            environment().console().printError(leaderHint(before));
             return before.stream().allMatch(peer -> peer.status() == null) ? Cli.NOT_REACHABLE : Cli.REFUSED;
         }
         ServerReply.Status led = Objects.requireNonNull(old.status());
         long begun = System.nanoTime();
-        Answer<ServerReply.HandedOver> answer = service.awaitEnd(
-                service.ask(old.address(), client -> client.peer().handOver(to)));
+        PeerResponse<ServerReply.HandedOver> answer = service.awaitEnd(
+                service.query(old.address(), client -> client.peer().handOver(to)));
         if (answer.failure() != null) {
-            throw answer.failure() instanceof BadRequestException refused && Failures.isUnknownThere(refused)
-                    ? new IllegalStateException(PeerFailures.inWords(refused))
+            throw answer.failure() instanceof BadRequestException refused && Failures.isUnsupported(refused)
+                    ? new IllegalStateException(PeerFailures.describe(refused))
                     : Exceptions.propagate(answer.failure());
         }
         PeerId leader = awaitLeader(service, led.epoch());
@@ -65,7 +65,7 @@ final class HandoverCommand extends ServiceCommand {
                         .put("to", leader.value())
                         .put("millis", millis));
         if (to != null && !to.equals(leader)) {
-            surroundings().console().complain("peer " + to + " was not ready in time, so another peer became leader");
+            environment().console().printError("peer " + to + " was not ready in time, so another peer became leader");
             return Cli.REFUSED;
         }
         return Cli.OK;
@@ -77,7 +77,7 @@ final class HandoverCommand extends ServiceCommand {
                 .findFirst();
     }
 
-    private static String whoLeads(List<PeerStatus> peers) {
+    private static String leaderHint(List<PeerStatus> peers) {
         return find(peers, status -> status.serving() && status.leader() != null)
                 .map(peer ->
                         "peer " + Objects.requireNonNull(peer.status()).leader() + " is the leader; add it to --connect")
@@ -85,7 +85,7 @@ final class HandoverCommand extends ServiceCommand {
     }
 
     /** @param epoch the old leader's epoch; the new leader has a higher one */
-    private PeerId awaitLeader(Service service, long epoch) throws InterruptedException {
+    private PeerId awaitLeader(BlockingClient service, long epoch) throws InterruptedException {
         long begun = System.nanoTime();
         while (System.nanoTime() - begun < service.timeout().toNanos()) {
             Optional<PeerStatus> knows = find(
@@ -95,7 +95,7 @@ final class HandoverCommand extends ServiceCommand {
                 return Objects.requireNonNull(
                         Objects.requireNonNull(knows.get().status()).leader());
             }
-            Thread.sleep(LOOK.toMillis());
+            Thread.sleep(POLL_INTERVAL.toMillis());
         }
         throw new NotReachableException("leadership was transferred, but no peer is serving yet", null);
     }

@@ -54,7 +54,7 @@ final class HeldProgram implements AutoCloseable {
             throw new IllegalStateException(unexpected);
         }
         if (process.isAlive()) {
-            ProgramEnd.stop(process, grace);
+            ProcessTerminator.stop(process, grace);
             return null;
         }
         lost.cancel(true);
@@ -65,7 +65,7 @@ final class HeldProgram implements AutoCloseable {
     @Override
     public void close() {
         if (process.isAlive()) {
-            ProgramEnd.stop(process, grace);
+            ProcessTerminator.stop(process, grace);
         }
     }
 }

@@ -26,7 +26,7 @@ final class HelpCommand implements Runnable {
         CommandLine all = Objects.requireNonNull(spec).parent().commandLine();
         CommandLine asked = name == null ? all : all.getSubcommands().get(name);
         if (asked == null) {
-            throw new ParameterException(all, Mistakes.noSuchCommand(name, all));
+            throw new ParameterException(all, UsageErrors.noSuchCommand(name, all));
         }
         asked.usage(all.getOut());
     }

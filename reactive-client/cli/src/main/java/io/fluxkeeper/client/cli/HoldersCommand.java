@@ -6,7 +6,7 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.inspect.LockLine.Place;
-import io.fluxkeeper.client.cli.Service.Answer;
+import io.fluxkeeper.client.cli.BlockingClient.PeerResponse;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
@@ -61,28 +61,28 @@ final class HoldersCommand extends ServiceCommand {
     private record Found(String peer, ConnectedClient client) {}
 
     @Override
-    int run(Service service) throws InterruptedException {
+    int run(BlockingClient service) throws InterruptedException {
         List<Place> all = read(service);
         List<Place> shown = all.subList(0, Math.min(top, all.size()));
         Set<SessionId> owners = new HashSet<>();
         shown.forEach(place -> owners.add(place.owner()));
-        List<Answer<List<ConnectedClient>>> peers = owners.isEmpty()
+        List<PeerResponse<List<ConnectedClient>>> peers = owners.isEmpty()
                 ? List.of()
-                : service.askEach(client -> client.peer()
+                : service.queryEach(client -> client.peer()
                         .clients()
                         .filter(connected -> connected.sessions().stream().anyMatch(owners::contains))
                         .collectList());
         Map<SessionId, Found> where = new HashMap<>();
-        for (Answer<List<ConnectedClient>> peer : peers) {
+        for (PeerResponse<List<ConnectedClient>> peer : peers) {
             for (ConnectedClient client : peer.value() == null ? List.<ConnectedClient>of() : peer.value()) {
                 client.sessions().forEach(session -> where.put(session, new Found(peer.address(), client)));
             }
         }
         print(shown, Math.max(size, all.size()) - shown.size(), where);
-        return PeerFailures.tell(peers, surroundings().console());
+        return PeerFailures.report(peers, environment().console());
     }
 
-    private List<Place> read(Service service) throws InterruptedException {
+    private List<Place> read(BlockingClient service) throws InterruptedException {
         FluxkeeperClient client = service.forReads();
         ServerReply.Existence found = service.await(client.existence(path.value(), Freshness.linearizable()));
         Stat stat = found.stat();
@@ -100,7 +100,7 @@ final class HoldersCommand extends ServiceCommand {
         return line.size() > 0 ? line.places() : leases.leases(line(service, client, path.child(LockLine.LOCKS)));
     }
 
-    private LockLine line(Service service, FluxkeeperClient client, ZnodePath parent) throws InterruptedException {
+    private LockLine line(BlockingClient service, FluxkeeperClient client, ZnodePath parent) throws InterruptedException {
         LockLine line = new LockLine(top);
         service.awaitEnd(client.list(ChildrenSpec.of(parent.value()), true)
                 .doOnNext(line::add)
@@ -113,17 +113,17 @@ final class HoldersCommand extends ServiceCommand {
         List<List<String>> rows = new ArrayList<>(List.of(HEADER));
         for (Place place : places) {
             Found found = where.get(place.owner());
-            if (surroundings().json()) {
+            if (environment().json()) {
                 print(() -> "", () -> json(place, found));
             } else {
                 rows.add(row(place, found));
             }
         }
-        if (!surroundings().json()) {
-            Lines.table(rows).forEach(surroundings().console().out()::println);
+        if (!environment().json()) {
+            OutputFormat.table(rows).forEach(environment().console().out()::println);
         }
         if (more > 0) {
-            surroundings().console().complain(more + " more; -n shows more");
+            environment().console().printError(more + " more; -n shows more");
         }
     }
 

@@ -58,10 +58,10 @@ abstract class HoldingCommand extends ServiceCommand {
     abstract LockSpec lock();
 
     /** Whether to reacquire the lock and restart the program after the lock is lost. */
-    abstract boolean isForGood();
+    abstract boolean restartsAfterLoss();
 
     @Override
-    final int run(Service service) throws InterruptedException {
+    final int run(BlockingClient service) throws InterruptedException {
         FluxkeeperClient client = service.forHolding();
         Duration notice = client.sessionTimeout().dividedBy(NOTICE_SHARE);
         LockSpec spec = name == null ? lock() : lock().heldBy(name);
@@ -74,29 +74,29 @@ abstract class HoldingCommand extends ServiceCommand {
             if (code != null) {
                 return code;
             }
-            surroundings().console().complain("lost the lock " + path.value() + ": " + command.get(0) + " was stopped");
+            environment().console().printError("lost the lock " + path.value() + ": " + command.get(0) + " was stopped");
             lease.release().subscribe();
-            if (!isForGood()) {
+            if (!restartsAfterLoss()) {
                 return Cli.REFUSED;
             }
         }
     }
 
     /** @return null if the lock was not acquired in time; this has already been reported to the user */
-    private @Nullable Lease acquire(Service service, FluxkeeperClient client, LockSpec spec)
+    private @Nullable Lease acquire(BlockingClient service, FluxkeeperClient client, LockSpec spec)
             throws InterruptedException {
-        Console console = surroundings().console();
-        Disposable waiting = Mono.delay(console.silence())
-                .doOnNext(late -> console.complain("waiting for " + path.value()))
-                .flatMap(late -> whyNoRoom(client))
-                .subscribe(console::complain);
+        Console console = environment().console();
+        Disposable waiting = Mono.delay(console.noticeDelay())
+                .doOnNext(late -> console.printError("waiting for " + path.value()))
+                .flatMap(late -> capacityError(client))
+                .subscribe(console::printError);
         try {
             return service.awaitEnd(Locks.of(client)
                             .acquire(spec)
                             .map(Optional::of)
                             .onErrorResume(TimeoutException.class, taken -> {
                                 waiting.dispose();
-                                console.complain(String.valueOf(taken.getMessage()));
+                                console.printError(String.valueOf(taken.getMessage()));
                                 return Mono.just(Optional.empty());
                             }))
                     .orElse(null);
@@ -109,29 +109,29 @@ abstract class HoldingCommand extends ServiceCommand {
      * Returns the error message if a full tree or a quota prevents creating the lock's znode, otherwise empty. The lock
      * retries silently in that case, which looks like contention.
      */
-    private Mono<String> whyNoRoom(FluxkeeperClient client) {
+    private Mono<String> capacityError(FluxkeeperClient client) {
         return client.exists(path.value())
                 .hasElement()
                 .flatMap(exists -> exists ? Mono.empty() : client.createWithParents(path.value(), null))
                 .then(Mono.<String>empty())
                 .onErrorResume(
                         FluxkeeperException.class,
-                        failure -> isNoRoom(failure) ? Mono.justOrEmpty(failure.getMessage()) : Mono.empty());
+                        failure -> isCapacityError(failure) ? Mono.justOrEmpty(failure.getMessage()) : Mono.empty());
     }
 
     /** The lock itself reports or retries every other failure. */
-    private static boolean isNoRoom(FluxkeeperException failure) {
+    private static boolean isCapacityError(FluxkeeperException failure) {
         return failure instanceof RefusedException refused
                 && (refused.code() == ErrorCode.TREE_FULL || refused.code() == ErrorCode.QUOTA_EXCEEDED);
     }
 
     /** @return the program's exit code; null if it was stopped because the lock was about to be lost */
     private @Nullable Integer runUnder(Lease lease, Duration grace) throws InterruptedException {
-        surroundings().console().out().flush();
+        environment().console().out().flush();
         try (HeldProgram program = HeldProgram.start(command, lease, grace)) {
             return program.exitCode();
         } catch (IOException notStarted) {
-            surroundings().console().complain(String.valueOf(notStarted.getMessage()));
+            environment().console().printError(String.valueOf(notStarted.getMessage()));
             return HeldProgram.NOT_STARTED;
         }
     }

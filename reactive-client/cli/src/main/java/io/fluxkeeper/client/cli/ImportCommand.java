@@ -69,7 +69,7 @@ final class ImportCommand extends ServiceCommand {
     private @Nullable ZnodePath into;
 
     @Parameters(index = "0", paramLabel = "FILE", description = "The file to read; - for standard input.")
-    private String file = DataChoice.STANDARD_INPUT;
+    private String file = DataOptions.STANDARD_INPUT;
 
     @Spec
     private @Nullable CommandSpec spec;
@@ -86,7 +86,7 @@ final class ImportCommand extends ServiceCommand {
      * @param acl null for the open ACL
      * @param namesAcl whether the line has an ACL; if not, an existing znode keeps its ACL
      */
-    private record Wanted(
+    private record ImportedLine(
             String path, byte @Nullable [] data, @Nullable List<Acl> acl, boolean namesAcl) {
         boolean isRoot() {
             return path.equals("/");
@@ -98,13 +98,13 @@ final class ImportCommand extends ServiceCommand {
     }
 
     /** Decides for each line whether it starts a new transaction. */
-    private static final class Batching implements Predicate<Wanted> {
+    private static final class Batching implements Predicate<ImportedLine> {
         private int lines;
         private long bytes;
         private boolean afterRoot;
 
         @Override
-        public boolean test(Wanted next) {
+        public boolean test(ImportedLine next) {
             long size = next.path.length() + (next.data == null ? 0L : next.data.length);
             boolean begins = afterRoot || next.isRoot() || lines == BATCH_LINES_MAX || bytes + size > BATCH_BYTES_MAX;
             lines = begins ? 1 : lines + 1;
@@ -115,48 +115,48 @@ final class ImportCommand extends ServiceCommand {
     }
 
     @Override
-    int run(Service service) throws InterruptedException {
+    int run(BlockingClient service) throws InterruptedException {
         AtomicInteger written = new AtomicInteger();
         try (InputStream in = open();
                 JsonParser lines = JSON.createParser(in)) {
             FluxkeeperClient client = service.forWrites();
 
-            Flux<Wanted> wanted =
-                    Flux.<Wanted>generate(sink -> next(lines, sink)).subscribeOn(Schedulers.boundedElastic());
+            Flux<ImportedLine> wanted =
+                    Flux.<ImportedLine>generate(sink -> next(lines, sink)).subscribeOn(Schedulers.boundedElastic());
             service.awaitEnd(wanted.bufferUntil(new Batching(), true)
                     .concatMap(batch -> write(client, batch).doOnNext(written::addAndGet))
                     .then(Mono.just(true)));
             if (unreadable != null) {
-                surroundings().console().complain(unreadable + "; " + written + " znodes were imported");
+                environment().console().printError(unreadable + "; " + written + " znodes were imported");
                 return Cli.REFUSED;
             }
             print(() -> written + " znodes", () -> new JsonLine().put("znodes", written.get()));
             return Cli.OK;
         } catch (IOException cannot) {
-            throw wrong(file + " cannot be read: " + cannot.getMessage());
+            throw usageError(file + " cannot be read: " + cannot.getMessage());
         } catch (NodeExistsException there) {
-            surroundings()
+            environment()
                     .console()
-                    .complain(there.getMessage() + "; " + written + " were written before, and --overwrite goes on");
+                    .printError(there.getMessage() + "; " + written + " were written before, and --overwrite goes on");
             return Cli.REFUSED;
         } catch (RefusedException refused) {
-            surroundings().console().complain(written + " znodes were imported before the failure");
+            environment().console().printError(written + " znodes were imported before the failure");
             throw refused;
         }
     }
 
     private InputStream open() throws IOException {
-        if (!file.equals(DataChoice.STANDARD_INPUT)) {
+        if (!file.equals(DataOptions.STANDARD_INPUT)) {
             return Files.newInputStream(Path.of(file));
         }
-        if (!surroundings().hasInput()) {
-            throw wrong("the shell needs standard input for its commands: name a file");
+        if (!environment().hasInput()) {
+            throw usageError("the shell needs standard input for its commands: name a file");
         }
-        return surroundings().console().in();
+        return environment().console().in();
     }
 
     /** Treats a parse error as end of file, so that in-flight writes complete and are counted. */
-    private void next(JsonParser lines, SynchronousSink<Wanted> sink) {
+    private void next(JsonParser lines, SynchronousSink<ImportedLine> sink) {
         try {
             if (lines.nextToken() != null) {
                 sink.next(parse(JSON.readTree(lines)));
@@ -175,7 +175,7 @@ final class ImportCommand extends ServiceCommand {
     }
 
     /** Rejects unknown or mistyped fields: ignoring one could create a znode without its data or its ACL. */
-    private static void requireUnderstood(JsonNode json) {
+    private static void requireKnownFields(JsonNode json) {
         json.fieldNames().forEachRemaining(name -> {
             if (!FIELDS.contains(name)) {
                 throw new IllegalArgumentException(
@@ -190,12 +190,12 @@ final class ImportCommand extends ServiceCommand {
         }
     }
 
-    private Wanted parse(JsonNode json) {
+    private ImportedLine parse(JsonNode json) {
         JsonNode path = json.path("path");
         if (!path.isTextual()) {
             throw new IllegalArgumentException("a line must look like {\"path\":\"/a\",\"data\":\"text\"}, or use dataBase64");
         }
-        requireUnderstood(json);
+        requireKnownFields(json);
         JsonNode text = json.path("data");
         JsonNode base64 = json.path("dataBase64");
         byte[] data = base64.isTextual()
@@ -203,7 +203,7 @@ final class ImportCommand extends ServiceCommand {
                 : text.isTextual() ? text.textValue().getBytes(StandardCharsets.UTF_8) : null;
         JsonNode acl = json.path("acl");
         List<Acl> who = acl.isTextual() ? new AclText(AclFormat.parse(acl.textValue())).unlessOpen() : null;
-        return new Wanted(moved(new ZnodePath(path.textValue()).value()), data, who, acl.isTextual());
+        return new ImportedLine(moved(new ZnodePath(path.textValue()).value()), data, who, acl.isTextual());
     }
 
     private String moved(String path) {
@@ -225,7 +225,7 @@ final class ImportCommand extends ServiceCommand {
      * Writes a batch and emits the number of lines written. If the batch is rejected, retries line by line to find the
      * offending one.
      */
-    private Flux<Integer> write(FluxkeeperClient client, List<Wanted> batch) {
+    private Flux<Integer> write(FluxkeeperClient client, List<ImportedLine> batch) {
         Flux<Integer> oneByOne =
                 Flux.fromIterable(batch).concatMap(znode -> write(client, znode).thenReturn(1));
         if (batch.size() == 1) {
@@ -244,11 +244,11 @@ final class ImportCommand extends ServiceCommand {
                 .onErrorResume(RefusedException.class, refused -> oneByOne);
     }
 
-    private Mono<Boolean> isToBeReplaced(FluxkeeperClient client, Wanted znode) {
+    private Mono<Boolean> isToBeReplaced(FluxkeeperClient client, ImportedLine znode) {
         return overwrite ? client.exists(znode.path).hasElement() : Mono.just(false);
     }
 
-    private Mono<Void> write(FluxkeeperClient client, Wanted znode) {
+    private Mono<Void> write(FluxkeeperClient client, ImportedLine znode) {
         if (znode.isRoot()) { // the root always exists
             return overwrite ? replace(client, znode) : Mono.empty();
         }
@@ -256,7 +256,7 @@ final class ImportCommand extends ServiceCommand {
         return overwrite ? created.onErrorResume(NodeExistsException.class, there -> replace(client, znode)) : created;
     }
 
-    private static Mono<Void> replace(FluxkeeperClient client, Wanted znode) {
+    private static Mono<Void> replace(FluxkeeperClient client, ImportedLine znode) {
         if (znode.isRoot() && znode.data == null) {
             return znode.namesAcl ? client.setAcl(znode.path, znode.acl).then() : Mono.empty();
         }
@@ -265,12 +265,12 @@ final class ImportCommand extends ServiceCommand {
                 : client.set(znode.path, znode.data).then();
     }
 
-    private static MultiBuilder replace(MultiBuilder multi, Wanted znode) {
+    private static MultiBuilder replace(MultiBuilder multi, ImportedLine znode) {
         MultiBuilder set = multi.set(znode.path, znode.data, Operation.ANY_VERSION);
         return znode.namesAcl ? set.setAcl(znode.path, znode.acl, Operation.ANY_VERSION) : set;
     }
 
-    private ParameterException wrong(String message) {
+    private ParameterException usageError(String message) {
         return new ParameterException(Objects.requireNonNull(spec).commandLine(), message);
     }
 }

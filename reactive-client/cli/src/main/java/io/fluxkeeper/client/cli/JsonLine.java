@@ -71,7 +71,7 @@ final class JsonLine {
                 .put("version", stat.version())
                 .put("cversion", stat.cversion())
                 .put("aversion", stat.aversion())
-                .put("ephemeralOwner", Lines.owner(stat))
+                .put("ephemeralOwner", OutputFormat.owner(stat))
                 .put("dataLength", stat.dataLength())
                 .put("numChildren", stat.numChildren())
                 .put("pzxid", stat.pzxid().toString());

@@ -19,7 +19,7 @@ final class LeadCommand extends HoldingCommand {
     }
 
     @Override
-    boolean isForGood() {
+    boolean restartsAfterLoss() {
         return true;
     }
 }

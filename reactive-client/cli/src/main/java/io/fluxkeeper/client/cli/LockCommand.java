@@ -23,9 +23,9 @@ final class LockCommand extends HoldingCommand {
     private boolean shared;
 
     @ArgGroup
-    private @Nullable Patience patience;
+    private @Nullable WaitOptions patience;
 
-    private static final class Patience {
+    private static final class WaitOptions {
         @Option(
                 names = {"-n", "--try"},
                 order = 3,
@@ -53,7 +53,7 @@ final class LockCommand extends HoldingCommand {
     }
 
     @Override
-    boolean isForGood() {
+    boolean restartsAfterLoss() {
         return false;
     }
 }

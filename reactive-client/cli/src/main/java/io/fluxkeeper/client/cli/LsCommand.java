@@ -29,7 +29,7 @@ final class LsCommand extends ServiceCommand {
     private static final int AHEAD = 256;
 
     @ArgGroup
-    private Manner manner = new Manner();
+    private ListingMode manner = new ListingMode();
 
     @Option(
             names = "--after",
@@ -40,15 +40,15 @@ final class LsCommand extends ServiceCommand {
     private @Nullable String after;
 
     @ArgGroup
-    private @Nullable FreshnessChoice freshness;
+    private @Nullable FreshnessOptions freshness;
 
     @Parameters(paramLabel = "PATH", converter = Arguments.PathConverter.class, description = "The znode.")
     private ZnodePath path = ZnodePath.ROOT;
 
     @Override
-    int run(Service service) throws InterruptedException {
+    int run(BlockingClient service) throws InterruptedException {
         FluxkeeperClient client = service.forReads();
-        ChildrenSpec spec = ChildrenSpec.of(path.value()).after(after).as(FreshnessChoice.of(freshness));
+        ChildrenSpec spec = ChildrenSpec.of(path.value()).after(after).as(FreshnessOptions.of(freshness));
         if (manner.detailed) {
             listWithStats(client, spec);
         } else if (manner.recursive) {
@@ -68,10 +68,10 @@ final class LsCommand extends ServiceCommand {
     }
 
     private void listWithStats(FluxkeeperClient client, ChildrenSpec spec) {
-        Iterator<ListedChild> children = new Pulled<>(client.list(spec, false), AHEAD);
+        Iterator<ListedChild> children = new BlockingFluxIterator<>(client.list(spec, false), AHEAD);
         while (children.hasNext() && !isOutputClosed()) {
             ListedChild child = children.next();
-            if (surroundings().json()) {
+            if (environment().json()) {
                 print(
                         () -> "",
                         () -> new JsonLine()
@@ -79,7 +79,7 @@ final class LsCommand extends ServiceCommand {
                                 .put("path", path.child(child.name()).value())
                                 .putStat(child.stat()));
             } else {
-                surroundings().console().out().printlnFields(fields(child));
+                environment().console().out().printlnFields(fields(child));
             }
         }
     }
@@ -118,7 +118,7 @@ final class LsCommand extends ServiceCommand {
             }
             print(child.path());
             if (child.denied() != null) {
-                surroundings().console().complain(child.denied());
+                environment().console().printError(child.denied());
                 whole = false;
             }
             if (child.hasChildren()) {
@@ -142,7 +142,7 @@ final class LsCommand extends ServiceCommand {
      * deleted in the meantime.
      */
     private static Iterator<Found> children(FluxkeeperClient client, ChildrenSpec spec) {
-        return new Pulled<>(
+        return new BlockingFluxIterator<>(
                 client.childNames(spec)
                         .flatMapSequential(name -> found(client, spec.path().child(name)), AHEAD),
                 AHEAD);
@@ -164,11 +164,11 @@ final class LsCommand extends ServiceCommand {
     }
 
     private static Iterator<String> names(FluxkeeperClient client, ChildrenSpec spec) {
-        return new Pulled<>(client.childNames(spec), AHEAD);
+        return new BlockingFluxIterator<>(client.childNames(spec), AHEAD);
     }
 
     /** Mutually exclusive options: a pinned listing covers only the child names of a single znode. */
-    private static final class Manner {
+    private static final class ListingMode {
         @Option(
                 names = "-l",
                 order = 1,

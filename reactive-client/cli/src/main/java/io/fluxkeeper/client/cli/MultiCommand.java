@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
         })
 final class MultiCommand extends ServiceCommand {
     @Mixin
-    private DataChoice source = new DataChoice();
+    private DataOptions source = new DataOptions();
 
     @Parameters(
             index = "0",
@@ -48,11 +48,11 @@ final class MultiCommand extends ServiceCommand {
     private @Nullable CommandSpec spec;
 
     @Override
-    int run(Service service) throws InterruptedException {
+    int run(BlockingClient service) throws InterruptedException {
         if (!source.isGiven(json)) {
             throw wrong("Missing required parameter: 'JSON', or --file FILE");
         }
-        Instructions instructions = read(source.bytes(json, surroundings()));
+        Instructions instructions = read(source.bytes(json, environment()));
         service.begin(); // the time spent reading does not count
         FluxkeeperClient client = service.forWrites();
         List<Operation> operations = instructions.operations();
@@ -69,12 +69,12 @@ final class MultiCommand extends ServiceCommand {
                 throw refused;
             }
             String where = " (operations[" + refused.failedOperation() + "])";
-            surroundings().console().complain(refused.getMessage() + where);
+            environment().console().printError(refused.getMessage() + where);
             return Cli.REFUSED;
         }
     }
 
-    private void choose(Instructions instructions, FluxkeeperClient client, Service service)
+    private void choose(Instructions instructions, FluxkeeperClient client, BlockingClient service)
             throws InterruptedException {
         Condition[] when = Objects.requireNonNull(instructions.when()).toArray(Condition[]::new);
         ServerReply.Chosen chosen = service.awaitWrite(client.when(when)
@@ -100,7 +100,7 @@ final class MultiCommand extends ServiceCommand {
                 .flatMap(operations -> orNothing(operations).stream())
                 .anyMatch(operation -> operation instanceof Operation.Create create
                         && create.mode().isEphemeral());
-        if (ephemeral && !surroundings().outlivesCommand()) {
+        if (ephemeral && !environment().outlivesCommand()) {
             throw wrong("JSON: an ephemeral znode would be deleted when this command exits; use the shell");
         }
         return instructions;

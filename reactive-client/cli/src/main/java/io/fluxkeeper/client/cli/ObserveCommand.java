@@ -26,7 +26,7 @@ final class ObserveCommand extends StreamCommand {
     private boolean withData;
 
     @Override
-    int run(Service service) throws InterruptedException {
+    int run(BlockingClient service) throws InterruptedException {
         printEvents(awaitPeer(service).observe(new ObserveSpec(path, depth, withData)), withData);
         return Cli.OK;
     }

@@ -17,7 +17,7 @@ final class PasswordPrompt {
      *
      * @throws IllegalArgumentException if the password is invalid or cannot be read
      */
-    static String read(String user, Surroundings surroundings) throws InterruptedException {
+    static String read(String user, CommandEnvironment surroundings) throws InterruptedException {
         Console console = surroundings.console();
         java.io.Console terminal = ShellCommand.isTerminal(console) ? System.console() : null;
         String password = terminal == null ? fromInput(surroundings) : fromTerminal(terminal, user);
@@ -40,7 +40,7 @@ final class PasswordPrompt {
         return typed == null ? new char[0] : typed;
     }
 
-    private static String fromInput(Surroundings surroundings) throws InterruptedException {
+    private static String fromInput(CommandEnvironment surroundings) throws InterruptedException {
         if (!surroundings.hasInput()) {
             throw new IllegalArgumentException(
                     "the shell needs standard input for its commands, so run this outside it");
@@ -48,7 +48,7 @@ final class PasswordPrompt {
         Console console = surroundings.console();
         byte[] bytes;
         try {
-            bytes = Input.bytes(console.in(), BYTES_MAX, console);
+            bytes = InterruptibleInput.bytes(console.in(), BYTES_MAX, console);
         } catch (IOException cannot) {
             throw new IllegalArgumentException("standard input cannot be read: " + cannot.getMessage(), cannot);
         }

@@ -2,7 +2,7 @@ package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.client.BadRequestException;
 import io.fluxkeeper.client.NotReachableException;
-import io.fluxkeeper.client.cli.Service.Answer;
+import io.fluxkeeper.client.cli.BlockingClient.PeerResponse;
 import java.util.List;
 import java.util.Objects;
 
@@ -11,21 +11,21 @@ final class PeerFailures {
     private PeerFailures() {}
 
     /** @return the exit code: 0 if all peers answered, 3 if none was reachable, otherwise 1 */
-    static <T> int tell(List<Answer<T>> answers, Console console) {
+    static <T> int report(List<PeerResponse<T>> answers, Console console) {
         int failed = 0;
         boolean refused = false;
-        for (Answer<T> answer : answers) {
+        for (PeerResponse<T> answer : answers) {
             if (answer.value() == null) {
                 failed++;
                 refused |= !(answer.failure() instanceof NotReachableException);
-                console.complain(answer.address() + ": " + inWords(Objects.requireNonNull(answer.failure())));
+                console.printError(answer.address() + ": " + describe(Objects.requireNonNull(answer.failure())));
             }
         }
         return failed == 0 ? Cli.OK : failed == answers.size() && !refused ? Cli.NOT_REACHABLE : Cli.REFUSED;
     }
 
-    static String inWords(Throwable failure) {
-        if (failure instanceof BadRequestException refused && Failures.isUnknownThere(refused)) {
+    static String describe(Throwable failure) {
+        if (failure instanceof BadRequestException refused && Failures.isUnsupported(refused)) {
             return "this peer's version does not support the request";
         }
         return failure.getMessage() == null ? failure.toString() : failure.getMessage();

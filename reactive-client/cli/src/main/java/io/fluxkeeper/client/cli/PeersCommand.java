@@ -2,8 +2,8 @@ package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.PeerStatus;
-import io.fluxkeeper.client.cli.PeerPace.Measure;
-import io.fluxkeeper.client.cli.Service.Answer;
+import io.fluxkeeper.client.cli.PeerLatency.Measure;
+import io.fluxkeeper.client.cli.BlockingClient.PeerResponse;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ServerReply;
 import java.time.Duration;
@@ -35,29 +35,29 @@ final class PeersCommand extends ServiceCommand {
     private static final int ROUND_TRIPS = 5;
 
     /** The timeout for all round trips of one measurement; without a response by then, the value is omitted. */
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration MEASURE_TIMEOUT = Duration.ofSeconds(2);
 
     @Override
-    int run(Service service) throws InterruptedException {
+    int run(BlockingClient service) throws InterruptedException {
         List<PeerStatus> statuses = service.statusOfAllPeers();
-        List<Answer<Map<Measure, Long>>> measured = service.askEach(PeersCommand::measure);
-        Zxid foremost = statuses.stream()
+        List<PeerResponse<Map<Measure, Long>>> measured = service.queryEach(PeersCommand::measure);
+        Zxid newest = statuses.stream()
                 .map(PeerStatus::status)
                 .filter(Objects::nonNull)
                 .map(ServerReply.Status::zxid)
                 .reduce(Zxid.ZERO, Zxid::max);
-        List<PeerPace> peers = new ArrayList<>();
+        List<PeerLatency> peers = new ArrayList<>();
         for (int i = 0; i < statuses.size(); i++) {
             Map<Measure, Long> times = new TreeMap<>();
             if (measured.get(i).value() != null) {
                 times.putAll(measured.get(i).value());
             }
             ServerReply.Status status = statuses.get(i).status();
-            Long lag = status == null ? null : StatusCommand.lag(status, foremost);
+            Long lag = status == null ? null : StatusCommand.lag(status, newest);
             if (lag != null) {
                 times.put(Measure.LAG, lag);
             }
-            peers.add(new PeerPace(statuses.get(i), times));
+            peers.add(new PeerLatency(statuses.get(i), times));
         }
         show(peers);
         return peers.stream().anyMatch(peer -> peer.status().status() != null) ? Cli.OK : Cli.NOT_REACHABLE;
@@ -71,7 +71,7 @@ final class PeersCommand extends ServiceCommand {
                 .measure()
                 .filter(measured -> measured.appends() > 0)
                 .map(ServerReply.Measured::appendMicros)
-                .timeout(PATIENCE);
+                .timeout(MEASURE_TIMEOUT);
         return Flux.concat(known(Measure.REPLY, reply), known(Measure.QUORUM, quorum), known(Measure.DISK, disk))
                 .collectMap(Map.Entry::getKey, Map.Entry::getValue);
     }
@@ -87,26 +87,26 @@ final class PeersCommand extends ServiceCommand {
                     return question.map(answer -> (System.nanoTime() - asked) / 1_000);
                 })
                 .repeat(ROUND_TRIPS - 1)
-                .take(PATIENCE)
+                .take(MEASURE_TIMEOUT)
                 .reduce(Math::min);
     }
 
-    private void show(List<PeerPace> peers) {
+    private void show(List<PeerLatency> peers) {
         List<List<String>> rows = new ArrayList<>(List.of(HEADER));
-        for (PeerPace peer : peers) {
-            List<String> slow = peer.whySlow(peers);
-            if (surroundings().json()) {
+        for (PeerLatency peer : peers) {
+            List<String> slow = peer.slowReasons(peers);
+            if (environment().json()) {
                 print(() -> "", () -> json(peer, slow));
             } else {
                 rows.add(row(peer, slow));
             }
         }
-        if (!surroundings().json()) {
-            Lines.table(rows).forEach(surroundings().console().out()::println);
+        if (!environment().json()) {
+            OutputFormat.table(rows).forEach(environment().console().out()::println);
         }
     }
 
-    private static List<String> row(PeerPace peer, List<String> slow) {
+    private static List<String> row(PeerLatency peer, List<String> slow) {
         ServerReply.Status status = peer.status().status();
         String note = slow.isEmpty() ? "" : "SLOW: " + String.join(", ", slow);
         if (status == null) {
@@ -124,7 +124,7 @@ final class PeersCommand extends ServiceCommand {
                 status.serving() ? note : note.isEmpty() ? "not serving" : "not serving; " + note);
     }
 
-    private static JsonLine json(PeerPace peer, List<String> slow) {
+    private static JsonLine json(PeerLatency peer, List<String> slow) {
         ServerReply.Status status = peer.status().status();
         JsonLine line = new JsonLine().put("address", peer.status().address());
         if (status == null) {

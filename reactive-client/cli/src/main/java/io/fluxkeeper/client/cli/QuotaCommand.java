@@ -91,7 +91,7 @@ final class QuotaCommand extends ServiceCommand {
     private ZnodePath path = ZnodePath.ROOT;
 
     @Override
-    int run(Service service) throws InterruptedException {
+    int run(BlockingClient service) throws InterruptedException {
         Limits limits = change.limits;
         if (change.delete) {
             service.awaitWrite(service.forWrites().deleteQuota(path.value()).thenReturn(path));
@@ -102,9 +102,9 @@ final class QuotaCommand extends ServiceCommand {
                     service.await(client.quota(path.value()).map(Quota::limits).defaultIfEmpty(QuotaLimits.NONE));
             service.awaitWrite(client.setQuota(path.value(), limits.in(before)).thenReturn(path));
         }
-        Quota quota = service.awaitPossibly(service.forReads().quota(path.value()));
+        Quota quota = service.awaitNullable(service.forReads().quota(path.value()));
         if (quota == null) {
-            surroundings().console().complain("NO_NODE: " + path + " has no quota");
+            environment().console().printError("NO_NODE: " + path + " has no quota");
             return Cli.REFUSED;
         }
         printLines(() -> table(quota), () -> json(quota));
@@ -114,7 +114,7 @@ final class QuotaCommand extends ServiceCommand {
     private static List<String> table(Quota quota) {
         QuotaLimits limits = quota.limits();
         QuotaUse use = quota.use();
-        return Lines.table(List.of(
+        return OutputFormat.table(List.of(
                 HEADER,
                 List.of("znodes", Long.toString(use.count()), text(limits.softCount()), text(limits.hardCount())),
                 List.of("bytes", Long.toString(use.bytes()), text(limits.softBytes()), text(limits.hardBytes()))));

@@ -12,12 +12,12 @@ import picocli.CommandLine.ParentCommand;
 /** Base class of the commands that send requests to the service and print the responses. */
 abstract class ServiceCommand implements Callable<Integer> {
     @ParentCommand
-    private @Nullable Surroundings surroundings;
+    private @Nullable CommandEnvironment environment;
 
     /** @return the exit code; {@link Failures} reports exceptions */
     @Override
     public final Integer call() throws InterruptedException {
-        Service service = surroundings().service();
+        BlockingClient service = environment().service();
         service.begin();
         int code;
         try {
@@ -26,17 +26,17 @@ abstract class ServiceCommand implements Callable<Integer> {
             service.forgetClient();
             throw over;
         }
-        surroundings().console().out().flush();
+        environment().console().out().flush();
         return code;
     }
 
-    abstract int run(Service service) throws InterruptedException;
+    abstract int run(BlockingClient service) throws InterruptedException;
 
-    final Surroundings surroundings() {
-        if (surroundings == null) {
+    final CommandEnvironment environment() {
+        if (environment == null) {
             throw new IllegalStateException("a subcommand must have a parent command");
         }
-        return surroundings;
+        return environment;
     }
 
     /** Prints one line of text, or of JSON if {@code --json} was given. */
@@ -45,8 +45,8 @@ abstract class ServiceCommand implements Callable<Integer> {
     }
 
     final void printLines(Supplier<List<String>> lines, Supplier<JsonLine> json) {
-        TerminalOutput out = surroundings().console().out();
-        if (surroundings().json()) {
+        TerminalOutput out = environment().console().out();
+        if (environment().json()) {
             out.printlnVerbatim(json.get().toString());
         } else {
             lines.get().forEach(out::println);
@@ -55,14 +55,14 @@ abstract class ServiceCommand implements Callable<Integer> {
 
     /** Prints a znode's data unescaped, because scripts read it. Data with escape sequences is printed as base64. */
     final void printData(byte @Nullable [] data, Supplier<JsonLine> json) {
-        surroundings()
+        environment()
                 .console()
                 .out()
-                .printlnVerbatim(surroundings().json() ? json.get().toString() : Text.shown(data));
+                .printlnVerbatim(environment().json() ? json.get().toString() : Text.shown(data));
     }
 
     /** Flushes the output, and returns whether its reader has exited, as with {@code | head}. */
     final boolean isOutputClosed() {
-        return surroundings().console().out().checkError();
+        return environment().console().out().checkError();
     }
 }

@@ -39,7 +39,7 @@ final class SetAclCommand extends ServiceCommand {
     private AclText acl = new AclText(List.of(Acl.OPEN));
 
     @Override
-    int run(Service service) throws InterruptedException {
+    int run(BlockingClient service) throws InterruptedException {
         ServerReply.AclSet reply =
                 service.awaitWrite(service.forWrites().setAcl(path.value(), acl.unlessOpen(), version));
         print(

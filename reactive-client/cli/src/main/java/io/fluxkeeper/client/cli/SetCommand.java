@@ -39,7 +39,7 @@ final class SetCommand extends ServiceCommand {
     private ZnodePath path = ZnodePath.ROOT;
 
     @Mixin
-    private DataChoice source = new DataChoice();
+    private DataOptions source = new DataOptions();
 
     @Parameters(
             index = "1",
@@ -53,12 +53,12 @@ final class SetCommand extends ServiceCommand {
     private @Nullable CommandSpec spec;
 
     @Override
-    int run(Service service) throws InterruptedException {
+    int run(BlockingClient service) throws InterruptedException {
         if (!source.isGiven(data)) {
             throw new ParameterException(
                     Objects.requireNonNull(spec).commandLine(), "Missing required parameter: 'DATA', or --file FILE");
         }
-        byte[] value = source.bytes(data, surroundings());
+        byte[] value = source.bytes(data, environment());
         service.begin(); // the time spent reading the data does not count
         FluxkeeperClient client = service.forWrites();
         ServerReply.DataSet reply = service.awaitWrite(

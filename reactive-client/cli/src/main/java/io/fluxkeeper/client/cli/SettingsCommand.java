@@ -39,7 +39,7 @@ final class SettingsCommand extends ServiceCommand {
     private @Nullable CommandSpec spec;
 
     @Override
-    int run(Service service) throws InterruptedException {
+    int run(BlockingClient service) throws InterruptedException {
         Map<String, Long> changes = changes();
         FluxkeeperClient client = service.forReads();
         if (!changes.isEmpty()) {
@@ -49,15 +49,15 @@ final class SettingsCommand extends ServiceCommand {
         List<ServerReply.SettingValue> shown = settings.settings().stream()
                 .filter(setting -> changes.isEmpty() || changes.containsKey(setting.name()))
                 .toList();
-        if (surroundings().json()) {
+        if (environment().json()) {
             shown.forEach(setting -> print(() -> "", () -> json(setting)));
         } else {
             List<List<String>> rows = new ArrayList<>(List.of(HEADER));
             shown.forEach(setting -> rows.add(List.of(setting.name(), Long.toString(setting.value()), range(setting))));
-            Lines.table(rows).forEach(surroundings().console().out()::println);
+            OutputFormat.table(rows).forEach(environment().console().out()::println);
             String heldBack = changes.isEmpty() ? heldBack(settings.peers()) : null;
             if (heldBack != null) {
-                surroundings().console().out().println(heldBack);
+                environment().console().out().println(heldBack);
             }
         }
         return Cli.OK;

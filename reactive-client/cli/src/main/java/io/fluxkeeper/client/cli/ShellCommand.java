@@ -25,18 +25,18 @@ final class ShellCommand extends ServiceCommand {
     private static final String HISTORY_FILE = ".fluxkeeper_history";
 
     @Override
-    int run(Service service) throws InterruptedException {
+    int run(BlockingClient service) throws InterruptedException {
         service.forWrites(); // fails now if no peer can be reached
-        Console console = surroundings().console();
+        Console console = environment().console();
         try {
             return isTerminal(console) ? interactive(service, console) : piped(service, console);
         } catch (IOException broken) {
-            console.complain("the input cannot be read: " + broken.getMessage());
+            console.printError("the input cannot be read: " + broken.getMessage());
             return Cli.USAGE;
         }
     }
 
-    private int interactive(Service service, Console console) throws IOException, InterruptedException {
+    private int interactive(BlockingClient service, Console console) throws IOException, InterruptedException {
         try (Terminal terminal = TerminalBuilder.builder()
                 .name("fluxkeeper")
                 .system(true)
@@ -72,19 +72,19 @@ final class ShellCommand extends ServiceCommand {
     }
 
     /** Runs a script, without prompt and history. */
-    private int piped(Service service, Console console) throws IOException, InterruptedException {
+    private int piped(BlockingClient service, Console console) throws IOException, InterruptedException {
         return run(new PipedLines(console.in())::next, service, console);
     }
 
     /** @return the exit code of the last command */
-    private int run(Source lines, Service service, Console console) throws IOException, InterruptedException {
+    private int run(Source lines, BlockingClient service, Console console) throws IOException, InterruptedException {
         int code = Cli.OK;
         for (String line = lines.next(); line != null; line = lines.next()) {
             List<String> words;
             try {
                 words = ShellWords.of(line);
             } catch (IllegalArgumentException wrong) {
-                console.complain(String.valueOf(wrong.getMessage()));
+                console.printError(String.valueOf(wrong.getMessage()));
                 code = Cli.USAGE;
                 continue;
             }
@@ -107,9 +107,9 @@ final class ShellCommand extends ServiceCommand {
         @Nullable String next() throws IOException, InterruptedException;
     }
 
-    private int runLine(List<String> words, Service service, Console console) {
+    private int runLine(List<String> words, BlockingClient service, Console console) {
         try {
-            ShellLine line = new ShellLine(console, service, surroundings().json());
+            ShellLine line = new ShellLine(console, service, environment().json());
             return Cli.execute(line, console, words.toArray(String[]::new));
         } finally {
             console.out().flush();

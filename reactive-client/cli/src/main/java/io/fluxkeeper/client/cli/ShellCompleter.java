@@ -39,9 +39,9 @@ final class ShellCompleter implements Completer {
     /** The maximum number of completions. */
     private static final int NAMES_MAX = 200;
 
-    private final Service service;
+    private final BlockingClient service;
 
-    ShellCompleter(Service service) {
+    ShellCompleter(BlockingClient service) {
         this.service = service;
     }
 
@@ -65,7 +65,7 @@ final class ShellCompleter implements Completer {
         try {
             FluxkeeperClient client = service.forWrites();
             List<String> names = new ArrayList<>();
-            if (!begun.isEmpty() && service.awaitPossibly(client.exists(word)) != null) {
+            if (!begun.isEmpty() && service.awaitNullable(client.exists(word)) != null) {
                 names.add(begun);
             }
             // Names are sorted, so the matches follow the typed part.

@@ -33,8 +33,8 @@ import picocli.CommandLine.ScopeType;
             HelpCommand.class,
             VersionCommand.class
         })
-final class ShellLine extends Surroundings {
-    private final Service service;
+final class ShellLine extends CommandEnvironment {
+    private final BlockingClient service;
     private final boolean alwaysJson;
 
     @Option(
@@ -46,14 +46,14 @@ final class ShellLine extends Surroundings {
     @SuppressWarnings("UnusedVariable") // read by the parser
     private boolean help;
 
-    ShellLine(Console console, Service service, boolean alwaysJson) {
+    ShellLine(Console console, BlockingClient service, boolean alwaysJson) {
         super(console);
         this.service = service;
         this.alwaysJson = alwaysJson;
     }
 
     @Override
-    Service service() {
+    BlockingClient service() {
         return service;
     }
 

@@ -15,10 +15,10 @@ import java.util.function.Consumer;
 
 /** Keeps the latest line for each path. Paths are held in memory, lines in a temporary file. Not thread-safe. */
 final class SpooledLines implements Closeable {
-    private record Place(long position, int length) {}
+    private record FileRange(long position, int length) {}
 
     private final FileChannel file;
-    private final SortedMap<ZnodePath, Place> places = new TreeMap<>();
+    private final SortedMap<ZnodePath, FileRange> places = new TreeMap<>();
 
     SpooledLines() throws IOException {
         file = FileChannel.open(
@@ -30,7 +30,7 @@ final class SpooledLines implements Closeable {
 
     void put(ZnodePath path, String line) throws IOException {
         byte[] bytes = line.getBytes(UTF_8);
-        places.put(path, new Place(file.position(), bytes.length));
+        places.put(path, new FileRange(file.position(), bytes.length));
         Channels.newOutputStream(file).write(bytes);
     }
 
@@ -45,7 +45,7 @@ final class SpooledLines implements Closeable {
 
     /** Visits the lines in path order. No line may be added afterwards. */
     void forEach(Consumer<String> taker) throws IOException {
-        for (Place place : places.values()) {
+        for (FileRange place : places.values()) {
             taker.accept(new String(
                     Channels.newInputStream(file.position(place.position)).readNBytes(place.length), UTF_8));
         }

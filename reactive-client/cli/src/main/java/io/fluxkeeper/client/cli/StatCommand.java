@@ -14,22 +14,22 @@ import picocli.CommandLine.Parameters;
         description = {"Prints everything about a znode except its data.", ""})
 final class StatCommand extends ServiceCommand {
     @ArgGroup
-    private @Nullable FreshnessChoice freshness;
+    private @Nullable FreshnessOptions freshness;
 
     @Parameters(paramLabel = "PATH", converter = Arguments.PathConverter.class, description = "The znode.")
     private ZnodePath path = ZnodePath.ROOT;
 
     @Override
-    int run(Service service) throws InterruptedException {
+    int run(BlockingClient service) throws InterruptedException {
         ServerReply.Existence reply =
-                service.await(service.forReads().existence(path.value(), FreshnessChoice.of(freshness)));
+                service.await(service.forReads().existence(path.value(), FreshnessOptions.of(freshness)));
         Stat stat = reply.stat();
         if (stat == null) {
-            surroundings().console().complain("NO_NODE: " + path + " does not exist");
+            environment().console().printError("NO_NODE: " + path + " does not exist");
             return Cli.REFUSED;
         }
         printLines(
-                () -> Lines.of(stat),
+                () -> OutputFormat.of(stat),
                 () -> new JsonLine()
                         .put("path", path.value())
                         .put("zxid", reply.zxid().toString())

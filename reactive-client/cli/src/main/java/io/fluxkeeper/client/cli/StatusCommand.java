@@ -24,19 +24,19 @@ final class StatusCommand extends ServiceCommand {
     private static final String NONE = "-";
 
     @Override
-    int run(Service service) throws InterruptedException {
+    int run(BlockingClient service) throws InterruptedException {
         List<PeerStatus> peers = service.statusOfAllPeers();
-        Zxid foremost = peers.stream()
+        Zxid newest = peers.stream()
                 .map(PeerStatus::status)
                 .filter(Objects::nonNull)
                 .map(ServerReply.Status::zxid)
                 .reduce(Zxid.ZERO, Zxid::max);
-        if (surroundings().json()) {
-            peers.forEach(peer -> print(() -> "", () -> json(peer, foremost)));
+        if (environment().json()) {
+            peers.forEach(peer -> print(() -> "", () -> json(peer, newest)));
         } else {
             List<List<String>> rows = new ArrayList<>(List.of(HEADER));
-            peers.forEach(peer -> rows.add(row(peer, foremost)));
-            Lines.table(rows).forEach(surroundings().console().out()::println);
+            peers.forEach(peer -> rows.add(row(peer, newest)));
+            OutputFormat.table(rows).forEach(environment().console().out()::println);
         }
         return peers.stream().anyMatch(StatusCommand::serves) ? Cli.OK : Cli.NOT_REACHABLE;
     }
@@ -46,12 +46,12 @@ final class StatusCommand extends ServiceCommand {
         return status != null && status.serving();
     }
 
-    private static List<String> row(PeerStatus peer, Zxid foremost) {
+    private static List<String> row(PeerStatus peer, Zxid newest) {
         ServerReply.Status status = peer.status();
         if (status == null) {
             return List.of(peer.address(), NONE, NONE, NONE, NONE, NONE, NONE, NONE, note(peer));
         }
-        Long lag = lag(status, foremost);
+        Long lag = lag(status, newest);
         return List.of(
                 peer.address(),
                 status.peer().toString(),
@@ -64,13 +64,13 @@ final class StatusCommand extends ServiceCommand {
                 note(status));
     }
 
-    private static JsonLine json(PeerStatus peer, Zxid foremost) {
+    private static JsonLine json(PeerStatus peer, Zxid newest) {
         JsonLine line = new JsonLine().put("address", peer.address());
         ServerReply.Status status = peer.status();
         if (status == null) {
             return line.put("failure", failure(peer));
         }
-        Long lag = lag(status, foremost);
+        Long lag = lag(status, newest);
         line.put("peer", status.peer().value())
                 .put("role", status.role())
                 .put("epoch", status.epoch())
@@ -88,9 +88,9 @@ final class StatusCommand extends ServiceCommand {
     }
 
     /** Returns the lag in transactions; null if the epochs differ, since their counters are not comparable. */
-    static @Nullable Long lag(ServerReply.Status status, Zxid foremost) {
-        return status.zxid().epoch() == foremost.epoch()
-                ? foremost.counter() - status.zxid().counter()
+    static @Nullable Long lag(ServerReply.Status status, Zxid newest) {
+        return status.zxid().epoch() == newest.epoch()
+                ? newest.counter() - status.zxid().counter()
                 : null;
     }
 

@@ -33,17 +33,17 @@ abstract class StreamCommand extends ServiceCommand {
      *
      * @return the client for the stream
      */
-    final FluxkeeperClient awaitPeer(Service service) throws InterruptedException {
+    final FluxkeeperClient awaitPeer(BlockingClient service) throws InterruptedException {
         FluxkeeperClient client = service.forReads();
-        service.awaitPossibly(client.exists(path.value()));
+        service.awaitNullable(client.exists(path.value()));
         return client;
     }
 
     /** Runs on this thread, because printing may block and the client's event loop must not. */
     final void printEvents(Flux<TreeEvent> events, boolean withData) {
-        EventLines lines = new EventLines(withData);
+        EventFormatter lines = new EventFormatter(withData);
         Flux<TreeEvent> wanted = count == null ? events : events.take(count);
-        Pulled<TreeEvent> pulled = new Pulled<>(wanted, AHEAD);
+        BlockingFluxIterator<TreeEvent> pulled = new BlockingFluxIterator<>(wanted, AHEAD);
         while (pulled.hasNext()) {
             TreeEvent event = pulled.next();
             print(() -> lines.text(event), () -> lines.json(event));

@@ -70,21 +70,21 @@ final class SubtreeCopy {
 
     private final Plan plan;
     private final FluxkeeperClient source;
-    private final Service sourceService;
+    private final BlockingClient sourceService;
     private final FluxkeeperClient target;
-    private final Service targetService;
+    private final BlockingClient targetService;
 
     private final List<Operation> batch = new ArrayList<>();
     private final List<ZnodePath> sources = new ArrayList<>();
     private long batchBytes;
     private boolean begun;
-    private boolean topIsThere;
+    private boolean topExists;
     private int starts;
     private long copied;
     private long ephemerals;
 
     SubtreeCopy(
-            Plan plan, FluxkeeperClient source, Service sourceService, FluxkeeperClient target, Service targetService) {
+            Plan plan, FluxkeeperClient source, BlockingClient sourceService, FluxkeeperClient target, BlockingClient targetService) {
         this.plan = plan;
         this.source = source;
         this.sourceService = sourceService;
@@ -110,7 +110,7 @@ final class SubtreeCopy {
     Zxid run() throws InterruptedException {
         Flux<TreeEvent> state = source.observe(new ObserveSpec(plan.from, plan.depth, true))
                 .takeUntil(TreeEvent.Exact.class::isInstance);
-        try (Pulled<TreeEvent> events = new Pulled<>(state, AHEAD)) {
+        try (BlockingFluxIterator<TreeEvent> events = new BlockingFluxIterator<>(state, AHEAD)) {
             while (true) {
                 TreeEvent event = events.next();
                 if (event instanceof TreeEvent.Exact exact) {
@@ -119,8 +119,8 @@ final class SubtreeCopy {
                 } else if (event instanceof TreeEvent.Reset) {
                     startOver();
                 } else if (event instanceof TreeEvent.OfZnode znode
-                        && !ServiceZnodes.contain(source.root(), znode.path())) {
-                    take(znode);
+                        && !ReservedZnodes.contain(source.root(), znode.path())) {
+                    replay(znode);
                 }
             }
         }
@@ -136,35 +136,35 @@ final class SubtreeCopy {
         batchBytes = 0;
         copied = 0;
         ephemerals = 0;
-        topIsThere = false;
+        topExists = false;
         if (begun) {
             removeOld();
         }
     }
 
-    private void take(TreeEvent.OfZnode event) throws InterruptedException {
+    private void replay(TreeEvent.OfZnode event) throws InterruptedException {
         EventType type = event instanceof TreeEvent.Changed changed ? changed.type() : EventType.CREATED;
         boolean isTop = event.path().equals(plan.from);
         if (type == EventType.DELETED) {
-            topIsThere &= !isTop;
+            topExists &= !isTop;
             delete(plan.target(event.path()));
             return;
         }
-        if (event.stat() != null && Lines.owner(event.stat()) != null) {
+        if (event.stat() != null && OutputFormat.owner(event.stat()) != null) {
             if (isTop) {
                 throw refused(ErrorCode.BAD_ARGUMENTS, plan.from, plan.from + " is ephemeral and cannot be copied");
             }
             ephemerals += type == EventType.CREATED ? 1 : 0;
             return;
         }
-        if (Lines.lacksData(event)) {
+        if (OutputFormat.lacksData(event)) {
             throw refused(
                     ErrorCode.SYSTEM_ERROR,
                     event.path(),
                     "the data of " + event.path()
                             + " is damaged, and no reachable peer has a copy: set or delete it first");
         }
-        topIsThere |= isTop;
+        topExists |= isTop;
         ZnodePath path = plan.target(event.path());
         byte[] data = event.data();
         long bytes = (long) path.value().length() + (data == null ? 0 : data.length);
@@ -210,11 +210,11 @@ final class SubtreeCopy {
     }
 
     private void finish(Zxid moment) throws InterruptedException {
-        if (!topIsThere) {
+        if (!topExists) {
             throw new NoNodeException(ServerReply.Refused.at(
                     moment, ErrorCode.NO_NODE, plan.from.value(), plan.from + " does not exist"));
         }
-        if (!begun && copyAtOnce()) {
+        if (!begun && copyAtomically()) {
             return;
         }
         flush();
@@ -223,7 +223,7 @@ final class SubtreeCopy {
     }
 
     /** @return false if the old destination is too large for one transaction, or the ensemble cannot delete subtrees */
-    private boolean copyAtOnce() throws InterruptedException {
+    private boolean copyAtomically() throws InterruptedException {
         List<Operation> all = new ArrayList<>(withAcls());
         if (plan.replace) {
             all.add(0, new Operation.DeleteSubtree(plan.to, true));
@@ -235,7 +235,7 @@ final class SubtreeCopy {
         } catch (NotEmptyException tooMany) {
             return false;
         } catch (BadRequestException refused) {
-            if (plan.replace && Failures.isUnknownThere(refused)) {
+            if (plan.replace && Failures.isUnsupported(refused)) {
                 return false;
             }
             throw refused;
@@ -262,7 +262,7 @@ final class SubtreeCopy {
 
     private void removeOld() throws InterruptedException {
         try {
-            if (!new SubtreeDeletion(target, targetService, plan.to).run()) {
+            if (!new RecursiveDelete(target, targetService, plan.to).run()) {
                 throw refused(ErrorCode.NOT_EMPTY, plan.to, "new znodes keep appearing below " + plan.to);
             }
         } catch (NoNodeException gone) {

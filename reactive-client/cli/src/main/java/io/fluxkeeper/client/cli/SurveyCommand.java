@@ -9,7 +9,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
 
 /** Base class of the commands that walk a subtree and show the largest entries. */
-abstract class SurveyCommand extends ServiceCommand implements SubtreeSurvey.Visitor {
+abstract class SurveyCommand extends ServiceCommand implements SubtreeWalker.Visitor {
     @Option(
             names = {"-n", "--top"},
             order = 1,
@@ -29,30 +29,30 @@ abstract class SurveyCommand extends ServiceCommand implements SubtreeSurvey.Vis
      *
      * @return the stat of the subtree's root
      */
-    final Stat survey(Service service) throws InterruptedException {
-        return new SubtreeSurvey(service.forReads(), this).run(path);
+    final Stat survey(BlockingClient service) throws InterruptedException {
+        return new SubtreeWalker(service.forReads(), this).run(path);
     }
 
     @Override
-    public void onZnode(SubtreeSurvey.Branch branch, ZnodePath znode, @Nullable Stat stat) {
+    public void onZnode(SubtreeWalker.Branch branch, ZnodePath znode, @Nullable Stat stat) {
         if (stat == null) {
             hidden++;
         }
     }
 
     @Override
-    public void onBranchEnd(SubtreeSurvey.Branch branch) {}
+    public void onBranchEnd(SubtreeWalker.Branch branch) {}
 
     /**
      * Reports how many znodes were unreadable.
      *
      * @return the exit code
      */
-    final int verdict() {
+    final int reportUnreadable() {
         if (hidden > 0) {
-            surroundings()
+            environment()
                     .console()
-                    .complain("NO_AUTH: " + (hidden == 1 ? "1 znode" : hidden + " znodes")
+                    .printError("NO_AUTH: " + (hidden == 1 ? "1 znode" : hidden + " znodes")
                             + " could not be read; the result omits their data and descendants");
         }
         return hidden > 0 ? Cli.REFUSED : Cli.OK;

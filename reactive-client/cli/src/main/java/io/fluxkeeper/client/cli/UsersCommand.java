@@ -47,7 +47,7 @@ final class UsersCommand extends ServiceCommand {
     private @Nullable CommandSpec spec;
 
     @Override
-    int run(Service service) throws InterruptedException {
+    int run(BlockingClient service) throws InterruptedException {
         String action = words.isEmpty() ? "" : words.get(0);
         int wordsNeeded = switch (action) {
             case "" -> 0;
@@ -69,10 +69,10 @@ final class UsersCommand extends ServiceCommand {
         return Cli.OK;
     }
 
-    private void list(Service service) throws InterruptedException {
+    private void list(BlockingClient service) throws InterruptedException {
         List<UserAccounts.User> users =
                 service.await(service.forReads().users().list().collectList());
-        if (surroundings().json()) {
+        if (environment().json()) {
             users.forEach(user -> print(
                     () -> "",
                     () -> new JsonLine()
@@ -84,10 +84,10 @@ final class UsersCommand extends ServiceCommand {
         List<List<String>> rows = new ArrayList<>(List.of(HEADER));
         users.forEach(user ->
                 rows.add(List.of(user.name(), user.hasPassword() ? "yes" : "no", String.join(", ", user.tokens()))));
-        Lines.table(rows).forEach(surroundings().console().out()::println);
+        OutputFormat.table(rows).forEach(environment().console().out()::println);
     }
 
-    private void change(String action, String name, Service service) throws InterruptedException {
+    private void change(String action, String name, BlockingClient service) throws InterruptedException {
         String password = action.equals("passwd") || action.equals("add") && !noPassword ? password(name) : null;
         service.begin(); // the time spent typing does not count
         UserAccounts users = service.forWrites().users();
@@ -112,7 +112,7 @@ final class UsersCommand extends ServiceCommand {
 
     private String password(String name) throws InterruptedException {
         try {
-            return PasswordPrompt.read(name, surroundings());
+            return PasswordPrompt.read(name, environment());
         } catch (IllegalArgumentException wrong) {
             throw wrong(String.valueOf(wrong.getMessage()));
         }

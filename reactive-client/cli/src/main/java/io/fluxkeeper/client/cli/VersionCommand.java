@@ -8,7 +8,7 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "version",
-        versionProvider = Root.Version.class,
+        versionProvider = RootCommand.Version.class,
         description = {"Prints the version.", ""})
 final class VersionCommand implements Runnable {
     @Spec

@@ -63,7 +63,7 @@ final class WatchCommand extends StreamCommand {
     private List<String> command = new ArrayList<>();
 
     @Override
-    int run(Service service) throws InterruptedException {
+    int run(BlockingClient service) throws InterruptedException {
         WatchSpec spec = WatchSpec.of(path, watchScope());
         spec = from == null ? spec : spec.from(from);
         spec = withData ? spec.includingData() : spec;
@@ -78,12 +78,12 @@ final class WatchCommand extends StreamCommand {
     /** If a slow program makes the server drop the subscription, resubscribes after the last event. */
     private int runForEach(FluxkeeperClient client, WatchSpec spec) throws InterruptedException {
         EventProgram program =
-                new EventProgram(command, withData, surroundings().console());
+                new EventProgram(command, withData, environment().console());
         boolean succeeded = true;
         long left = count == null ? Long.MAX_VALUE : count;
         WatchSpec next = spec;
         while (left > 0) {
-            try (Pulled<TreeEvent> events = new Pulled<>(client.watch(next), EventProgram.AHEAD)) {
+            try (BlockingFluxIterator<TreeEvent> events = new BlockingFluxIterator<>(client.watch(next), EventProgram.AHEAD)) {
                 while (left > 0 && events.hasNext()) {
                     succeeded &= program.run(events.next());
                     left--;

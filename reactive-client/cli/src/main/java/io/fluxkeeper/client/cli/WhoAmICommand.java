@@ -20,7 +20,7 @@ final class WhoAmICommand extends ServiceCommand {
     private static final String ENFORCE_ACLS = "enforceAcls";
 
     @Override
-    int run(Service service) throws InterruptedException {
+    int run(BlockingClient service) throws InterruptedException {
         FluxkeeperClient client = service.forReads();
         List<Identity> identities = service.await(client.whoAmI());
         for (Identity identity : identities) {
@@ -28,15 +28,15 @@ final class WhoAmICommand extends ServiceCommand {
                     () -> IdentityFormat.format(identity),
                     () -> new JsonLine().put("scheme", identity.scheme()).put("id", identity.id()));
         }
-        String open = surroundings().json() ? null : whatIsOpen(client, service);
+        String open = environment().json() ? null : openAccessWarning(client, service);
         if (open != null) {
-            surroundings().console().complain(open);
+            environment().console().printError(open);
         }
         return Cli.OK;
     }
 
     /** Returns a warning if ACLs are not enforced or the root is open to everyone; otherwise null. */
-    private static @Nullable String whatIsOpen(FluxkeeperClient client, Service service) throws InterruptedException {
+    private static @Nullable String openAccessWarning(FluxkeeperClient client, BlockingClient service) throws InterruptedException {
         boolean enforced = service.await(client.settings()).settings().stream()
                 .anyMatch(setting -> setting.name().equals(ENFORCE_ACLS) && setting.value() == 1);
         if (!enforced) {

@@ -95,7 +95,7 @@ class ContextFileTest {
     @Test
     void changesKeepTheRestAndTheFileIsOnesOwn() throws IOException {
         ContextFile contexts = read(PLAIN.getBytes(UTF_8));
-        assertThat(contexts.used()).isEqualTo("production");
+        assertThat(contexts.current()).isEqualTo("production");
         contexts.set("production", Map.of("connect", "10.0.0.3:7400", "tls", "true", "ca", ""));
         contexts.set("test", Map.of("connect", "h:1"));
         contexts.use("test");
@@ -116,7 +116,7 @@ class ContextFileTest {
         ContextFile again = ContextFile.read(file);
         again.delete("test");
         again.save();
-        assertThat(ContextFile.read(file).used()).isNull();
+        assertThat(ContextFile.read(file).current()).isNull();
         assertThat(ContextFile.read(file).names()).containsExactly("production");
         assertThatThrownBy(() -> again.use("prodution")).hasMessageContaining("did you mean production?");
     }
@@ -139,17 +139,17 @@ class ContextFileTest {
         ContextFile contexts = read(("[a]\nauth = user:anna\npassword-file = " + secret
                         + "\n[b]\nauth = bert\npassword-variable = SECRET\n[c]\nauth = carl")
                 .getBytes(UTF_8));
-        assertThat(contexts.get("a").proof(Map.of())).isEqualTo("user:anna:s3cret");
-        assertThat(contexts.get("b").proof(Map.of("SECRET", "x"))).isEqualTo("bert:x");
-        assertThatThrownBy(() -> contexts.get("b").proof(Map.of()))
+        assertThat(contexts.get("a").credential(Map.of())).isEqualTo("user:anna:s3cret");
+        assertThat(contexts.get("b").credential(Map.of("SECRET", "x"))).isEqualTo("bert:x");
+        assertThatThrownBy(() -> contexts.get("b").credential(Map.of()))
                 .hasMessage("context b: the password variable SECRET is not set");
-        assertThatThrownBy(() -> contexts.get("c").proof(Map.of())).hasMessageContaining("password-file");
+        assertThatThrownBy(() -> contexts.get("c").credential(Map.of())).hasMessageContaining("password-file");
     }
 
     @Test
     void itIsInTheUsersConfiguration() {
-        assertThat(ContextFile.place(Map.of("XDG_CONFIG_HOME", "/x"))).hasToString("/x/fluxkeeper/contexts");
-        assertThat(ContextFile.place(Map.of("FLUXKEEPER_CONTEXTS", "/y"))).hasToString("/y");
-        assertThat(ContextFile.place(Map.of()).toString()).endsWith("/.config/fluxkeeper/contexts");
+        assertThat(ContextFile.location(Map.of("XDG_CONFIG_HOME", "/x"))).hasToString("/x/fluxkeeper/contexts");
+        assertThat(ContextFile.location(Map.of("FLUXKEEPER_CONTEXTS", "/y"))).hasToString("/y");
+        assertThat(ContextFile.location(Map.of()).toString()).endsWith("/.config/fluxkeeper/contexts");
     }
 }

@@ -9,16 +9,16 @@ import io.fluxkeeper.core.protocol.ServerReply;
 import org.junit.jupiter.api.Test;
 
 /** Tests {@code status} as a health check: it queries one peer and reports through the exit code. */
-class StatusCommandTest {
+class StatusCommandIT {
     @Test
     void aPeerThatDoesNotServeIsNoSuccess() {
-        try (CannedPeer peer = new CannedPeer()) {
-            assertThat(Run.of("-c", peer.address(), "status").code()).isZero();
+        try (StubPeer peer = new StubPeer()) {
+            assertThat(CliResult.of("-c", peer.address(), "status").code()).isZero();
             peer.on(
                     ClientRequest.EnsembleStatus.class,
                     request -> new ServerReply.Status(
                             Zxid.ZERO, new PeerId(1), "LOOKING", 0, null, false, Zxid.ZERO, 0, 0, 0, 4, "0.1", null));
-            Run run = Run.of("-c", peer.address(), "status");
+            CliResult run = CliResult.of("-c", peer.address(), "status");
             assertThat(run.lines().get(1)).contains("LOOKING", "not serving");
             assertThat(run.code()).isEqualTo(Cli.NOT_REACHABLE);
         }

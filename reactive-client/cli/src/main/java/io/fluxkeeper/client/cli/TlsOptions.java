@@ -8,7 +8,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
 /** The TLS options. */
-final class TlsChoice implements Consumer<FluxkeeperClientBuilder> {
+final class TlsOptions implements Consumer<FluxkeeperClientBuilder> {
     @Option(
             names = "--tls",
             scope = ScopeType.INHERIT,
@@ -52,7 +52,7 @@ final class TlsChoice implements Consumer<FluxkeeperClientBuilder> {
     private @Nullable String serverName;
 
     /** Sets an option that the user did not give to the context's value. */
-    void take(String key, Context said) {
+    void applyContextValue(String key, Context said) {
         switch (key) {
             case "tls" -> tls = Boolean.parseBoolean(said.get(key));
             case "ca" -> ca = said.file(key);

@@ -9,8 +9,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /** Terminates a process and its descendants. */
-final class ProgramEnd {
-    private ProgramEnd() {}
+final class ProcessTerminator {
+    private ProcessTerminator() {}
 
     /**
      * Sends SIGTERM, then SIGKILL after the grace period. Waits for the process to exit, even if this thread is

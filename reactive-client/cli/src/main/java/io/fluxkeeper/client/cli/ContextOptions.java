@@ -18,7 +18,7 @@ import picocli.CommandLine.Spec;
  * Selects a context and applies its settings. Precedence, highest first: command-line options, the context named by
  * {@code --context}, environment variables, the current context.
  */
-final class ContextChoice {
+final class ContextOptions {
     /** The environment variable of each option that has one. */
     private static final Map<String, String> VARIABLES = Map.of(
             Context.CONNECT,
@@ -48,19 +48,19 @@ final class ContextChoice {
      *
      * @throws CommandLine.ParameterException if the context is missing or invalid
      */
-    void apply(Root options) {
+    void apply(RootCommand options) {
         Map<String, String> environment = System.getenv();
         Map<String, String> given = given();
         try {
-            ContextFile file = ContextFile.read(ContextFile.place(environment));
-            String used = name == null ? file.used() : name;
+            ContextFile file = ContextFile.read(ContextFile.location(environment));
+            String used = name == null ? file.current() : name;
             // If the user names other peers, ignore the current context: its credentials must not be sent to them.
             boolean elsewhere =
                     name == null && (given.containsKey(Context.CONNECT) || isSet(environment, Context.CONNECT));
             if (used == null || elsewhere) {
                 return;
             }
-            take(file.get(used), options, key -> !given.containsKey(key) && (name != null || !isSet(environment, key)));
+            applyMatching(file.get(used), options, key -> !given.containsKey(key) && (name != null || !isSet(environment, key)));
         } catch (ContextException wrong) {
             throw new CommandLine.ParameterException(
                     Objects.requireNonNull(command).commandLine(), String.valueOf(wrong.getMessage()), wrong);
@@ -68,15 +68,15 @@ final class ContextChoice {
     }
 
     /** Applies every setting of the context, regardless of options and environment variables. */
-    void takeAll(Context said, Root options) {
-        take(said, options, key -> true);
+    void applyAll(Context context, RootCommand options) {
+        applyMatching(context, options, key -> true);
     }
 
-    private static void take(Context said, Root options, Predicate<String> undecided) {
-        for (String key : said.values().keySet()) {
+    private static void applyMatching(Context context, RootCommand options, Predicate<String> undecided) {
+        for (String key : context.values().keySet()) {
             boolean isOption = !key.equals(Context.PASSWORD_FILE) && !key.equals(Context.PASSWORD_VARIABLE);
             if (isOption && undecided.test(key)) {
-                options.take(key, said);
+                options.applyContextValue(key, context);
             }
         }
     }

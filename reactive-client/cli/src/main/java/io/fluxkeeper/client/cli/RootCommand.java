@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
         name = "fluxkeeper",
         sortOptions = false,
         mixinStandardHelpOptions = false,
-        versionProvider = Root.Version.class,
+        versionProvider = RootCommand.Version.class,
         synopsisSubcommandLabel = "COMMAND",
         description = {"Reads, writes and watches the znodes of a Fluxkeeper ensemble.", ""},
         commandListHeading = "%nCommands (see COMMAND --help):%n",
@@ -67,7 +67,7 @@ import picocli.CommandLine.Spec;
             HelpCommand.class,
             VersionCommand.class
         })
-final class Root extends Surroundings implements AutoCloseable {
+final class RootCommand extends CommandEnvironment implements AutoCloseable {
     /** The address of a peer started without options. */
     static final String ADDRESS_DEFAULT = "127.0.0.1:7400";
 
@@ -111,10 +111,10 @@ final class Root extends Surroundings implements AutoCloseable {
     private @Nullable Path tokenFile;
 
     @Mixin
-    private TlsChoice tls = new TlsChoice();
+    private TlsOptions tls = new TlsOptions();
 
     @Mixin
-    private ContextChoice context = new ContextChoice();
+    private ContextOptions context = new ContextOptions();
 
     @Option(
             names = "--timeout",
@@ -146,15 +146,15 @@ final class Root extends Surroundings implements AutoCloseable {
     @Spec
     private @Nullable CommandSpec spec;
 
-    private @Nullable Service service;
+    private @Nullable BlockingClient service;
 
-    Root(Console console) {
+    RootCommand(Console console) {
         super(console);
     }
 
     @Override
-    Service service() {
-        Service known = service;
+    BlockingClient service() {
+        BlockingClient known = service;
         if (known == null) {
             known = newService();
             service = known;
@@ -167,10 +167,10 @@ final class Root extends Surroundings implements AutoCloseable {
         return false;
     }
 
-    private Service newService() {
+    private BlockingClient newService() {
         try {
             context.apply(this);
-            return new Service(addresses, timeout, proofs(), tls, console());
+            return new BlockingClient(addresses, timeout, credentials(), tls, console());
         } catch (IllegalArgumentException wrong) {
             if (spec == null) {
                 throw wrong;
@@ -186,48 +186,48 @@ final class Root extends Surroundings implements AutoCloseable {
      *
      * @param to the addresses of that ensemble's peers
      */
-    Service serviceAt(String... to) {
+    BlockingClient serviceAt(String... to) {
         service(); // applies the context to the options
-        return new Service(to, timeout, proofs(), tls, console());
+        return new BlockingClient(to, timeout, credentials(), tls, console());
     }
 
     /** Creates a client for another context, using only that context's connection settings. */
-    Service serviceOf(Context other) {
-        Root options = new Root(console());
+    BlockingClient serviceOf(Context other) {
+        RootCommand options = new RootCommand(console());
         options.spec = spec;
         options.timeout = timeout;
-        options.context.takeAll(other, options);
-        return new Service(options.addresses, timeout, options.proofs(), options.tls, console());
+        options.context.applyAll(other, options);
+        return new BlockingClient(options.addresses, timeout, options.credentials(), options.tls, console());
     }
 
-    ContextChoice contextChoice() {
+    ContextOptions contextChoice() {
         return context;
     }
 
     /** Sets an option that the user did not give to the context's value. */
-    void take(String key, Context said) {
+    void applyContextValue(String key, Context said) {
         switch (key) {
             case Context.CONNECT ->
                 addresses = Objects.requireNonNull(said.get(key)).split("\\s*,\\s*", -1);
-            case Context.AUTH -> auth = said.proof(System.getenv());
+            case Context.AUTH -> auth = said.credential(System.getenv());
             case Context.TOKEN_FILE -> tokenFile = said.file(key);
-            default -> tls.take(key, said);
+            default -> tls.applyContextValue(key, said);
         }
     }
 
-    private Map<String, String> proofs() {
-        Map<String, String> proofs = new LinkedHashMap<>();
+    private Map<String, String> credentials() {
+        Map<String, String> credentials = new LinkedHashMap<>();
         if (auth != null && !auth.isEmpty()) { // an empty environment variable counts as unset
             if (auth.indexOf(':') < 1) {
                 throw new ParameterException(
                         Objects.requireNonNull(spec).commandLine(), "--auth (or FLUXKEEPER_AUTH) must be NAME:PASSWORD");
             }
             boolean user = auth.startsWith(USER) && auth.indexOf(':', USER.length()) > 0;
-            proofs.put(user ? "user" : "digest", user ? auth.substring(USER.length()) : auth);
+            credentials.put(user ? "user" : "digest", user ? auth.substring(USER.length()) : auth);
         }
         if (tokenFile != null) {
             try {
-                proofs.put("super", Files.readString(tokenFile).strip());
+                credentials.put("super", Files.readString(tokenFile).strip());
             } catch (IOException unreadable) {
                 throw new ParameterException(
                         Objects.requireNonNull(spec).commandLine(),
@@ -235,7 +235,7 @@ final class Root extends Surroundings implements AutoCloseable {
                         unreadable);
             }
         }
-        return proofs;
+        return credentials;
     }
 
     @Override
@@ -249,7 +249,7 @@ final class Root extends Surroundings implements AutoCloseable {
     static final class Version implements IVersionProvider {
         @Override
         public String[] getVersion() {
-            String version = Root.class.getPackage().getImplementationVersion();
+            String version = RootCommand.class.getPackage().getImplementationVersion();
             return new String[] {"fluxkeeper " + (version == null ? "(built from source)" : version)};
         }
     }

@@ -5,22 +5,22 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /** Finds the known word closest to a misspelt one. */
-final class Nearest {
+final class SpellingSuggester {
     /** One mistake per this many characters still counts as a misspelling. */
-    private static final int CHARACTERS_PER_SLIP = 3;
+    private static final int CHARACTERS_PER_TYPO = 3;
 
-    private Nearest() {}
+    private SpellingSuggester() {}
 
     static Optional<String> of(String typed, Collection<String> known) {
-        int slipsMax = Math.max(1, typed.length() / CHARACTERS_PER_SLIP);
+        int slipsMax = Math.max(1, typed.length() / CHARACTERS_PER_TYPO);
         return known.stream()
-                .filter(word -> slips(typed, word) <= slipsMax)
-                .min(Comparator.comparingInt((String word) -> slips(typed, word))
+                .filter(word -> editDistance(typed, word) <= slipsMax)
+                .min(Comparator.comparingInt((String word) -> editDistance(typed, word))
                         .thenComparing(word -> word));
     }
 
     /** Returns the edit distance: insertions, deletions, substitutions and adjacent transpositions. */
-    static int slips(String typed, String meant) {
+    static int editDistance(String typed, String meant) {
         int[][] slips = new int[typed.length() + 1][meant.length() + 1];
         for (int i = 0; i <= typed.length(); i++) {
             for (int j = 0; j <= meant.length(); j++) {

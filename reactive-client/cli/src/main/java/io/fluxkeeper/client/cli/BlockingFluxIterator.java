@@ -14,13 +14,13 @@ import reactor.core.scheduler.Schedulers;
  * because the handover takes a lock and the client's event loop must not block. An error is delivered after all earlier
  * items, because it may tell the user where to resume.
  */
-final class Pulled<T> implements Iterator<T>, AutoCloseable {
+final class BlockingFluxIterator<T> implements Iterator<T>, AutoCloseable {
     private final Stream<Signal<T>> stream;
     private final Iterator<Signal<T>> signals;
     private @Nullable Signal<T> next;
 
     /** @param ahead how many items to fetch ahead */
-    Pulled(Flux<T> all, int ahead) {
+    BlockingFluxIterator(Flux<T> all, int ahead) {
         stream = all.materialize().publishOn(Schedulers.boundedElastic(), ahead).toStream(1);
         signals = stream.iterator();
     }

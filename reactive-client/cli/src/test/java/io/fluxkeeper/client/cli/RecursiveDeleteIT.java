@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests {@code delete --recursive} against a small tree that other clients may change between two requests. */
-class SubtreeDeletionTest {
+class RecursiveDeleteIT {
     private static final Zxid AT = Zxid.of(4, 17);
     private static final Stat STAT = new Stat(AT, AT, 0, 0, 0, 0, 0, SessionId.NONE, 0, 0, AT);
 
@@ -31,11 +31,11 @@ class SubtreeDeletionTest {
     /** Simulated changes by other clients. One runs before each transaction until the list is empty. */
     private final List<Runnable> meanwhile = Collections.synchronizedList(new ArrayList<>());
 
-    private CannedPeer peer;
+    private StubPeer peer;
 
     @BeforeEach
     void start() {
-        peer = new CannedPeer()
+        peer = new StubPeer()
                 .on(
                         ClientRequest.Exists.class,
                         request -> new ServerReply.Existence(AT, tree.contains(request.path()) ? STAT : null))
@@ -77,9 +77,9 @@ class SubtreeDeletionTest {
         return new ServerReply.MultiDone(AT, List.of());
     }
 
-    private Run delete(String... more) {
+    private CliResult delete(String... more) {
         Stream<String> start = Stream.of("-c", peer.address(), "delete", "--recursive");
-        return Run.of(Stream.concat(start, Stream.of(more)).toArray(String[]::new));
+        return CliResult.of(Stream.concat(start, Stream.of(more)).toArray(String[]::new));
     }
 
     @Test
@@ -91,7 +91,7 @@ class SubtreeDeletionTest {
                 new ServerReply.SubtreeDeleted(AT, 1, false)));
         peer.on(ClientRequest.DeleteSubtree.class, request -> answers.remove(0));
 
-        assertThat(delete("/a")).isEqualTo(new Run(0, "2000 znodes deleted\n", "")); // other clients deleted the rest
+        assertThat(delete("/a")).isEqualTo(new CliResult(0, "2000 znodes deleted\n", "")); // other clients deleted the rest
         assertThat(delete("--json", "/a").out()).isEqualTo("{\"path\":\"/a\",\"zxid\":\"4:17\",\"deleted\":1}\n");
         assertThat(peer.received(ClientRequest.Multi.class)).isEmpty();
     }
@@ -100,7 +100,7 @@ class SubtreeDeletionTest {
     void aSmallSubtreeGoesInOneTransactionChildrenFirst() {
         create("/a", "/a/b", "/a/b/c", "/a/b-c", "/a/d");
 
-        assertThat(delete("/a")).isEqualTo(new Run(0, "5 znodes deleted\n", ""));
+        assertThat(delete("/a")).isEqualTo(new CliResult(0, "5 znodes deleted\n", ""));
         assertThat(tree).isEmpty();
         assertThat(peer.received(ClientRequest.Multi.class)).hasSize(1);
     }
@@ -138,7 +138,7 @@ class SubtreeDeletionTest {
         create("/a");
         IntStream.range(0, 100).forEach(i -> meanwhile.add(() -> create("/a/" + i)));
 
-        Run run = delete("/a");
+        CliResult run = delete("/a");
 
         assertThat(run.code()).isEqualTo(Cli.REFUSED);
         assertThat(run.err()).contains("NOT_EMPTY: new znodes keep appearing below /a");
@@ -155,7 +155,7 @@ class SubtreeDeletionTest {
                         ? ServerReply.Refused.of(AT, ErrorCode.SYSTEM_ERROR, "broken")
                         : apply(request));
 
-        Run run = delete("/a");
+        CliResult run = delete("/a");
 
         assertThat(run.code()).isEqualTo(Cli.REFUSED);
         assertThat(run.err()).startsWith("fluxkeeper: stopped after deleting 1000 znodes\n");
@@ -163,6 +163,6 @@ class SubtreeDeletionTest {
 
     @Test
     void whatIsNotThereIsARefusal() {
-        assertThat(delete("/a")).isEqualTo(new Run(1, "", "fluxkeeper: NO_NODE: /a does not exist\n"));
+        assertThat(delete("/a")).isEqualTo(new CliResult(1, "", "fluxkeeper: NO_NODE: /a does not exist\n"));
     }
 }

@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Reads a stream on a separate thread, because a blocking read cannot be interrupted. */
-final class Input {
-    private Input() {}
+final class InterruptibleInput {
+    private InterruptibleInput() {}
 
     /**
      * Returns the whole stream, or the first {@code bytesMax + 1} bytes if it is longer. Prints a notice if the input
@@ -23,9 +23,9 @@ final class Input {
         reader.setDaemon(true);
         reader.start();
         try {
-            return all.get(console.silence().toNanos(), TimeUnit.NANOSECONDS);
+            return all.get(console.noticeDelay().toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException nothingYet) {
-            console.complain("reading the data from standard input (Ctrl-D ends it)");
+            console.printError("reading the data from standard input (Ctrl-D ends it)");
         } catch (ExecutionException cannot) {
             throw failure(cannot);
         }

@@ -10,11 +10,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Output formatting shared by several commands. */
-final class Lines {
+final class OutputFormat {
     private static final int NAME_WIDTH = 16;
     private static final String BETWEEN_COLUMNS = "  ";
 
-    private Lines() {}
+    private OutputFormat() {}
 
     /** Formats all eleven fields of a stat, one per line. */
     static List<String> of(Stat stat) {

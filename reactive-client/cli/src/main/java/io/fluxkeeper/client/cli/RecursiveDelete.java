@@ -25,7 +25,7 @@ import reactor.core.publisher.Flux;
  * <p>If the ensemble does not support subtree deletion, the client streams the tree while deleting it, so memory use
  * does not depend on its size. Znodes created in the meantime are deleted in another pass.
  */
-final class SubtreeDeletion {
+final class RecursiveDelete {
     /** Znodes per transaction. */
     private static final int BATCH_COUNT = ClientRequest.MULTI_OPERATIONS_MAX;
 
@@ -36,7 +36,7 @@ final class SubtreeDeletion {
     private static final int PASSES_MAX = 10;
 
     private final FluxkeeperClient client;
-    private final Service service;
+    private final BlockingClient service;
     private final ZnodePath top;
 
     /** The stack of znodes whose descendants are still being read, with the subtree's root at the bottom. */
@@ -48,7 +48,7 @@ final class SubtreeDeletion {
     private long deleted;
     private Zxid zxid = Zxid.ZERO;
 
-    SubtreeDeletion(FluxkeeperClient client, Service service, ZnodePath top) {
+    RecursiveDelete(FluxkeeperClient client, BlockingClient service, ZnodePath top) {
         this.client = client;
         this.service = service;
         this.top = top;
@@ -66,7 +66,7 @@ final class SubtreeDeletion {
 
     /** @return whether the whole subtree was deleted; false if new znodes keep appearing in it */
     boolean run() throws InterruptedException {
-        if (deleteThere()) {
+        if (deleteOnServer()) {
             return true;
         }
         requireTop();
@@ -84,7 +84,7 @@ final class SubtreeDeletion {
      *
      * @return false if the ensemble does not support that
      */
-    private boolean deleteThere() throws InterruptedException {
+    private boolean deleteOnServer() throws InterruptedException {
         boolean more = true;
         while (more) {
             service.begin();
@@ -99,7 +99,7 @@ final class SubtreeDeletion {
                 }
                 more = false; // another client deleted the rest
             } catch (BadRequestException refused) {
-                if (Failures.isUnknownThere(refused)) {
+                if (Failures.isUnsupported(refused)) {
                     return false;
                 }
                 throw refused;
@@ -120,7 +120,7 @@ final class SubtreeDeletion {
     /** @return whether there was anything to delete */
     private boolean deleteOnce() throws InterruptedException {
         boolean any = false;
-        try (Pulled<TreeEvent> shown = new Pulled<>(state(), BATCH_COUNT)) {
+        try (BlockingFluxIterator<TreeEvent> shown = new BlockingFluxIterator<>(state(), BATCH_COUNT)) {
             while (shown.hasNext()) {
                 TreeEvent event = shown.next();
                 if (event instanceof TreeEvent.Present znode) {
@@ -174,13 +174,13 @@ final class SubtreeDeletion {
                 zxid = done.zxid();
                 batch.clear();
             } catch (RefusedException refused) {
-                leaveOut(refused);
+                skipRejected(refused);
             }
         }
         batchCharacters = 0;
     }
 
-    private void leaveOut(RefusedException refused) {
+    private void skipRejected(RefusedException refused) {
         Integer failed = refused.failedOperation();
         if (failed == null || failed >= batch.size()) {
             throw refused;

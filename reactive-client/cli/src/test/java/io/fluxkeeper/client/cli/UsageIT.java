@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A usage error is reported in one line, before any request is sent. These tests run without a peer. */
-class UsageTest {
+class UsageIT {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             `` | Missing required subcommand (see fluxkeeper --help)
@@ -75,7 +75,7 @@ class UsageTest {
             -c a:1,a:x get /a | --connect: the port is missing or not a number in "a:x" (see fluxkeeper --help)
             """)
     void aWrongCommandLineIsRefusedInOneLine(String line, String message) {
-        Run run = Run.of(line.isEmpty() ? new String[0] : line.split(" "));
+        CliResult run = CliResult.of(line.isEmpty() ? new String[0] : line.split(" "));
 
         assertThat(run.err()).isEqualTo("fluxkeeper: " + message + System.lineSeparator());
         assertThat(run.out()).isEmpty();
@@ -84,7 +84,7 @@ class UsageTest {
 
     @Test
     void theHelpNamesEveryCommandAndTheExitCodes() {
-        Run run = Run.of("--help");
+        CliResult run = CliResult.of("--help");
 
         assertThat(run.code()).isEqualTo(Cli.OK);
         assertThat(run.err()).isEmpty();
@@ -133,7 +133,7 @@ class UsageTest {
                 "version"
             })
     void eachCommandHasHelpThatFitsEightyColumns(String command) {
-        Run run = Run.of(command, "--help");
+        CliResult run = CliResult.of(command, "--help");
 
         assertThat(run.code()).isEqualTo(Cli.OK);
         assertThat(run.out()).startsWith("Usage: fluxkeeper " + command);
@@ -142,14 +142,14 @@ class UsageTest {
 
     @Test
     void theVersionIsPrinted() {
-        assertThat(Run.of("--version").out()).startsWith("fluxkeeper ");
-        assertThat(Run.of("version")).isEqualTo(Run.of("--version"));
+        assertThat(CliResult.of("--version").out()).startsWith("fluxkeeper ");
+        assertThat(CliResult.of("version")).isEqualTo(CliResult.of("--version"));
     }
 
     @Test
     void helpIsAWordToo() {
-        assertThat(Run.of("help")).isEqualTo(Run.of("--help")).isEqualTo(Run.of("-h"));
-        assertThat(Run.of("help", "get")).isEqualTo(Run.of("get", "--help"));
+        assertThat(CliResult.of("help")).isEqualTo(CliResult.of("--help")).isEqualTo(CliResult.of("-h"));
+        assertThat(CliResult.of("help", "get")).isEqualTo(CliResult.of("get", "--help"));
     }
 
     @ParameterizedTest
@@ -172,7 +172,7 @@ class UsageTest {
 
     @Test
     void statusHasALineForEachAddressWhereNobodyListens() {
-        Run run = Run.of("-c", "127.0.0.1:1,127.0.0.1:2", "status");
+        CliResult run = CliResult.of("-c", "127.0.0.1:1,127.0.0.1:2", "status");
 
         assertThat(run.code()).isEqualTo(Cli.NOT_REACHABLE);
         assertThat(run.lines()).hasSize(3);
@@ -182,7 +182,7 @@ class UsageTest {
 
     @Test
     void whereNobodyListensTheExitCodeIsThree() {
-        Run run = Run.of("-c", "127.0.0.1:1", "--timeout", "300ms", "get", "/a");
+        CliResult run = CliResult.of("-c", "127.0.0.1:1", "--timeout", "300ms", "get", "/a");
 
         assertThat(run.code()).isEqualTo(Cli.NOT_REACHABLE);
         assertThat(run.out()).isEmpty();
@@ -193,7 +193,7 @@ class UsageTest {
 
     @Test
     void optionsForEveryCommandMayStandBehindIt() {
-        Run run = Run.of("get", "/a", "--json", "--timeout", "300ms", "-c", "127.0.0.1:1");
+        CliResult run = CliResult.of("get", "/a", "--json", "--timeout", "300ms", "-c", "127.0.0.1:1");
 
         assertThat(run.code()).isEqualTo(Cli.NOT_REACHABLE);
     }
@@ -202,7 +202,7 @@ class UsageTest {
     void everyCommandOfAShellLineIsCompleted() {
         assertThat(ShellCompleter.COMMANDS)
                 .contains("exit", "help")
-                .containsAll(Cli.commandLine(new ShellLine(Run.console(), null, false), Run.console())
+                .containsAll(Cli.commandLine(new ShellLine(CliResult.console(), null, false), CliResult.console())
                         .getSubcommands()
                         .keySet())
                 .isEqualTo(List.copyOf(new java.util.TreeSet<>(ShellCompleter.COMMANDS)));

@@ -13,7 +13,7 @@ import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Turns a usage error into a one-line message that suggests a fix. */
-final class Mistakes {
+final class UsageErrors {
     private static final String SERVICE = "use -c HOST:PORT";
 
     /** Matches picocli's verbose message prefix, which is shortened to the argument's name. */
@@ -61,10 +61,10 @@ final class Mistakes {
             "-s", "use the stat command",
             "-t", "use --timeout TIME");
 
-    private Mistakes() {}
+    private UsageErrors() {}
 
     /** @param typed the whole command line, since the parser may report a word after the wrong one */
-    static String inWords(ParameterException wrong, String... typed) {
+    static String describe(ParameterException wrong, String... typed) {
         CommandLine parser = wrong.getCommandLine();
         for (String word : typed) {
             if (word.equals("--")) {
@@ -97,7 +97,7 @@ final class Mistakes {
         }
         String meant = COMMANDS.get(word.toLowerCase(Locale.ROOT));
         Optional<String> near = Optional.ofNullable(meant)
-                .or(() -> Nearest.of(
+                .or(() -> SpellingSuggester.of(
                         word.toLowerCase(Locale.ROOT), at.getSubcommands().keySet()));
         return "there is no command '" + word + "'"
                 + near.map(name -> "; did you mean " + name + "?").orElse("");
@@ -112,7 +112,7 @@ final class Mistakes {
         }
         Optional<String> near = name.length() < 4
                 ? Optional.empty()
-                : Nearest.of(name, at.getCommandSpec().optionsMap().keySet());
+                : SpellingSuggester.of(name, at.getCommandSpec().optionsMap().keySet());
         if (near.isPresent()) {
             return said + "; did you mean " + near.get() + "?";
         }
@@ -134,7 +134,7 @@ final class Mistakes {
      *
      * @return the error message, or null if the user did ask for help
      */
-    static @Nullable String hostBehindHelp(ParseResult parsed) {
+    static @Nullable String hostAfterHelpError(ParseResult parsed) {
         ParseResult asked = parsed;
         while (!asked.isUsageHelpRequested() && asked.hasSubcommand()) {
             asked = asked.subcommand();

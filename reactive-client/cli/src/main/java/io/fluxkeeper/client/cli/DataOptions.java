@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec.Target;
  * The source of the data to write: the command line, a file, or standard input. Data on the command line are stored as
  * typed, except for {@code -}, which stands for standard input.
  */
-final class DataChoice {
+final class DataOptions {
     static final String STANDARD_INPUT = "-";
 
     /** The maximum size of a request. */
@@ -46,9 +46,9 @@ final class DataChoice {
     }
 
     /** @param typed the DATA argument, if any */
-    byte @Nullable [] bytes(@Nullable String typed, Surroundings surroundings) throws InterruptedException {
+    byte @Nullable [] bytes(@Nullable String typed, CommandEnvironment surroundings) throws InterruptedException {
         if (file != null && typed != null) {
-            throw wrong("give either DATA or --file, not both");
+            throw usageError("give either DATA or --file, not both");
         }
         if (file != null) {
             return file.equals(STANDARD_INPUT) ? standardInput(surroundings) : contents(file);
@@ -63,7 +63,7 @@ final class DataChoice {
             }
             surroundings
                     .console()
-                    .complain(
+                    .printError(
                             surroundings.hasInput()
                                     ? "standard input is empty, so the data is '-' itself; use --file - for empty data"
                                     : "the data is '-' itself: the shell needs standard input for its commands");
@@ -77,9 +77,9 @@ final class DataChoice {
      */
     private static void warnOfFile(String typed, Console console) {
         if (typed.startsWith(AT + AT)) {
-            console.complain("'" + shortened(typed) + "' is stored as typed, including both @");
+            console.printError("'" + shortened(typed) + "' is stored as typed, including both @");
         } else if (typed.startsWith(AT) && isFile(typed.substring(1))) {
-            console.complain("'" + typed + "' is stored as typed; --file " + typed.substring(1) + " stores that file");
+            console.printError("'" + typed + "' is stored as typed; --file " + typed.substring(1) + " stores that file");
         }
     }
 
@@ -96,15 +96,15 @@ final class DataChoice {
         }
     }
 
-    private byte[] standardInput(Surroundings surroundings) throws InterruptedException {
+    private byte[] standardInput(CommandEnvironment surroundings) throws InterruptedException {
         if (!surroundings.hasInput()) {
-            throw wrong("--file -: the shell needs standard input for its commands");
+            throw usageError("--file -: the shell needs standard input for its commands");
         }
         try {
             Console console = surroundings.console();
-            return bounded(Input.bytes(console.in(), BYTES_MAX, console), "standard input");
+            return bounded(InterruptibleInput.bytes(console.in(), BYTES_MAX, console), "standard input");
         } catch (IOException cannot) {
-            throw wrong("standard input cannot be read: " + cannot.getMessage());
+            throw usageError("standard input cannot be read: " + cannot.getMessage());
         }
     }
 
@@ -112,30 +112,30 @@ final class DataChoice {
         try {
             Path path = Path.of(name);
             if (Files.isDirectory(path)) {
-                throw wrong("--file: " + name + " is a directory");
+                throw usageError("--file: " + name + " is a directory");
             }
             try (InputStream in = Files.newInputStream(path)) {
                 return bounded(in.readNBytes(BYTES_MAX + 1), name);
             }
         } catch (InvalidPathException noName) {
-            throw wrong("--file: not a valid file name: " + name);
+            throw usageError("--file: not a valid file name: " + name);
         } catch (NoSuchFileException missing) {
-            throw wrong("--file: there is no file " + name + (name.startsWith("~") ? TILDE : ""));
+            throw usageError("--file: there is no file " + name + (name.startsWith("~") ? TILDE : ""));
         } catch (AccessDeniedException denied) {
-            throw wrong("--file: " + name + ": permission denied");
+            throw usageError("--file: " + name + ": permission denied");
         } catch (IOException cannot) {
-            throw wrong("--file: " + name + " cannot be read: " + cannot.getMessage());
+            throw usageError("--file: " + name + " cannot be read: " + cannot.getMessage());
         }
     }
 
     private byte[] bounded(byte[] data, String from) {
         if (data.length > BYTES_MAX) {
-            throw wrong(from + " is longer than " + (BYTES_MAX >> 20) + " MiB, too large for a znode");
+            throw usageError(from + " is longer than " + (BYTES_MAX >> 20) + " MiB, too large for a znode");
         }
         return data;
     }
 
-    private ParameterException wrong(String message) {
+    private ParameterException usageError(String message) {
         return new ParameterException(Objects.requireNonNull(command).commandLine(), message);
     }
 }

@@ -12,7 +12,7 @@ import java.util.Objects;
  *
  * @param times the measurements that succeeded
  */
-record PeerPace(PeerStatus status, Map<Measure, Long> times) {
+record PeerLatency(PeerStatus status, Map<Measure, Long> times) {
     /** A peer is slow if its value exceeds the median of the other peers by this factor. */
     private static final int SLOW_TIMES = 3;
 
@@ -26,13 +26,13 @@ record PeerPace(PeerStatus status, Map<Measure, Long> times) {
         final String field;
 
         /** Values up to this threshold never count as slow, however fast the other peers are. */
-        private final long unsuspicious;
+        private final long slowThreshold;
 
         private final String what;
 
-        Measure(String field, long unsuspicious, String what) {
+        Measure(String field, long slowThreshold, String what) {
             this.field = field;
-            this.unsuspicious = unsuspicious;
+            this.slowThreshold = slowThreshold;
             this.what = what;
         }
 
@@ -47,7 +47,7 @@ record PeerPace(PeerStatus status, Map<Measure, Long> times) {
     }
 
     /** Returns a description of each measurement in which this peer is slow; empty if there is none. */
-    List<String> whySlow(List<PeerPace> all) {
+    List<String> slowReasons(List<PeerLatency> all) {
         List<String> why = new ArrayList<>();
         for (Measure measure : Measure.values()) {
             Long own = times.get(measure);
@@ -57,7 +57,7 @@ record PeerPace(PeerStatus status, Map<Measure, Long> times) {
                     .filter(Objects::nonNull)
                     .sorted()
                     .toList();
-            if (own != null && own > measure.unsuspicious && !others.isEmpty()) {
+            if (own != null && own > measure.slowThreshold && !others.isEmpty()) {
                 long usual = others.get((others.size() - 1) / 2);
                 if (own > SLOW_TIMES * usual) {
                     why.add(measure.what + " " + measure.text(own) + ", others " + measure.text(usual));

@@ -19,11 +19,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests the arguments, requests and output of {@code users} against a peer that stores one account. */
-class UsersCommandTest {
+class UsersCommandIT {
     private static final Zxid AT = Zxid.of(4, 17);
     private static final Stat STAT = new Stat(AT, AT, 0, 0, 0, 0, 0, SessionId.NONE, 0, 0, AT);
 
-    private CannedPeer peer;
+    private StubPeer peer;
 
     /** Null if there is no account. */
     private byte[] account;
@@ -32,7 +32,7 @@ class UsersCommandTest {
 
     @BeforeEach
     void start() {
-        peer = new CannedPeer();
+        peer = new StubPeer();
         peer.on(ClientRequest.Create.class, request -> {
             if (request.path().equals("/zookeeper/users")) {
                 parentExists = true;
@@ -72,21 +72,21 @@ class UsersCommandTest {
         peer.close();
     }
 
-    private Run run(String input, String... args) {
+    private CliResult run(String input, String... args) {
         Stream<String> surroundings = Stream.of("--timeout", "20s", "-c", peer.address(), "users");
-        return Run.withInput(input, Stream.concat(surroundings, Stream.of(args)).toArray(String[]::new));
+        return CliResult.withInput(input, Stream.concat(surroundings, Stream.of(args)).toArray(String[]::new));
     }
 
     @Test
     void aPasswordComesFromStandardInputAndOnlyItsHashLeaves() {
-        assertThat(run("secret\n", "add", "anna")).isEqualTo(new Run(0, "anna\n", ""));
+        assertThat(run("secret\n", "add", "anna")).isEqualTo(new CliResult(0, "anna\n", ""));
         assertThat(Account.of(account).password().matches("secret")).isTrue();
         assertThat(run("other", "passwd", "anna").code()).isZero();
         assertThat(Account.of(account).password().matches("other")).isTrue();
         assertThat(run("", "--json"))
-                .isEqualTo(new Run(0, "{\"name\":\"anna\",\"password\":true,\"tokens\":[]}\n", ""));
+                .isEqualTo(new CliResult(0, "{\"name\":\"anna\",\"password\":true,\"tokens\":[]}\n", ""));
         assertThat(run("secret", "add", "anna").code()).isEqualTo(Cli.REFUSED);
-        assertThat(run("", "remove", "anna")).isEqualTo(new Run(0, "anna\n", ""));
+        assertThat(run("", "remove", "anna")).isEqualTo(new CliResult(0, "anna\n", ""));
         assertThat(run("").lines()).containsExactly("NAME  PASSWORD  TOKENS");
     }
 
@@ -115,7 +115,7 @@ class UsersCommandTest {
     }
 
     private void assertWrong(String why, String... args) {
-        Run refused = run("", args);
+        CliResult refused = run("", args);
         assertThat(refused.code()).isEqualTo(Cli.USAGE);
         assertThat(refused.err()).contains(why);
     }

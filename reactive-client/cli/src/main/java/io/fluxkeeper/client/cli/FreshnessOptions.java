@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** Options that select the consistency level of a read. */
-final class FreshnessChoice {
+final class FreshnessOptions {
     @Option(
             names = "--linearizable",
             order = 50,
@@ -22,7 +22,7 @@ final class FreshnessChoice {
     private @Nullable Zxid atLeast;
 
     /** @param choice null if neither option was given */
-    static Freshness of(@Nullable FreshnessChoice choice) {
+    static Freshness of(@Nullable FreshnessOptions choice) {
         if (choice != null && choice.atLeast != null) {
             return Freshness.atLeast(choice.atLeast);
         }

@@ -35,7 +35,7 @@ import reactor.core.publisher.Mono;
  * A stub peer on 127.0.0.1 that speaks the real API, with one fixed response per request type. It accepts every
  * session. A request with no configured response stays pending forever.
  */
-final class CannedPeer implements AutoCloseable {
+final class StubPeer implements AutoCloseable {
     private static final ApiCodec CODEC = ApiCodec.of(ApiCodec.Format.CBOR);
 
     private final Map<Class<?>, Function<ClientRequest, ServerReply>> answers = new ConcurrentHashMap<>();
@@ -46,7 +46,7 @@ final class CannedPeer implements AutoCloseable {
     private volatile ServerReply.@Nullable Refused watchRefusal;
     private final CloseableChannel channel;
 
-    CannedPeer() {
+    StubPeer() {
         channel = RSocketServer.create((setup, sending) -> {
                     keepAlivesMillis.add(setup.keepAliveInterval());
                     return Mono.just(new Answers());
@@ -82,19 +82,19 @@ final class CannedPeer implements AutoCloseable {
         on(ClientRequest.Exists.class, request -> new ServerReply.Existence(Zxid.of(1, 1), null));
     }
 
-    <Q extends ClientRequest> CannedPeer on(Class<Q> type, Function<Q, ServerReply> answer) {
+    <Q extends ClientRequest> StubPeer on(Class<Q> type, Function<Q, ServerReply> answer) {
         answers.put(type, request -> answer.apply(type.cast(request)));
         return this;
     }
 
     /** Never responds to requests of this type. */
-    CannedPeer silentTo(Class<? extends ClientRequest> type) {
+    StubPeer silentTo(Class<? extends ClientRequest> type) {
         answers.remove(type);
         return this;
     }
 
     /** Delays every response by the given time. */
-    CannedPeer slowly(Duration each) {
+    StubPeer slowly(Duration each) {
         delay = each;
         return this;
     }
@@ -104,13 +104,13 @@ final class CannedPeer implements AutoCloseable {
         return List.copyOf(keepAlivesMillis);
     }
 
-    CannedPeer events(WatchItem... items) {
+    StubPeer events(WatchItem... items) {
         events = List.of(items);
         return this;
     }
 
     /** Ends every watch with this error, after sending any configured events. */
-    CannedPeer refuseWatches(ServerReply.Refused refusal) {
+    StubPeer refuseWatches(ServerReply.Refused refusal) {
         watchRefusal = refusal;
         return this;
     }

@@ -20,18 +20,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests data arguments: text is stored verbatim, a file needs an option, and {@code -} means standard input. */
-class DataChoiceTest {
+class DataOptionsIT {
     private static final Zxid AT = Zxid.of(4, 17);
 
     /** The working directory of the tests is the module directory. */
     private static final String FILE_THAT_EXISTS = "pom.xml";
 
-    private CannedPeer peer;
+    private StubPeer peer;
 
     @BeforeEach
     void start() {
         Stat stat = new Stat(AT, AT, 0, 0, 1, 0, 0, io.fluxkeeper.core.SessionId.NONE, 0, 0, AT);
-        peer = new CannedPeer()
+        peer = new StubPeer()
                 .on(ClientRequest.SetData.class, request -> new ServerReply.DataSet(AT, stat))
                 .on(
                         ClientRequest.Create.class,
@@ -43,8 +43,8 @@ class DataChoiceTest {
         peer.close();
     }
 
-    private Run run(String input, String... args) {
-        return Run.withInput(
+    private CliResult run(String input, String... args) {
+        return CliResult.withInput(
                 input,
                 Stream.concat(Stream.of("-c", peer.address()), Stream.of(args)).toArray(String[]::new));
     }
@@ -60,7 +60,7 @@ class DataChoiceTest {
     @Test
     void aWordThatLooksLikeAFileIsStoredAsTyped() {
         assertThat(run("", "set", "/a", "@" + FILE_THAT_EXISTS))
-                .isEqualTo(new Run(
+                .isEqualTo(new CliResult(
                         0,
                         "version 1\n",
                         "fluxkeeper: '@pom.xml' is stored as typed; --file pom.xml stores that file\n"));
@@ -70,7 +70,7 @@ class DataChoiceTest {
     @ParameterizedTest
     @ValueSource(strings = {"@nobody", "@", "a@b"})
     void noWordIsSaidWhereNoFileCouldBeMeant(String data) {
-        assertThat(run("", "set", "/a", data)).isEqualTo(new Run(0, "version 1\n", ""));
+        assertThat(run("", "set", "/a", data)).isEqualTo(new CliResult(0, "version 1\n", ""));
         assertThat(storedText()).isEqualTo(data);
     }
 
@@ -83,7 +83,7 @@ class DataChoiceTest {
 
     @Test
     void inTheShellDataAreDataToo() {
-        Run run = run("set /a @pom.xml\nset /a -\n", "shell");
+        CliResult run = run("set /a @pom.xml\nset /a -\n", "shell");
 
         assertThat(run.code()).isZero();
         assertThat(peer.received(ClientRequest.SetData.class))
@@ -96,14 +96,14 @@ class DataChoiceTest {
     void argumentsInFrontOfThePathMayStandInAFile(@TempDir Path directory) throws Exception {
         Path arguments = Files.writeString(directory.resolve("production"), "-c " + peer.address() + "\nset\n");
 
-        assertThat(Run.of("@" + arguments, "/a", "x").code()).isZero();
+        assertThat(CliResult.of("@" + arguments, "/a", "x").code()).isZero();
         assertThat(storedText()).isEqualTo("x");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"/a -", "--file - /a", "-f - /a"})
     void aDashIsStandardInput(String arguments) {
-        assertThat(run("two\nlines\n", ("set " + arguments).split(" "))).isEqualTo(new Run(0, "version 1\n", ""));
+        assertThat(run("two\nlines\n", ("set " + arguments).split(" "))).isEqualTo(new CliResult(0, "version 1\n", ""));
         assertThat(storedText()).isEqualTo("two\nlines\n");
     }
 
@@ -124,7 +124,7 @@ class DataChoiceTest {
 
     @Test
     void anEmptyInputIsEmptyDataWhereTheOptionAsksForIt() {
-        assertThat(run("", "set", "--file", "-", "/a")).isEqualTo(new Run(0, "version 1\n", ""));
+        assertThat(run("", "set", "--file", "-", "/a")).isEqualTo(new CliResult(0, "version 1\n", ""));
         assertThat(stored()).isEmpty();
     }
 
@@ -142,7 +142,7 @@ class DataChoiceTest {
     void whatNoRequestCanHoldIsNotReadToItsEnd(@TempDir Path directory) throws Exception {
         Path file = Files.write(directory.resolve("large"), new byte[(15 << 20) + 1]);
 
-        Run run = run("", "set", "/a", "--file", file.toString());
+        CliResult run = run("", "set", "/a", "--file", file.toString());
 
         assertThat(run.code()).isEqualTo(Cli.USAGE);
         assertThat(run.err()).contains("large is longer than 15 MiB");

@@ -26,7 +26,7 @@ import reactor.core.publisher.Mono;
  *
  * <p>The timeout covers a command from its first request to the response. It does not affect the connection's settings.
  */
-final class Service implements AutoCloseable {
+final class BlockingClient implements AutoCloseable {
     /** A shorter timeout may run out while this process is still loading the classes it needs to connect. */
     private static final Duration SHORT = Duration.ofSeconds(3);
 
@@ -37,7 +37,7 @@ final class Service implements AutoCloseable {
     private static final int NAMED_MAX = 5;
 
     /** How many classes a connection retry may load without the JVM counting as still starting. */
-    private static final int STRAGGLERS = 20;
+    private static final int RETRY_CLASSES_MAX = 20;
 
     /** If connecting takes more than 1/N of the timeout, that time is deducted from the wait for the response. */
     private static final int FREE_PART = 5;
@@ -53,7 +53,7 @@ final class Service implements AutoCloseable {
 
     private static final long NEVER = Long.MAX_VALUE;
 
-    private final Supplier<FluxkeeperClientBuilder> atAll;
+    private final Supplier<FluxkeeperClientBuilder> allPeersBuilder;
     private final Mono<FluxkeeperClient> lasting;
     private final Mono<FluxkeeperClient> withoutSession;
     private final Function<List<String>, Mono<List<PeerStatus>>> statusesAt;
@@ -63,16 +63,16 @@ final class Service implements AutoCloseable {
     private final String addresses;
     private final Duration timeout;
     private final Console console;
-    private final Startup whileConnecting = new Startup(STRAGGLERS);
-    private final Startup whileSilent = new Startup(0);
+    private final JvmStartupDetector whileConnecting = new JvmStartupDetector(RETRY_CLASSES_MAX);
+    private final JvmStartupDetector whileSilent = new JvmStartupDetector(0);
     /** Adds all of the user's credentials to a builder. */
-    private Consumer<FluxkeeperClientBuilder> proved;
+    private Consumer<FluxkeeperClientBuilder> addCredentials;
 
     private Mono<FluxkeeperClient> withSession;
     private Mono<List<PeerStatus>> statuses;
     private boolean inSession;
     private boolean unanswered;
-    private boolean told;
+    private boolean noticePrinted;
 
     /** The response deadline, on the {@link #sinceStart} clock; {@link #NEVER} to rely on the client's timeout. */
     private long deadlineNanos = NEVER;
@@ -83,25 +83,25 @@ final class Service implements AutoCloseable {
     /**
      * Does not connect yet.
      *
-     * @param proofs the user's credentials, by scheme
+     * @param credentials the user's credentials, by scheme
      * @param tls enables TLS on a builder, if requested
      * @throws IllegalArgumentException if an address is invalid
      */
-    Service(
+    BlockingClient(
             String[] addresses,
             Duration timeout,
-            Map<String, String> proofs,
+            Map<String, String> credentials,
             Consumer<FluxkeeperClientBuilder> tls,
             Console console) {
         this.addresses = named(addresses);
         this.timeout = timeout;
         this.console = console;
-        this.proved = builder -> proofs.forEach(builder::authenticate);
-        this.atAll = () -> {
+        this.addCredentials = builder -> credentials.forEach(builder::authenticate);
+        this.allPeersBuilder = () -> {
             FluxkeeperClientBuilder all =
                     FluxkeeperClient.builder().addresses(addresses).requestTimeout(timeout);
             tls.accept(all);
-            proved.accept(all);
+            addCredentials.accept(all);
             return all;
         };
         this.each =
@@ -110,17 +110,17 @@ final class Service implements AutoCloseable {
             FluxkeeperClientBuilder one =
                     FluxkeeperClient.builder().requestTimeout(timeout).connectTimeout(timeout);
             tls.accept(one);
-            proved.accept(one);
+            addCredentials.accept(one);
             return one.withoutSession();
         };
-        FluxkeeperClientBuilder builder = atAll.get();
+        FluxkeeperClientBuilder builder = allPeersBuilder.get();
         FluxkeeperClientBuilder forGood = FluxkeeperClient.builder()
                 .addresses(addresses)
                 .requestTimeout(timeout)
                 .lasting();
         this.root = builder.root();
         tls.accept(forGood);
-        proofs.forEach(forGood::authenticate);
+        credentials.forEach(forGood::authenticate);
         this.withSession = builder.connect();
         this.lasting = Mono.defer(forGood::connect); // few commands need it, and with TLS it reads files
         this.withoutSession = builder.withoutSession().connect();
@@ -128,7 +128,7 @@ final class Service implements AutoCloseable {
         this.statusesAt = places -> {
             FluxkeeperClientBuilder others = FluxkeeperClient.builder().addresses(places.toArray(String[]::new));
             tls.accept(others);
-            proved.accept(others);
+            addCredentials.accept(others);
             return others.statusOfAllPeers(timeout.compareTo(SHORT) < 0 ? timeout : SHORT)
                     .collectList();
         };
@@ -152,7 +152,7 @@ final class Service implements AutoCloseable {
     /** Resets the timeout for a new command. */
     void begin() {
         deadlineNanos = NEVER;
-        told = false;
+        noticePrinted = false;
         unanswered = false;
     }
 
@@ -193,34 +193,34 @@ final class Service implements AutoCloseable {
      *
      * @param value null if the request failed, in which case {@code failure} is set
      */
-    record Answer<T>(
+    record PeerResponse<T>(
             String address, @Nullable T value, @Nullable Throwable failure) {}
 
     /** Sends the request to every address concurrently, each over a separate connection. */
-    <T> List<Answer<T>> askEach(Function<FluxkeeperClient, Mono<T>> question) throws InterruptedException {
+    <T> List<PeerResponse<T>> queryEach(Function<FluxkeeperClient, Mono<T>> question) throws InterruptedException {
         return awaitEnd(Flux.fromIterable(each)
-                .flatMapSequential(address -> ask(address, question), Integer.MAX_VALUE)
+                .flatMapSequential(address -> query(address, question), Integer.MAX_VALUE)
                 .collectList());
     }
 
     /** Sends the request to the peer at that address, subject to the timeout. */
-    <T> Mono<Answer<T>> ask(String address, Function<FluxkeeperClient, Mono<T>> question) {
+    <T> Mono<PeerResponse<T>> query(String address, Function<FluxkeeperClient, Mono<T>> question) {
         return Mono.usingWhen(single.get().addresses(address).connect(), question, FluxkeeperClient::close)
-                .map(value -> new Answer<>(address, value, null))
+                .map(value -> new PeerResponse<>(address, value, null))
                 .timeout(timeout.plus(ANSWER_MIN))
-                .onErrorResume(failure -> Mono.just(new Answer<>(address, null, failure)));
+                .onErrorResume(failure -> Mono.just(new PeerResponse<>(address, null, failure)));
     }
 
     /** Switches to a new session with an additional credential. If it is rejected, the old session stays in use. */
-    void authenticate(String scheme, String proof) throws InterruptedException {
-        FluxkeeperClientBuilder builder = atAll.get().authenticate(scheme, proof);
+    void authenticate(String scheme, String credential) throws InterruptedException {
+        FluxkeeperClientBuilder builder = allPeersBuilder.get().authenticate(scheme, credential);
         Mono<FluxkeeperClient> connecting = builder.connect();
         FluxkeeperClient connected = await(connecting);
         close();
         client = connected;
         withSession = connecting;
         statuses = builder.statusOfAllPeers(timeout).collectList();
-        proved = proved.andThen(each -> each.authenticate(scheme, proof));
+        addCredentials = addCredentials.andThen(each -> each.authenticate(scheme, credential));
     }
 
     /** Makes the next command connect again, after a session has ended. */
@@ -234,7 +234,7 @@ final class Service implements AutoCloseable {
             try {
                 FluxkeeperClient connected = await(chosen);
                 client = connected;
-                limitAnswer(begun);
+                deductConnectTime(begun);
                 return connected;
             } catch (NotReachableException late) {
                 if (!isStarting()) {
@@ -245,11 +245,11 @@ final class Service implements AutoCloseable {
     }
 
     private boolean isStarting() {
-        return timeout.compareTo(SHORT) < 0 && sinceStart() < STARTUP_MAX.toNanos() && whileConnecting.goesOn();
+        return timeout.compareTo(SHORT) < 0 && sinceStart() < STARTUP_MAX.toNanos() && whileConnecting.isStarting();
     }
 
     /** The client gives each request the full timeout, so the time spent connecting is deducted here. */
-    private void limitAnswer(long begun) {
+    private void deductConnectTime(long begun) {
         long now = sinceStart();
         long whole = timeout.toNanos();
         if (now - begun > whole / FREE_PART) {
@@ -259,15 +259,15 @@ final class Service implements AutoCloseable {
 
     /** Waits for the response to a read. */
     <T> T await(Mono<T> mono) throws InterruptedException {
-        return present(awaitPossibly(mono));
+        return present(awaitNullable(mono));
     }
 
     /** Waits for the response to a write. If none arrives, reports that the outcome is unknown. */
     <T> T awaitWrite(Mono<T> mono) throws InterruptedException {
         try {
-            return present(inTime(mono));
+            return present(awaitWithDeadline(mono));
         } catch (InterruptedException givenUp) {
-            console.complain("interrupted: the write may or may not have been applied");
+            console.printError("interrupted: the write may or may not have been applied");
             throw givenUp;
         } catch (TimeoutException late) {
             throw new OutcomeUnknownException(0, "the request timed out", null);
@@ -284,9 +284,9 @@ final class Service implements AutoCloseable {
      *
      * @return null if the {@code Mono} is empty
      */
-    <T> @Nullable T awaitPossibly(Mono<T> mono) throws InterruptedException {
+    <T> @Nullable T awaitNullable(Mono<T> mono) throws InterruptedException {
         try {
-            return inTime(mono);
+            return awaitWithDeadline(mono);
         } catch (TimeoutException late) {
             throw new NotReachableException("no peer answered within " + timeout.toMillis() + " ms", null);
         }
@@ -309,9 +309,9 @@ final class Service implements AutoCloseable {
     }
 
     /** Waits until the deadline, and prints a notice if the response is slow. */
-    private <T> @Nullable T inTime(Mono<T> mono) throws InterruptedException, TimeoutException {
+    private <T> @Nullable T awaitWithDeadline(Mono<T> mono) throws InterruptedException, TimeoutException {
         var answer = mono.toFuture();
-        long pause = console.silence().toNanos();
+        long pause = console.noticeDelay().toNanos();
         while (true) {
             long left = deadlineNanos == NEVER ? NEVER : deadlineNanos - sinceStart();
             try {
@@ -324,8 +324,8 @@ final class Service implements AutoCloseable {
                     unanswered = true;
                     throw notYet;
                 }
-                pause = Math.max(1, console.silence().toNanos() / 4);
-                sayWhatFor();
+                pause = Math.max(1, console.noticeDelay().toNanos() / 4);
+                printWaitingNotice();
             } catch (InterruptedException givenUp) {
                 answer.cancel(true);
                 throw givenUp;
@@ -333,10 +333,10 @@ final class Service implements AutoCloseable {
         }
     }
 
-    private void sayWhatFor() {
-        if (!told && !whileSilent.goesOn()) {
-            told = true;
-            console.complain("waiting for " + addresses + ", for up to " + Arguments.TimeConverter.text(timeout)
+    private void printWaitingNotice() {
+        if (!noticePrinted && !whileSilent.isStarting()) {
+            noticePrinted = true;
+            console.printError("waiting for " + addresses + ", for up to " + Arguments.TimeConverter.text(timeout)
                     + " (--timeout)");
         }
     }

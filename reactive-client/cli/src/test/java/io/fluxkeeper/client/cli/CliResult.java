@@ -9,20 +9,20 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** The exit code and output of one command-line invocation. */
-record Run(int code, String out, String err) {
+record CliResult(int code, String out, String err) {
     /** Generous, because a busy test machine can exceed a delay that suits interactive use. */
     private static final Duration LONG = Duration.ofMinutes(1);
 
-    static Run of(String... args) {
+    static CliResult of(String... args) {
         return withInput("", args);
     }
 
-    static Run withInput(String input, String... args) {
+    static CliResult withInput(String input, String... args) {
         return of(LONG, input, args);
     }
 
     /** @param silence the delay after which a command reports what it is waiting for */
-    static Run of(Duration silence, String input, String... args) {
+    static CliResult of(Duration silence, String input, String... args) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         Console console = new Console(
@@ -32,7 +32,7 @@ record Run(int code, String out, String err) {
                 new AtomicBoolean(),
                 silence);
         int code = Cli.run(args, console);
-        return new Run(code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+        return new CliResult(code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
     }
 
     /** A console for code under test that requires one but prints nothing. */

@@ -9,11 +9,11 @@ import java.util.NoSuchElementException;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 
-class PulledTest {
+class BlockingFluxIteratorTest {
     @Test
     void aFailureDoesNotOvertakeWhatWasFetchedAhead() {
-        Pulled<String> pulled =
-                new Pulled<>(Flux.just("a", "b").concatWith(Flux.error(new IllegalStateException("late"))), 64);
+        BlockingFluxIterator<String> pulled =
+                new BlockingFluxIterator<>(Flux.just("a", "b").concatWith(Flux.error(new IllegalStateException("late"))), 64);
         List<String> seen = new ArrayList<>();
 
         assertThatThrownBy(() -> pulled.forEachRemaining(seen::add)).hasMessage("late");
@@ -23,7 +23,7 @@ class PulledTest {
 
     @Test
     void itEndsBehindTheLast() {
-        Pulled<Integer> pulled = new Pulled<>(Flux.range(1, 3), 2);
+        BlockingFluxIterator<Integer> pulled = new BlockingFluxIterator<>(Flux.range(1, 3), 2);
 
         assertThat(pulled.hasNext()).isTrue();
         assertThat(pulled.next()).isEqualTo(1);

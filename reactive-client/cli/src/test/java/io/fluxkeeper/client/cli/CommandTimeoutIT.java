@@ -12,13 +12,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The timeout covers the whole command, and does not affect the connection's keep-alive interval. */
-class PatienceTest {
+class CommandTimeoutIT {
     /** Mirrors the peer's {@code keepAliveIntervalMin} and {@code keepAliveIntervalMax}. */
     private static final int KEEP_ALIVE_MILLIS_MIN = 500;
 
     private static final int KEEP_ALIVE_MILLIS_MAX = 60_000;
 
-    private final CannedPeer peer = new CannedPeer();
+    private final StubPeer peer = new StubPeer();
 
     @AfterEach
     void stop() {
@@ -35,7 +35,7 @@ class PatienceTest {
     @ParameterizedTest
     @ValueSource(strings = {"1s", "2s", "10s", "24h"})
     void aPeerAcceptsTheConnectionWhateverTheTimeoutAndHoweverManyAddresses(String timeout) {
-        Run.of("--timeout", timeout, "-c", amongOthers(6), "stat", "/a");
+        CliResult.of("--timeout", timeout, "-c", amongOthers(6), "stat", "/a");
 
         assertThat(peer.keepAlivesMillis())
                 .isNotEmpty()
@@ -46,7 +46,7 @@ class PatienceTest {
     void eachPeerHasTheWholeTimeoutToSayHowItIs() {
         peer.slowly(Duration.ofMillis(1_500));
 
-        Run run = Run.of("--timeout", "10s", "-c", amongOthers(9), "status");
+        CliResult run = CliResult.of("--timeout", "10s", "-c", amongOthers(9), "status");
 
         assertThat(run.lines()).hasSize(11);
         assertThat(run.lines().get(10)).contains("LEADING");
@@ -56,15 +56,15 @@ class PatienceTest {
     void whatConnectingTookIsGoneForTheAnswer() {
         peer.slowly(Duration.ofMillis(1_200)).silentTo(ClientRequest.GetData.class);
 
-        assertThat(Run.of("--timeout", "2s", "-c", peer.address(), "get", "/a"))
-                .isEqualTo(new Run(3, "", "fluxkeeper: no peer answered within 2000 ms\n"));
+        assertThat(CliResult.of("--timeout", "2s", "-c", peer.address(), "get", "/a"))
+                .isEqualTo(new CliResult(3, "", "fluxkeeper: no peer answered within 2000 ms\n"));
     }
 
     @Test
     void aWriteThatIsNotAnsweredMayHaveBeenApplied() {
         peer.silentTo(ClientRequest.SetData.class);
 
-        Run run = Run.of("--timeout", "300ms", "-c", peer.address(), "set", "/a", "x");
+        CliResult run = CliResult.of("--timeout", "300ms", "-c", peer.address(), "set", "/a", "x");
 
         assertThat(run.code()).isEqualTo(Cli.NOT_REACHABLE);
         assertThat(run.err()).contains("may or may not have been applied");
@@ -74,7 +74,7 @@ class PatienceTest {
     void afterSomeSilenceItSaysWhatItWaitsFor() {
         peer.silentTo(ClientRequest.EnsembleStatus.class);
 
-        Run run = Run.of(Duration.ofMillis(50), "", "--json", "--timeout", "1500ms", "-c", peer.address(), "get", "/a");
+        CliResult run = CliResult.of(Duration.ofMillis(50), "", "--json", "--timeout", "1500ms", "-c", peer.address(), "get", "/a");
 
         assertThat(run.out()).isEmpty();
         assertThat(run.err().lines())

@@ -6,19 +6,19 @@ import java.lang.management.ManagementFactory;
  * Detects whether the JVM is still starting. It loads thousands of classes before the first response, which takes
  * seconds on a busy machine and must not be reported as a slow service. Not thread-safe.
  */
-final class Startup {
-    private final int stragglers;
+final class JvmStartupDetector {
+    private final int classesTolerated;
     private long loaded;
 
-    /** @param stragglers how many classes a process may load between two calls and still count as started */
-    Startup(int stragglers) {
-        this.stragglers = stragglers;
+    /** @param classesTolerated how many classes a process may load between two calls and still count as started */
+    JvmStartupDetector(int classesTolerated) {
+        this.classesTolerated = classesTolerated;
     }
 
     /** Whether many classes were loaded since the last call; the first call returns true. */
-    boolean goesOn() {
+    boolean isStarting() {
         long before = loaded;
         loaded = ManagementFactory.getClassLoadingMXBean().getTotalLoadedClassCount();
-        return loaded - before > stragglers;
+        return loaded - before > classesTolerated;
     }
 }

@@ -7,10 +7,10 @@ import io.fluxkeeper.core.znode.Stat;
 import org.jspecify.annotations.Nullable;
 
 /** Formats an event as one line. */
-final class EventLines {
+final class EventFormatter {
     private final boolean withData;
 
-    EventLines(boolean withData) {
+    EventFormatter(boolean withData) {
         this.withData = withData;
     }
 
@@ -20,19 +20,19 @@ final class EventLines {
                 .append(position == null ? event.zxid() : position)
                 .append(' ')
                 .append(type(event));
-        if (event instanceof TreeEvent.OfZnode told) {
-            line.append(' ').append(told.path());
-            appendState(line, told);
+        if (event instanceof TreeEvent.OfZnode znodeEvent) {
+            line.append(' ').append(znodeEvent.path());
+            appendState(line, znodeEvent);
         }
         return line.toString();
     }
 
-    private void appendState(StringBuilder line, TreeEvent.OfZnode told) {
-        Stat stat = told.stat();
+    private void appendState(StringBuilder line, TreeEvent.OfZnode znodeEvent) {
+        Stat stat = znodeEvent.stat();
         if (stat != null) {
             line.append(" version ").append(stat.version());
             if (withData) {
-                byte[] data = told.data();
+                byte[] data = znodeEvent.data();
                 line.append(' ').append(data == null ? "null" : quoted(data));
             }
         }
@@ -40,10 +40,10 @@ final class EventLines {
 
     JsonLine json(TreeEvent event) {
         JsonLine line = new JsonLine().put("zxid", event.zxid().toString()).put("type", type(event));
-        if (event instanceof TreeEvent.OfZnode told) {
-            line.put("path", told.path().value()).putStat(told.stat());
+        if (event instanceof TreeEvent.OfZnode znodeEvent) {
+            line.put("path", znodeEvent.path().value()).putStat(znodeEvent.stat());
             if (withData) {
-                line.putData(told.data());
+                line.putData(znodeEvent.data());
             }
         }
         String position = position(event);

@@ -4,13 +4,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
 /** What all commands share: the streams, the output format and the service. */
-abstract class Surroundings {
+abstract class CommandEnvironment {
     private final Console console;
 
     @Option(names = "--json", scope = ScopeType.INHERIT, order = 30, description = "Print one JSON object per line.")
     private boolean json;
 
-    Surroundings(Console console) {
+    CommandEnvironment(Console console) {
         this.console = console;
     }
 
@@ -23,7 +23,7 @@ abstract class Surroundings {
     }
 
     /** Returns the service, which connects on its first request. */
-    abstract Service service();
+    abstract BlockingClient service();
 
     /** Whether the command may read standard input, which the shell needs for its commands. */
     final boolean hasInput() {

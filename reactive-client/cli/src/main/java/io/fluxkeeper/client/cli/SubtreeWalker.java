@@ -20,7 +20,7 @@ import reactor.core.Exceptions;
  * Walks a subtree depth-first, one page of children with their stats at a time. It holds a bounded number of pages per
  * level, regardless of the number of znodes. Not thread-safe.
  */
-final class SubtreeSurvey {
+final class SubtreeWalker {
     /** The maximum number of page requests in flight. */
     static final int PARALLEL = 16;
 
@@ -32,9 +32,9 @@ final class SubtreeSurvey {
     private final Deque<Section> open = new ArrayDeque<>();
 
     /** Filled by the client's event loop, which must never wait for a lock. */
-    private final LinkedTransferQueue<Answer> answers = new LinkedTransferQueue<>();
+    private final LinkedTransferQueue<PageResponse> answers = new LinkedTransferQueue<>();
 
-    private int asked;
+    private int inFlight;
     private @Nullable Stat topStat;
 
     /** Receives the znodes, on the thread that runs the walk. */
@@ -71,12 +71,12 @@ final class SubtreeSurvey {
             @Nullable String after,
             @Nullable Branch branch) {}
 
-    private record Answer(
+    private record PageResponse(
             Section section,
             ServerReply.@Nullable Listed page,
             @Nullable Throwable failure) {}
 
-    SubtreeSurvey(FluxkeeperClient client, Visitor visitor) {
+    SubtreeWalker(FluxkeeperClient client, Visitor visitor) {
         this.client = client;
         this.visitor = visitor;
     }
@@ -89,27 +89,27 @@ final class SubtreeSurvey {
      */
     Stat run(ZnodePath top) throws InterruptedException {
         open.push(new Section(top, null, null));
-        while (asked > 0 || !open.isEmpty()) {
-            while (asked < PARALLEL && !open.isEmpty()) {
-                ask(open.pop());
+        while (inFlight > 0 || !open.isEmpty()) {
+            while (inFlight < PARALLEL && !open.isEmpty()) {
+                requestPage(open.pop());
             }
-            Answer answer = answers.take();
-            asked--;
-            take(answer, top);
+            PageResponse answer = answers.take();
+            inFlight--;
+            handleResponse(answer, top);
         }
         return Objects.requireNonNull(topStat);
     }
 
-    private void ask(Section section) {
-        asked++;
+    private void requestPage(Section section) {
+        inFlight++;
         ChildrenSpec spec = new ChildrenSpec(section.parent, section.after, PAGE, false, Freshness.local());
         client.listPage(spec, false)
                 .subscribe(
-                        page -> answers.add(new Answer(section, page, null)),
-                        failure -> answers.add(new Answer(section, null, failure)));
+                        page -> answers.add(new PageResponse(section, page, null)),
+                        failure -> answers.add(new PageResponse(section, null, failure)));
     }
 
-    private void take(Answer answer, ZnodePath top) {
+    private void handleResponse(PageResponse answer, ZnodePath top) {
         Section section = answer.section;
         ServerReply.Listed page = answer.page;
         if (page != null) {

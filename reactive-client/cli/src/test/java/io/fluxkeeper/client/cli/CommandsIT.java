@@ -58,16 +58,16 @@ import picocli.CommandLine;
 import reactor.core.publisher.Flux;
 
 /** Tests each command's requests, output and exit code against a stub peer. */
-class CommandsTest {
+class CommandsIT {
     private static final Zxid AT = Zxid.of(4, 17);
     private static final Stat STAT = new Stat(
             Zxid.of(1, 2), AT, 0, 1_000, 3, 4, 5, new SessionId(Zxid.of(1, 1).value()), 6, 7, Zxid.of(2, 9));
 
-    private CannedPeer peer;
+    private StubPeer peer;
 
     @BeforeEach
     void start() {
-        peer = new CannedPeer();
+        peer = new StubPeer();
     }
 
     @AfterEach
@@ -75,8 +75,8 @@ class CommandsTest {
         peer.close();
     }
 
-    private Run run(String... args) {
-        return Run.of(atPeer(args));
+    private CliResult run(String... args) {
+        return CliResult.of(atPeer(args));
     }
 
     private String[] atPeer(String... args) {
@@ -102,9 +102,9 @@ class CommandsTest {
     void createPrintsThePathThatWasMade() {
         createAnswers("/jobs/j-0000000007");
 
-        Run run = run("create", "-s", "/jobs/j-", "grün");
+        CliResult run = run("create", "-s", "/jobs/j-", "grün");
 
-        assertThat(run).isEqualTo(new Run(0, "/jobs/j-0000000007\n", ""));
+        assertThat(run).isEqualTo(new CliResult(0, "/jobs/j-0000000007\n", ""));
         ClientRequest.Create sent = peer.received(ClientRequest.Create.class).get(0);
         assertThat(sent.path()).isEqualTo("/jobs/j-");
         assertThat(sent.mode()).isEqualTo(CreateMode.PERSISTENT_SEQUENTIAL);
@@ -117,7 +117,7 @@ class CommandsTest {
         createAnswers("/locks");
 
         assertThat(run("create", "--container", "/locks").code()).isZero();
-        Run refused = run("create", "--container", "-s", "/locks/l-");
+        CliResult refused = run("create", "--container", "-s", "/locks/l-");
 
         assertThat(peer.received(ClientRequest.Create.class))
                 .extracting(ClientRequest.Create::mode)
@@ -132,7 +132,7 @@ class CommandsTest {
 
         assertThat(run("create", "-p", "--or-get", "/a/b").out()).isEqualTo("/a/b\n");
         assertThat(run("create", "-s", "--long", "/a/b").code()).isZero();
-        Run refused = run("create", "-s", "--or-get", "/a/b-");
+        CliResult refused = run("create", "-s", "--or-get", "/a/b-");
 
         assertThat(peer.received(ClientRequest.Create.class))
                 .extracting(ClientRequest.Create::options)
@@ -159,9 +159,9 @@ class CommandsTest {
         });
 
         assertThat(run("create", "/a/b/c", "x"))
-                .isEqualTo(new Run(
+                .isEqualTo(new CliResult(
                         1, "", "fluxkeeper: NO_NODE: /a/b/c cannot be created; --parents creates what is missing\n"));
-        assertThat(run("create", "--parents", "/a/b/c", "x")).isEqualTo(new Run(0, "/a/b/c\n", ""));
+        assertThat(run("create", "--parents", "/a/b/c", "x")).isEqualTo(new CliResult(0, "/a/b/c\n", ""));
         assertThat(there).containsExactly("/", "/a", "/a/b", "/a/b/c");
     }
 
@@ -182,7 +182,7 @@ class CommandsTest {
                 """);
 
         assertThat(run("multi", "--file", file.toString()))
-                .isEqualTo(new Run(0, "/a\nversion 3\ndeleted\nchecked\n5 deleted, more remain\n", ""));
+                .isEqualTo(new CliResult(0, "/a\nversion 3\ndeleted\nchecked\n5 deleted, more remain\n", ""));
         JsonNode first =
                 json(run("--json", "multi", "--file", file.toString()).lines().get(0));
 
@@ -203,10 +203,10 @@ class CommandsTest {
                 ClientRequest.Delete.class,
                 request -> new ServerReply.Deleted(AT, request.previous() == null ? null : previous));
 
-        assertThat(run("set", "--previous", "/a", "new")).isEqualTo(new Run(0, "old\n", ""));
-        assertThat(run("set", "/a", "new")).isEqualTo(new Run(0, "version 3\n", ""));
-        assertThat(run("delete", "--previous", "-v", "3", "/a")).isEqualTo(new Run(0, "old\n", ""));
-        assertThat(run("delete", "/a")).isEqualTo(new Run(0, "", ""));
+        assertThat(run("set", "--previous", "/a", "new")).isEqualTo(new CliResult(0, "old\n", ""));
+        assertThat(run("set", "/a", "new")).isEqualTo(new CliResult(0, "version 3\n", ""));
+        assertThat(run("delete", "--previous", "-v", "3", "/a")).isEqualTo(new CliResult(0, "old\n", ""));
+        assertThat(run("delete", "/a")).isEqualTo(new CliResult(0, "", ""));
         assertThat(run("--json", "delete", "--previous", "/a").out())
                 .startsWith("{\"path\":\"/a\",\"zxid\":\"4:17\",\"previous\":{\"data\":\"old\",\"stat\":{\"czxid\"");
         assertThat(run("delete", "-r", "--previous", "/a").code()).isEqualTo(Cli.USAGE);
@@ -221,8 +221,8 @@ class CommandsTest {
 
         String two = "{\"operations\":[{\"op\":\"delete\",\"path\":\"/a\"},{\"op\":\"delete\",\"path\":\"/b\"}]}";
 
-        assertThat(Run.withInput(two, atPeer("multi", "-")))
-                .isEqualTo(new Run(1, "", "fluxkeeper: NO_NODE: /b does not exist (operations[1])\n"));
+        assertThat(CliResult.withInput(two, atPeer("multi", "-")))
+                .isEqualTo(new CliResult(1, "", "fluxkeeper: NO_NODE: /b does not exist (operations[1])\n"));
     }
 
     @Test
@@ -233,7 +233,7 @@ class CommandsTest {
         String choice =
                 "{\"when\":[{\"is\":\"absent\",\"path\":\"/a\"}],\"otherwise\":[{\"op\":\"delete\",\"path\":\"/a\"}]}";
 
-        assertThat(run("multi", choice)).isEqualTo(new Run(0, "otherwise\ndeleted\n", ""));
+        assertThat(run("multi", choice)).isEqualTo(new CliResult(0, "otherwise\ndeleted\n", ""));
         assertThat(run("--json", "multi", choice).lines())
                 .containsExactly("{\"held\":false,\"zxid\":\"4:17\"}", "{\"op\":\"delete\",\"zxid\":\"4:17\"}");
         ClientRequest.When sent = peer.received(ClientRequest.When.class).get(0);
@@ -293,7 +293,7 @@ class CommandsTest {
     void getPrintsTextAsItIsAndNeedsNoSession() {
         getAnswers("zwei\nZeilen".getBytes(StandardCharsets.UTF_8));
 
-        assertThat(run("get", "/a")).isEqualTo(new Run(0, "zwei\nZeilen\n", ""));
+        assertThat(run("get", "/a")).isEqualTo(new CliResult(0, "zwei\nZeilen\n", ""));
         assertThat(peer.received(ClientRequest.OpenSession.class)).isEmpty();
     }
 
@@ -379,7 +379,7 @@ class CommandsTest {
                 request -> ServerReply.Refused.at(AT, ErrorCode.NO_NODE, "/a/b", "there is no such znode"));
 
         assertThat(run("get", "/a/b"))
-                .isEqualTo(new Run(1, "", "fluxkeeper: NO_NODE: there is no such znode (/a/b)\n"));
+                .isEqualTo(new CliResult(1, "", "fluxkeeper: NO_NODE: there is no such znode (/a/b)\n"));
     }
 
     @Test
@@ -395,7 +395,7 @@ class CommandsTest {
     void setSendsTheExpectedVersionAndPrintsTheNewOne() {
         peer.on(ClientRequest.SetData.class, request -> new ServerReply.DataSet(AT, STAT));
 
-        assertThat(run("set", "--version", "2", "/a", "x")).isEqualTo(new Run(0, "version 3\n", ""));
+        assertThat(run("set", "--version", "2", "/a", "x")).isEqualTo(new CliResult(0, "version 3\n", ""));
 
         ClientRequest.SetData sent = peer.received(ClientRequest.SetData.class).get(0);
         assertThat(sent.version()).isEqualTo(2);
@@ -421,7 +421,7 @@ class CommandsTest {
     void deletePrintsNothing() throws Exception {
         peer.on(ClientRequest.Delete.class, request -> new ServerReply.Deleted(AT));
 
-        assertThat(run("delete", "--version", "5", "/a")).isEqualTo(new Run(0, "", ""));
+        assertThat(run("delete", "--version", "5", "/a")).isEqualTo(new CliResult(0, "", ""));
         assertThat(peer.received(ClientRequest.Delete.class).get(0).version()).isEqualTo(5);
         assertThat(json(run("--json", "delete", "/a").out()).get("zxid").asText())
                 .isEqualTo("4:17");
@@ -485,7 +485,7 @@ class CommandsTest {
         });
 
         assertThat(run("ls", "-R", "/"))
-                .isEqualTo(new Run(Cli.REFUSED, "/\n/mine\n/open\n", "fluxkeeper: NO_AUTH: no READ on /mine\n"));
+                .isEqualTo(new CliResult(Cli.REFUSED, "/\n/mine\n/open\n", "fluxkeeper: NO_AUTH: no READ on /mine\n"));
     }
 
     @Test
@@ -520,7 +520,7 @@ class CommandsTest {
         peer.on(ClientRequest.GetAcl.class, request -> new ServerReply.Access(AT, acl, STAT));
         peer.on(ClientRequest.SetAcl.class, request -> new ServerReply.AclSet(AT, STAT));
 
-        Run shown = run("getacl", "/a");
+        CliResult shown = run("getacl", "/a");
         assertThat(shown.lines()).containsExactly("digest:anna:hash=:cdrwa", "ip:2001:db8::/32:cr", "world:anyone:");
         assertThat(run("setacl", "/a", String.join(",", shown.lines())).code()).isZero();
 
@@ -529,7 +529,7 @@ class CommandsTest {
 
     @Test
     void whoeverSaysWhoTheyAreAddsAPassword() {
-        Run refused = run("--auth", "anna", "whoami");
+        CliResult refused = run("--auth", "anna", "whoami");
 
         assertThat(refused.code()).isEqualTo(2);
         assertThat(refused.err()).contains("NAME:PASSWORD");
@@ -552,7 +552,7 @@ class CommandsTest {
                 ClientRequest.GetAcl.class,
                 request -> new ServerReply.Access(AT, enforced.isEmpty() ? closed : null, STAT));
 
-        Run open = run("--auth", "user:anna:secret", "whoami");
+        CliResult open = run("--auth", "user:anna:secret", "whoami");
         assertThat(open.lines()).containsExactly("ip:127.0.0.1", "user:anna");
         assertThat(open.err()).contains("does not enforce ACLs");
         assertThat(run("whoami").err()).contains("have no ACL");
@@ -573,7 +573,7 @@ class CommandsTest {
                         : ServerReply.Refused.at(AT, ErrorCode.PIN_ENDED, "/a", "the pin is over"));
 
         assertThat(run("ls", "--pinned", "--after", "b", "/a"))
-                .isEqualTo(new Run(1, "c\nd\n", "fluxkeeper: PIN_ENDED: the pin is over (--after d)\n"));
+                .isEqualTo(new CliResult(1, "c\nd\n", "fluxkeeper: PIN_ENDED: the pin is over (--after d)\n"));
         assertThat(peer.received(ClientRequest.Children.class))
                 .extracting(ClientRequest.Children::pin)
                 .containsExactly(ClientRequest.Children.NEW_PIN, 7L);
@@ -583,7 +583,7 @@ class CommandsTest {
     void statOfNothingIsARefusal() {
         peer.on(ClientRequest.Exists.class, request -> new ServerReply.Existence(AT, null));
 
-        assertThat(run("stat", "/a")).isEqualTo(new Run(1, "", "fluxkeeper: NO_NODE: /a does not exist\n"));
+        assertThat(run("stat", "/a")).isEqualTo(new CliResult(1, "", "fluxkeeper: NO_NODE: /a does not exist\n"));
     }
 
     @Test
@@ -608,7 +608,7 @@ class CommandsTest {
         peer.events(items);
 
         assertThat(run("watch", "--data", "--count", "2", "/a"))
-                .isEqualTo(new Run(0, "4:2 CREATED /a version 3 \"x\\n\"\n4:3 DELETED /a\n", ""));
+                .isEqualTo(new CliResult(0, "4:2 CREATED /a version 3 \"x\\n\"\n4:3 DELETED /a\n", ""));
         List<String> lines =
                 run("--json", "watch", "--data", "--count", "2", "/a").lines();
         assertThat(json(lines.get(0)).get("data").asText()).isEqualTo("x\n");
@@ -641,10 +641,10 @@ class CommandsTest {
     @Test
     void statusIsATableOfAllPeersWithTheirLag() throws Exception {
         peer.on(ClientRequest.EnsembleStatus.class, request -> status(1, "LEADING", Zxid.of(4, 17), true));
-        try (CannedPeer second = new CannedPeer()) {
+        try (StubPeer second = new StubPeer()) {
             second.on(ClientRequest.EnsembleStatus.class, request -> status(2, "FOLLOWING", Zxid.of(4, 12), false));
 
-            Run run = Run.of("-c", peer.address() + "," + second.address() + ",127.0.0.1:1", "status");
+            CliResult run = CliResult.of("-c", peer.address() + "," + second.address() + ",127.0.0.1:1", "status");
 
             assertThat(run.code()).isZero();
             assertThat(run.lines()).hasSize(4);
@@ -662,7 +662,7 @@ class CommandsTest {
     void settingsAreListedWithWhatTheyCanBe() throws Exception {
         settingsAnswer();
 
-        Run run = run("settings");
+        CliResult run = run("settings");
 
         assertThat(run.code()).isZero();
         assertThat(run.lines())
@@ -683,7 +683,7 @@ class CommandsTest {
         settingsAnswer();
         peer.on(ClientRequest.ChangeSettings.class, request -> new ServerReply.SettingsChanged(AT));
 
-        Run run = run("settings", "ephemeralsMax=7");
+        CliResult run = run("settings", "ephemeralsMax=7");
 
         assertThat(run.lines()).containsExactly("NAME           VALUE  CAN BE", "ephemeralsMax  7      0 to 100");
         assertThat(peer.received(ClientRequest.ChangeSettings.class))
@@ -692,7 +692,7 @@ class CommandsTest {
 
     @Test
     void aValueThatIsNoNumberIsWrongUsage() {
-        Run run = run("settings", "ephemeralsMax=many");
+        CliResult run = run("settings", "ephemeralsMax=many");
 
         assertThat(run.code()).isEqualTo(Cli.USAGE);
         assertThat(run.err())
@@ -722,7 +722,7 @@ class CommandsTest {
                 ClientRequest.Delete.class,
                 request -> ServerReply.Refused.at(AT, ErrorCode.NOT_EMPTY, "/a", "it has children"));
 
-        Run run = Run.withInput("create /a \"x y\"\n\nget /a\nget --bad /a\nset \"/a\ndelete /a\n", atPeer("shell"));
+        CliResult run = CliResult.withInput("create /a \"x y\"\n\nget /a\nget --bad /a\nset \"/a\ndelete /a\n", atPeer("shell"));
 
         assertThat(run.out()).contains("/a\n").contains("x y\n");
         assertThat(run.err().lines())
@@ -741,9 +741,9 @@ class CommandsTest {
     void aScriptMayHaveAByteOrderMarkWindowsLineEndsAndComments() {
         createAnswers("/a");
 
-        Run run = Run.withInput("\uFEFF# two lines\r\ncreate /a x\r\n", atPeer("shell"));
+        CliResult run = CliResult.withInput("\uFEFF# two lines\r\ncreate /a x\r\n", atPeer("shell"));
 
-        assertThat(run).isEqualTo(new Run(0, "/a\n", ""));
+        assertThat(run).isEqualTo(new CliResult(0, "/a\n", ""));
         assertThat(peer.received(ClientRequest.Create.class).get(0).data()).isEqualTo(new byte[] {'x'});
     }
 
@@ -751,7 +751,7 @@ class CommandsTest {
     void anEmptyWordInQuotesIsDataAndHelpIsGivenInTheShellToo() {
         peer.on(ClientRequest.SetData.class, request -> new ServerReply.DataSet(AT, STAT));
 
-        Run run = Run.withInput("set /a \"\"\nset /a '' \nhelp set\n", atPeer("shell"));
+        CliResult run = CliResult.withInput("set /a \"\"\nset /a '' \nhelp set\n", atPeer("shell"));
 
         assertThat(run.err()).isEmpty();
         assertThat(run.out()).contains("version 3", "Usage:");
@@ -764,7 +764,7 @@ class CommandsTest {
     void anEphemeralZnodeOfTheShellLivesUntilTheShellEnds() {
         createAnswers("/me");
 
-        assertThat(Run.withInput("create -e /me\nexit\n", atPeer("shell"))).isEqualTo(new Run(0, "/me\n", ""));
+        assertThat(CliResult.withInput("create -e /me\nexit\n", atPeer("shell"))).isEqualTo(new CliResult(0, "/me\n", ""));
         assertThat(peer.received(ClientRequest.CloseSession.class)).hasSize(1);
     }
 
@@ -774,7 +774,7 @@ class CommandsTest {
                 List.of(ServerReply.Refused.of(AT, ErrorCode.SESSION_EXPIRED, "over"), new ServerReply.Deleted(AT)));
         peer.on(ClientRequest.Delete.class, request -> replies.remove());
 
-        Run run = Run.withInput("delete /a\ndelete /a\n", atPeer("shell"));
+        CliResult run = CliResult.withInput("delete /a\ndelete /a\n", atPeer("shell"));
 
         assertThat(run.code()).as(run.err()).isZero();
         assertThat(run.err()).isEqualTo("fluxkeeper: session s1:1 has expired or was closed\n");
@@ -787,7 +787,7 @@ class CommandsTest {
         getAnswers("x".getBytes(StandardCharsets.UTF_8));
         peer.on(ClientRequest.Delete.class, request -> ServerReply.Refused.of(AT, ErrorCode.SESSION_EXPIRED, "over"));
 
-        Run run = Run.withInput("delete /a\nget /a\ncreate -e /me\n", atPeer("shell"));
+        CliResult run = CliResult.withInput("delete /a\nget /a\ncreate -e /me\n", atPeer("shell"));
 
         assertThat(run.err()).isEqualTo("fluxkeeper: session s1:1 has expired or was closed\n");
         assertThat(run.out()).isEqualTo("x\n/me\n");
@@ -859,7 +859,7 @@ class CommandsTest {
                         : ServerReply.Refused.of(AT, ErrorCode.SESSION_EXPIRED, "over"));
 
         assertThat(run("create", "-e", "/me"))
-                .isEqualTo(new Run(
+                .isEqualTo(new CliResult(
                         1,
                         "/me\n",
                         "fluxkeeper: SESSION_EXPIRED: the session has ended (EXPIRED), so the znode is deleted\n"));
@@ -873,7 +873,7 @@ class CommandsTest {
                 new WatchItem.Exact(Zxid.of(4, 5)));
 
         assertThat(run("watch", "--from", "1:1", "--count", "3", "/a"))
-                .isEqualTo(new Run(0, "4:5 RESET\n4:5 PRESENT /a version 3\n4:5 EXACT\n", ""));
+                .isEqualTo(new CliResult(0, "4:5 RESET\n4:5 PRESENT /a version 3\n4:5 EXACT\n", ""));
     }
 
     @Test
@@ -885,7 +885,7 @@ class CommandsTest {
                 new WatchItem.Changed(Zxid.of(4, 7), 0, true, EventType.DELETED, ZnodePath.of("/a"), null, null));
 
         assertThat(run("observe", "--data", "--depth", "1", "--count", "4", "/a"))
-                .isEqualTo(new Run(0, "4:5 RESET\n4:5 PRESENT /a version 3 \"x\"\n4:6 EXACT\n4:7 DELETED /a\n", ""));
+                .isEqualTo(new CliResult(0, "4:5 RESET\n4:5 PRESENT /a version 3 \"x\"\n4:6 EXACT\n4:7 DELETED /a\n", ""));
         List<String> lines =
                 run("--json", "observe", "--data", "--count", "3", "/a").lines();
         assertThat(json(lines.get(1)).get("data").asText()).isEqualTo("x");
@@ -901,15 +901,15 @@ class CommandsTest {
                 AT, ErrorCode.SUBSCRIBER_STALLED, null, "took nothing", null, null, null, ChangePosition.after(AT)));
 
         assertThat(run("watch", "--from", "4:1", "/a"))
-                .isEqualTo(new Run(1, "", "fluxkeeper: SUBSCRIBER_STALLED: took nothing; resume with --from 4:1\n"));
+                .isEqualTo(new CliResult(1, "", "fluxkeeper: SUBSCRIBER_STALLED: took nothing; resume with --from 4:1\n"));
     }
 
     @Test
     void whatWasFetchedAheadIsPrintedBeforeTheFailureBehindIt() {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         Console console =
-                new Console(System.in, new PrintStream(out), System.err, new AtomicBoolean(), Console.SILENCE);
-        try (Root root = new Root(console)) {
+                new Console(System.in, new PrintStream(out), System.err, new AtomicBoolean(), Console.NOTICE_DELAY);
+        try (RootCommand root = new RootCommand(console)) {
             TreeEvent last = new TreeEvent.Exact(AT);
             CommandLine cli = Cli.commandLine(root, root.console())
                     .addSubcommand(
@@ -932,7 +932,7 @@ class CommandsTest {
         }
 
         @Override
-        int run(Service service) {
+        int run(BlockingClient service) {
             printEvents(events, false);
             return Cli.OK;
         }
@@ -962,7 +962,7 @@ class CommandsTest {
     void aStreamThatNoPeerAnswersEndsAtTheTimeout(String command) {
         peer.silentTo(ClientRequest.Exists.class);
 
-        Run run = Run.of("--timeout", "200ms", "-c", peer.address(), command, "/a");
+        CliResult run = CliResult.of("--timeout", "200ms", "-c", peer.address(), command, "/a");
 
         assertThat(run.code()).isEqualTo(Cli.NOT_REACHABLE);
         assertThat(run.out()).isEmpty();
@@ -971,7 +971,7 @@ class CommandsTest {
 
     @Test
     void exitEndsTheShell() {
-        assertThat(Run.withInput("exit\nget /a\n", atPeer("shell")).code()).isZero();
+        assertThat(CliResult.withInput("exit\nget /a\n", atPeer("shell")).code()).isZero();
         assertThat(peer.received(ClientRequest.GetData.class)).isEmpty();
     }
 
@@ -983,8 +983,8 @@ class CommandsTest {
                 request -> request.path().isRoot()
                         ? new ServerReply.ChildNames(AT, List.of("app", "b"), false, STAT)
                         : new ServerReply.ChildNames(AT, List.of("conf2", "d"), false, STAT));
-        Console console = Run.console();
-        try (Root root = new Root(console)) {
+        Console console = CliResult.console();
+        try (RootCommand root = new RootCommand(console)) {
             Cli.commandLine(root, root.console()).parseArgs("-c", peer.address());
             ShellCompleter completer = new ShellCompleter(root.service());
 
