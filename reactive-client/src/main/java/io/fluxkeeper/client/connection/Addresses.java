@@ -13,7 +13,7 @@ import java.util.Random;
  */
 public final class Addresses {
     private final List<Address> order;
-    private List<Address> learned = List.of();
+    private List<Address> discovered = List.of();
     private int next;
 
     /** Number of addresses tried since the last successful connection. */
@@ -31,7 +31,7 @@ public final class Addresses {
     public Address next() {
         int inRound = tried++ % size();
         if (inRound >= order.size()) {
-            return learned.get(inRound - order.size());
+            return discovered.get(inRound - order.size());
         }
         Address address = order.get(next);
         next = (next + 1) % order.size();
@@ -44,12 +44,12 @@ public final class Addresses {
     }
 
     /** Replaces the discovered addresses. */
-    public void learn(Collection<Address> told) {
-        learned = told.stream().filter(address -> !order.contains(address)).toList();
+    public void setDiscovered(Collection<Address> addresses) {
+        discovered = addresses.stream().filter(address -> !order.contains(address)).toList();
     }
 
     /** The preferred peer, which is the first in the shuffled order, so preferences are spread evenly. */
-    public Address home() {
+    public Address preferred() {
         return order.get(0);
     }
 
@@ -60,6 +60,6 @@ public final class Addresses {
     }
 
     public int size() {
-        return order.size() + learned.size();
+        return order.size() + discovered.size();
     }
 }

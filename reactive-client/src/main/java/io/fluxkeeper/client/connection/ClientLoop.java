@@ -35,7 +35,7 @@ public final class ClientLoop implements Executor {
     private final @Nullable SimulatedHost simulated;
 
     /** Listeners for linkage errors, added on any thread. There are few: one per client or status request. */
-    private final List<Consumer<LinkageError>> owners = new CopyOnWriteArrayList<>();
+    private final List<Consumer<LinkageError>> linkageListeners = new CopyOnWriteArrayList<>();
 
     private ClientLoop(LoopResources shared, EventLoopGroup group, EventLoop events, @Nullable Timer timer) {
         this.simulated = timer instanceof SimulatedHost host ? host : null;
@@ -79,19 +79,19 @@ public final class ClientLoop implements Executor {
      * Registers a listener, called on this loop, for linkage errors caused by incompatible libraries. Retrying cannot
      * help, and without the listener the error would only be logged while callers wait for their timeouts.
      */
-    public void whenBroken(Consumer<LinkageError> owner) {
-        owners.add(owner);
+    public void onLinkageError(Consumer<LinkageError> owner) {
+        linkageListeners.add(owner);
     }
 
-    void broken(LinkageError why) {
-        events.execute(() -> owners.forEach(owner -> owner.accept(why)));
+    void reportLinkageError(LinkageError why) {
+        events.execute(() -> linkageListeners.forEach(owner -> owner.accept(why)));
     }
 
     private void run(Runnable task) {
         try {
             task.run();
-        } catch (LinkageError misfit) {
-            broken(misfit);
+        } catch (LinkageError linkageError) {
+            reportLinkageError(linkageError);
         }
     }
 
@@ -100,10 +100,10 @@ public final class ClientLoop implements Executor {
      * loop.
      */
     public Disposable watchForBlocking() {
-        return givenTimer == null ? BlockedLoops.watch(events) : Disposables.disposed();
+        return givenTimer == null ? EventLoopWatchdog.watch(events) : Disposables.disposed();
     }
 
-    public boolean isHere() {
+    public boolean inEventLoop() {
         return events.inEventLoop();
     }
 
@@ -114,7 +114,7 @@ public final class ClientLoop implements Executor {
     /** Runs the task on this loop after the delay. */
     public Disposable after(Duration delay, Runnable task) {
         return timer.schedule(delay, () -> {
-            if (isHere()) {
+            if (inEventLoop()) {
                 run(task);
             } else {
                 execute(task);

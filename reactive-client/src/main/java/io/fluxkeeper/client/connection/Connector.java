@@ -61,7 +61,7 @@ public final class Connector {
                 .payloadDecoder(PayloadDecoder.ZERO_COPY)
                 .connect(new ReportingTransport(transport(address, attempt), loop))
                 .subscribe(attempt);
-        return attempt::giveUp;
+        return attempt::abort;
     }
 
     private ClientTransport transport(Address address, Attempt attempt) {
@@ -82,7 +82,7 @@ public final class Connector {
     }
 
     /** Returns the error for a connect timeout. */
-    public NotReachableException silence(Address address) {
+    public NotReachableException timeoutError(Address address) {
         return new NotReachableException(address + " did not answer within " + connectTimeout.toMillis() + " ms", null);
     }
 
@@ -105,8 +105,8 @@ public final class Connector {
             this.failed = failed;
             this.timeout = loop.after(connectTimeout, () -> {
                 if (!over) {
-                    giveUp();
-                    failed.accept(silence(address));
+                    abort();
+                    failed.accept(timeoutError(address));
                 }
             });
         }
@@ -143,7 +143,7 @@ public final class Connector {
 
         private void fail(Throwable why) {
             if (!over) {
-                giveUp();
+                abort();
                 failed.accept(why);
             }
         }
@@ -172,7 +172,7 @@ public final class Connector {
         }
 
         /** Aborts the attempt, unless it has already finished. */
-        void giveUp() {
+        void abort() {
             if (!over) {
                 end();
                 cancel();

@@ -13,7 +13,7 @@ public class Exchange<R> {
      * Replaces the handler of a cancelled request, so that the handler can be garbage-collected before the response
      * arrives.
      */
-    private static final ReplyHandler<Object> NOBODY = new ReplyHandler<>() {
+    private static final ReplyHandler<Object> DISCARD = new ReplyHandler<>() {
         @Override
         public void onReply(Object reply, int attempt) {
             // cancelled
@@ -46,7 +46,7 @@ public class Exchange<R> {
     /** Cancels the request; its response will be ignored. */
     public void cancel() {
         over = true;
-        handler = NOBODY;
+        handler = DISCARD;
     }
 
     final boolean isOver() {
@@ -73,8 +73,8 @@ public class Exchange<R> {
             link.violated(notAReply);
             link.loop().execute(() -> lost(notAReply));
             return;
-        } catch (LinkageError misfit) {
-            link.loop().broken(misfit);
+        } catch (LinkageError linkageError) {
+            link.loop().reportLinkageError(linkageError);
             return;
         }
         over = true;

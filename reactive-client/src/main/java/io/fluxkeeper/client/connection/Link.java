@@ -67,10 +67,10 @@ public final class Link {
     public <R> Exchange<R> request(
             Routes.Route<?, R> route, ClientRequest request, int attempt, ReplyHandler<? super R> handler) {
         Exchange<R> pipelined = pipeline.request(route, request, attempt, handler);
-        return pipelined != null ? pipelined : requestAlone(route, request, attempt, handler);
+        return pipelined != null ? pipelined : requestSeparately(route, request, attempt, handler);
     }
 
-    private <R> Exchange<R> requestAlone(
+    private <R> Exchange<R> requestSeparately(
             Routes.Route<?, R> route, ClientRequest request, int attempt, ReplyHandler<? super R> handler) {
         Payload payload =
                 encode(route, request, attempt <= 1 ? REQUEST_BYTES_MAX : Integer.MAX_VALUE, handler.traceParent());
@@ -101,7 +101,7 @@ public final class Link {
                 return shared;
             }
         }
-        OwnStreamRequester<R> stream = new OwnStreamRequester<>(this, route, demand, handler);
+        DedicatedStreamRequester<R> stream = new DedicatedStreamRequester<>(this, route, demand, handler);
         ownStreams++;
         pipeline.flush();
         rsocket.requestStream(payload).subscribe(stream);
@@ -162,7 +162,7 @@ public final class Link {
             CODEC.write(request, new ByteBufOutputStream(data));
             written = true;
         } catch (IOException impossible) {
-            throw cannotBeWritten(route, impossible);
+            throw encodingError(route, impossible);
         } finally {
             if (!written) {
                 data.release();
@@ -182,7 +182,7 @@ public final class Link {
     }
 
     /** Writing to memory cannot fail, so an I/O error means that the request contains invalid Unicode. */
-    static BadRequestException cannotBeWritten(Routes.Route<?, ?> route, IOException why) {
+    static BadRequestException encodingError(Routes.Route<?, ?> route, IOException why) {
         return new BadRequestException(
                 ErrorCode.BAD_ARGUMENTS, "a " + route.name() + " cannot be encoded: " + why.getMessage(), null);
     }

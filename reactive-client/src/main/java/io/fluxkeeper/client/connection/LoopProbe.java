@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class LoopProbe {
     /** Number of samples in a waiting state after which the loop is considered blocked. */
-    static final int WAITING_LOOKS = 3;
+    static final int WAITING_SAMPLES = 3;
 
     /** The same threshold for a running thread. It is higher because an overloaded machine looks the same. */
-    static final int BUSY_LOOKS = 20;
+    static final int BUSY_SAMPLES = 20;
 
     /** Number of samples during which the same location is not reported again. */
-    static final int QUIET_LOOKS = 600;
+    static final int QUIET_SAMPLES = 600;
 
     /** The JVM reports a thread as runnable while it waits for I/O in these classes. */
     private static final Set<String> WAITING_CLASSES = Set.of("sun.nio.ch.NioSocketImpl", "java.net.InetAddress");
@@ -32,9 +32,9 @@ final class LoopProbe {
     private final Executor loop;
     private final Thread thread;
     private volatile boolean answered = true;
-    private int waitingLooks;
-    private int busyLooks;
-    private int quietLooks;
+    private int waitingSamples;
+    private int busySamples;
+    private int quietSamples;
     private @Nullable StackTraceElement reported;
 
     /** @param place the innermost call outside the JDK and Reactor */
@@ -50,10 +50,10 @@ final class LoopProbe {
      *
      * @return a newly detected blockage, or null
      */
-    @Nullable Blockage look() {
-        quietLooks = Math.max(0, quietLooks - 1);
+    @Nullable Blockage sample() {
+        quietSamples = Math.max(0, quietSamples - 1);
         if (answered) {
-            ask();
+            submitProbe();
             return null;
         }
         if (isBlocked()) {
@@ -63,21 +63,21 @@ final class LoopProbe {
         if (stack.isEmpty() || stack.stream().anyMatch(call -> LOADING_METHODS.contains(call.getMethodName()))) {
             return null;
         }
-        busyLooks++;
+        busySamples++;
         if (thread.getState() != Thread.State.RUNNABLE
                 || stack.stream().anyMatch(call -> WAITING_CLASSES.contains(call.getClassName()))) {
-            waitingLooks++;
+            waitingSamples++;
         }
         return isBlocked() && !answered ? unlessKnown(stack) : null;
     }
 
     private boolean isBlocked() {
-        return waitingLooks >= WAITING_LOOKS || busyLooks >= BUSY_LOOKS;
+        return waitingSamples >= WAITING_SAMPLES || busySamples >= BUSY_SAMPLES;
     }
 
-    private void ask() {
-        waitingLooks = 0;
-        busyLooks = 0;
+    private void submitProbe() {
+        waitingSamples = 0;
+        busySamples = 0;
         answered = false;
         try {
             loop.execute(() -> answered = true);
@@ -91,11 +91,11 @@ final class LoopProbe {
                 .filter(call -> !JDK_OR_REACTOR.matcher(call.getClassName()).matches())
                 .findFirst()
                 .orElse(stack.get(0));
-        if (quietLooks > 0 && place.equals(reported)) {
+        if (quietSamples > 0 && place.equals(reported)) {
             return null;
         }
         reported = place;
-        quietLooks = QUIET_LOOKS;
+        quietSamples = QUIET_SAMPLES;
         return new Blockage(thread.getName(), place, stack);
     }
 }

@@ -64,22 +64,22 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
      * Exceeds a client's pending-call limits, so it is reached only when cancelled requests pile up at an unresponsive
      * peer.
      */
-    private static final int UNANSWERED_MAX = 65_536;
+    private static final int IN_FLIGHT_MAX = 65_536;
 
     private final Link link;
     private final RSocket rsocket;
 
     /**
-     * In-flight requests by number, including cancelled ones. At {@link #UNANSWERED_MAX}, further requests are sent
+     * In-flight requests by number, including cancelled ones. At {@link #IN_FLIGHT_MAX}, further requests are sent
      * separately.
      */
-    private final IntObjectMap<Exchange<?>> unanswered = new IntObjectHashMap<>();
+    private final IntObjectMap<Exchange<?>> inFlight = new IntObjectHashMap<>();
 
     private final SharedStreamsRequester streams;
 
     private final Sinks.Many<Payload> payloads = Sinks.unsafe().many().unicast().onBackpressureBuffer();
 
-    private @Nullable ByteBuf gathered;
+    private @Nullable ByteBuf batch;
 
     /** The trace contexts of the requests in the current batch; null if there are none. */
     private @Nullable ByteBuf traces;
@@ -125,11 +125,11 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
      */
     ByteBuf begin(int number, byte[] tag, int length) {
         int size = PipelineFormat.NUMBER_BYTES + tag.length + length;
-        if (gathered != null
-                && gathered.readableBytes() + PipelineFormat.LENGTH_BYTES + size > PipelineFormat.PAYLOAD_BYTES_MAX) {
+        if (batch != null
+                && batch.readableBytes() + PipelineFormat.LENGTH_BYTES + size > PipelineFormat.PAYLOAD_BYTES_MAX) {
             flush();
         }
-        ByteBuf out = gathered == null ? begin() : gathered;
+        ByteBuf out = batch == null ? begin() : batch;
         return out.writeMedium(size).writeInt(number).writeBytes(tag);
     }
 
@@ -148,15 +148,15 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
         if (tag == null
                 || end != null
                 || opened && !granted
-                || unanswered.size() >= UNANSWERED_MAX
-                || !gather(tag, route, request)) {
+                || inFlight.size() >= IN_FLIGHT_MAX
+                || !addToBatch(tag, route, request)) {
             return null;
         }
         if (traceParent != null) {
             add(traceParent);
         }
         Exchange<R> exchange = new Exchange<>(link, route, attempt, handler);
-        unanswered.put(lastNumber, exchange);
+        inFlight.put(lastNumber, exchange);
         return exchange;
     }
 
@@ -168,8 +168,8 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
     }
 
     /** @return false if the request does not fit in a payload, in which case nothing is added */
-    private boolean gather(byte[] tag, Routes.Route<?, ?> route, ClientRequest request) {
-        ByteBuf out = gathered == null ? begin() : gathered;
+    private boolean addToBatch(byte[] tag, Routes.Route<?, ?> route, ClientRequest request) {
+        ByteBuf out = batch == null ? begin() : batch;
         int start = out.writerIndex();
         write(tag, route, request, out);
         int length = out.writerIndex() - start;
@@ -195,7 +195,7 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
             CompactCodec.INSTANCE.write(request, new ByteBufOutputStream(out));
             written = true;
         } catch (IOException impossible) {
-            throw Link.cannotBeWritten(route, impossible);
+            throw Link.encodingError(route, impossible);
         } finally {
             if (!written) {
                 out.writerIndex(start); // discard the partial entry and keep the earlier ones
@@ -211,16 +211,16 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
 
     private ByteBuf begin() {
         ByteBuf begun = link.loop().buffers().buffer(BYTES_USUAL);
-        gathered = begun;
+        batch = begun;
         link.loop().execute(this::flush);
         return begun;
     }
 
     /** Sends the current batch. */
     void flush() {
-        ByteBuf data = gathered;
+        ByteBuf data = batch;
         ByteBuf traced = traces;
-        gathered = null;
+        batch = null;
         traces = null;
         if (data == null) {
             return;
@@ -272,13 +272,13 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
     @Override
     public void onNext(Payload payload) {
         try {
-            takeAll(payload);
+            dispatchAll(payload);
         } finally {
             payload.release();
         }
     }
 
-    private void takeAll(Payload payload) {
+    private void dispatchAll(Payload payload) {
         byte[] bytes = link.bytesOf(payload);
         ByteBuf entries = payload.sliceData();
         int first = entries.readerIndex();
@@ -287,7 +287,7 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
             int dataLength = length - PipelineFormat.NUMBER_BYTES - PipelineFormat.CODE_BYTES;
             boolean whole = dataLength >= 0 && length <= entries.readableBytes();
             if (!whole
-                    || !take(entries.readInt(), entries.readInt(), bytes, entries.readerIndex() - first, dataLength)) {
+                    || !dispatch(entries.readInt(), entries.readInt(), bytes, entries.readerIndex() - first, dataLength)) {
                 end(new IllegalStateException("the peer answered a request that was never made"), true);
                 return;
             }
@@ -296,18 +296,18 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
     }
 
     /** @return false if there is no request with that number */
-    private boolean take(int number, int code, byte[] bytes, int offset, int length) {
+    private boolean dispatch(int number, int code, byte[] bytes, int offset, int length) {
         if (SharedStreamsRequester.isStream(number)) {
-            return streams.take(number, code, bytes, offset, length);
+            return streams.dispatch(number, code, bytes, offset, length);
         }
-        Exchange<?> exchange = unanswered.remove(number);
+        Exchange<?> exchange = inFlight.remove(number);
         if (exchange != null) {
-            take(exchange, code, bytes, offset, length);
+            dispatch(exchange, code, bytes, offset, length);
         }
         return exchange != null;
     }
 
-    private static void take(Exchange<?> exchange, int code, byte[] bytes, int offset, int length) {
+    private static void dispatch(Exchange<?> exchange, int code, byte[] bytes, int offset, int length) {
         guarded(() -> {
             if (code == PipelineFormat.ANSWERED) {
                 exchange.replied(CompactCodec.INSTANCE, bytes, offset, length);
@@ -320,7 +320,7 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
     /** After a connection loss, this may be called on any thread, even during a send. */
     @Override
     public void onError(Throwable error) {
-        end(error, Failures.isViolation(error));
+        end(error, StreamErrors.isViolation(error));
     }
 
     /** A protocol violation: a Fluxkeeper peer never completes the pipeline. */
@@ -341,8 +341,8 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
             } else {
                 link.close();
             }
-            List<Exchange<?>> lost = List.copyOf(unanswered.values());
-            unanswered.clear();
+            List<Exchange<?>> lost = List.copyOf(inFlight.values());
+            inFlight.clear();
             lost.forEach(exchange -> guarded(() -> exchange.lost(why)));
         });
     }

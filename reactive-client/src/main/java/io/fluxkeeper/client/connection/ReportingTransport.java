@@ -50,9 +50,9 @@ final class ReportingTransport implements ClientTransport {
         public void onNext(DuplexConnection connection) {
             try {
                 actual.onNext(connection);
-            } catch (LinkageError misfit) {
+            } catch (LinkageError linkageError) {
                 connection.dispose();
-                loop.broken(misfit);
+                loop.reportLinkageError(linkageError);
             }
         }
 

@@ -96,7 +96,7 @@ final class SharedStreamsRequester {
      *
      * @return false if there is no stream with that number
      */
-    boolean take(int number, int code, byte[] bytes, int offset, int length) {
+    boolean dispatch(int number, int code, byte[] bytes, int offset, int length) {
         Shared<?> stream = streams.get(number);
         if (stream == null) {
             return false;
@@ -106,7 +106,7 @@ final class SharedStreamsRequester {
             opening--;
             sendWaiting();
         }
-        stream.take(code, bytes, offset, length);
+        stream.onResponse(code, bytes, offset, length);
         return true;
     }
 
@@ -122,13 +122,13 @@ final class SharedStreamsRequester {
          */
         private boolean answered;
 
-        private int unasked;
-        private boolean saidCancelled;
+        private int pendingCredit;
+        private boolean cancelSent;
 
         Shared(Routes.Route<?, R> route, byte[] data, int demand, StreamHandler<? super R> handler) {
             super(SharedStreamsRequester.this.link, route, handler);
             this.data = data;
-            this.unasked = demand;
+            this.pendingCredit = demand;
         }
 
         void send() {
@@ -140,32 +140,32 @@ final class SharedStreamsRequester {
             streams.put(number, this);
             opening++;
             pipeline.begin(number, OPEN, ITEMS_BYTES + name.length + bytes.length)
-                    .writeInt(unasked)
+                    .writeInt(pendingCredit)
                     .writeBytes(name)
                     .writeBytes(bytes);
-            unasked = 0;
+            pendingCredit = 0;
             data = null;
         }
 
-        void take(int code, byte[] bytes, int offset, int length) {
+        void onResponse(int code, byte[] bytes, int offset, int length) {
             boolean last = code != PipelineFormat.ANSWERED || length == 0;
             if (last) {
                 streams.remove(number);
             }
             if (isOver()) {
-                sayCancelled(last);
+                sendCancel(last);
             } else if (code != PipelineFormat.ANSWERED) {
-                refused(inOurWords(ApiCodec.readError(new String(bytes, offset, length, UTF_8))));
+                refused(translateUnknownRoute(ApiCodec.readError(new String(bytes, offset, length, UTF_8))));
             } else if (last) {
                 lost(new IllegalStateException("the peer ended the " + route() + " stream"));
             } else {
-                askHeld();
+                sendPendingCredit();
                 arrived(bytes, offset, length);
             }
         }
 
         /** Reports an older peer's lack of shared streams as a reached watch limit. */
-        private static ServerReply.Refused inOurWords(ServerReply.Refused refused) {
+        private static ServerReply.Refused translateUnknownRoute(ServerReply.Refused refused) {
             return refused.code() != ErrorCode.UNKNOWN_ROUTE
                     ? refused
                     : ServerReply.Refused.of(
@@ -175,9 +175,9 @@ final class SharedStreamsRequester {
                                     + " watches per client");
         }
 
-        private void askHeld() {
-            int items = unasked;
-            unasked = 0;
+        private void sendPendingCredit() {
+            int items = pendingCredit;
+            pendingCredit = 0;
             if (items > 0) {
                 request(items);
             }
@@ -186,7 +186,7 @@ final class SharedStreamsRequester {
         @Override
         public void request(int items) {
             if (!answered) {
-                unasked += items;
+                pendingCredit += items;
             } else if (!isOver() && !link.isClosed()) {
                 pipeline.begin(number, REQUEST, ITEMS_BYTES).writeInt(items);
             }
@@ -195,14 +195,14 @@ final class SharedStreamsRequester {
         @Override
         public void cancel() {
             if (end() && answered) {
-                sayCancelled(false);
+                sendCancel(false);
             }
         }
 
         /** Sends the cancellation at most once; the peer then confirms the end of the stream. */
-        private void sayCancelled(boolean ended) {
-            if (!ended && !saidCancelled && !link.isClosed()) {
-                saidCancelled = true;
+        private void sendCancel(boolean ended) {
+            if (!ended && !cancelSent && !link.isClosed()) {
+                cancelSent = true;
                 pipeline.begin(number, CANCEL, 0);
             }
         }

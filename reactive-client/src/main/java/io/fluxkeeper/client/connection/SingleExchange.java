@@ -41,7 +41,7 @@ final class SingleExchange<R> extends Exchange<R> implements CoreSubscriber<Payl
      */
     @Override
     public void onError(Throwable error) {
-        ServerReply.Refused refused = Failures.refusal(error);
+        ServerReply.Refused refused = StreamErrors.refusal(error);
         link().loop().execute(() -> {
             if (isOver()) {
                 return;
@@ -50,7 +50,7 @@ final class SingleExchange<R> extends Exchange<R> implements CoreSubscriber<Payl
                 refused(refused);
                 return;
             }
-            if (Failures.isViolation(error)) {
+            if (StreamErrors.isViolation(error)) {
                 link().violated(error);
             }
             lost(error);

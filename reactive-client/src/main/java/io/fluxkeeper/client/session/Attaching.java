@@ -6,7 +6,7 @@ import io.fluxkeeper.client.connection.Addresses;
 import io.fluxkeeper.client.connection.Backoff;
 import io.fluxkeeper.client.connection.ClientLoop;
 import io.fluxkeeper.client.connection.Connector;
-import io.fluxkeeper.client.connection.Failures;
+import io.fluxkeeper.client.connection.StreamErrors;
 import io.fluxkeeper.client.connection.Link;
 import io.fluxkeeper.client.connection.ReplyHandler;
 import io.fluxkeeper.core.protocol.ClientRequest;
@@ -117,7 +117,7 @@ final class Attaching {
         if (failures == addresses.size()) {
             LOG.warn(
                     "no peer can be reached; still retrying all of them. Last error: {}",
-                    lastFailure == null ? "none" : Failures.inWords(lastFailure));
+                    lastFailure == null ? "none" : StreamErrors.describe(lastFailure));
         }
         if (failures % addresses.size() == 0) {
             wait = loop.after(backoff.next(), this::start);
@@ -128,7 +128,7 @@ final class Attaching {
 
     private void note(Throwable why) {
         lastFailure = why;
-        hopeless = Failures.isHopeless(why) ? hopeless + 1 : 0;
+        hopeless = StreamErrors.isPermanent(why) ? hopeless + 1 : 0;
     }
 
     void stop() {
@@ -187,7 +187,7 @@ final class Attaching {
             link = found;
             Duration left = peerTimeout.minusNanos(loop.nanos() - peer.sinceNanos());
             timeout = loop.after(
-                    left.isNegative() ? Duration.ZERO : left, () -> refused(connector.silence(peer.address())));
+                    left.isNegative() ? Duration.ZERO : left, () -> refused(connector.timeoutError(peer.address())));
             prove(found, 0);
         }
 

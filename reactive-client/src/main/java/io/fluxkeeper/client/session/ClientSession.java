@@ -11,7 +11,7 @@ import io.fluxkeeper.client.connection.Addresses;
 import io.fluxkeeper.client.connection.Backoff;
 import io.fluxkeeper.client.connection.ClientLoop;
 import io.fluxkeeper.client.connection.Connector;
-import io.fluxkeeper.client.connection.Failures;
+import io.fluxkeeper.client.connection.StreamErrors;
 import io.fluxkeeper.client.connection.Link;
 import io.fluxkeeper.client.connection.NullableBytes;
 import io.fluxkeeper.client.watch.WatchSubscription;
@@ -113,7 +113,7 @@ public final class ClientSession implements CallHost, Attaching.Listener {
         this.heartbeats = new Heartbeats(this);
         this.states = new SessionStates(loop, () -> heartbeats.leaseLeft(null));
         this.addresses = new Addresses(options.addresses(), random);
-        this.homecoming = new Homecoming(loop, options, addresses.home(), random, this::goHome);
+        this.homecoming = new Homecoming(loop, options, addresses.preferred(), random, this::goHome);
         this.learnedPeers = new LearnedPeers(loop, addresses, options.learnsPeers());
         this.attaching = new Attaching(loop, connector, addresses, options, newBackoff(), this);
     }
@@ -135,7 +135,7 @@ public final class ClientSession implements CallHost, Attaching.Listener {
     public static ClientSession inBackground(ClientOptions options, ClientLoop loop, Random random) {
         ClientSession session = new ClientSession(options, loop, random);
         loop.execute(() -> {
-            loop.whenBroken(session::broken);
+            loop.onLinkageError(session::broken);
             session.deadlines.begin();
             session.attaching.start();
         });
@@ -244,7 +244,7 @@ public final class ClientSession implements CallHost, Attaching.Listener {
     // ---- everything below runs on the event loop ----
 
     private void start(Opening newOpening) {
-        loop.whenBroken(this::broken);
+        loop.onLinkageError(this::broken);
         if (newOpening.isCancelled()) {
             return;
         }
@@ -266,7 +266,7 @@ public final class ClientSession implements CallHost, Attaching.Listener {
         Throwable last = attaching.lastFailure();
         return new NotReachableException(
                 "no peer of " + options.addresses() + what
-                        + (last == null ? "" : "; last error: " + Failures.inWords(last)),
+                        + (last == null ? "" : "; last error: " + StreamErrors.describe(last)),
                 last);
     }
 

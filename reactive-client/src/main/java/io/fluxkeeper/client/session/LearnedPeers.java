@@ -74,7 +74,7 @@ final class LearnedPeers implements ReplyHandler<ServerReply.Members> {
                 told.add(Address.parse(place.substring(0, place.lastIndexOf(':', last - 1)) + place.substring(last)));
             }
         }
-        addresses.learn(told);
+        addresses.setDiscovered(told);
     }
 
     /** Older servers lack this route. Stop polling and keep the known addresses. */

@@ -3,7 +3,7 @@ package io.fluxkeeper.client.session;
 import io.fluxkeeper.client.NotReachableException;
 import io.fluxkeeper.client.RetryableException;
 import io.fluxkeeper.client.connection.Exchange;
-import io.fluxkeeper.client.connection.Failures;
+import io.fluxkeeper.client.connection.StreamErrors;
 import io.fluxkeeper.client.connection.ReplyHandler;
 import io.fluxkeeper.core.protocol.Routes;
 import org.jspecify.annotations.Nullable;
@@ -82,7 +82,7 @@ abstract class Operation<R> extends Answer<R> implements ReplyHandler<R> {
         }
         return new NotReachableException(
                 "no peer answered " + route + " in time"
-                        + (unreached == null ? "" : "; last error: " + Failures.inWords(unreached)),
+                        + (unreached == null ? "" : "; last error: " + StreamErrors.describe(unreached)),
                 unreached == null ? lastFailure : unreached);
     }
 }

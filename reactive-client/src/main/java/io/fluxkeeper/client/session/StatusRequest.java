@@ -8,7 +8,7 @@ import io.fluxkeeper.client.PeerStatus;
 import io.fluxkeeper.client.connection.Address;
 import io.fluxkeeper.client.connection.ClientLoop;
 import io.fluxkeeper.client.connection.Connector;
-import io.fluxkeeper.client.connection.Failures;
+import io.fluxkeeper.client.connection.StreamErrors;
 import io.fluxkeeper.client.connection.Link;
 import io.fluxkeeper.client.connection.ReplyHandler;
 import io.fluxkeeper.core.protocol.ClientRequest;
@@ -81,7 +81,7 @@ public final class StatusRequest extends Answer<PeerStatus> implements ReplyHand
         if (isCancelled()) {
             return;
         }
-        loop.whenBroken(misfit -> failed(ClientClosedException.of(misfit)));
+        loop.onLinkageError(misfit -> failed(ClientClosedException.of(misfit)));
         timeout = loop.after(
                 patience, () -> failed(new NotReachableException(address + " did not answer in time", null)));
         connect();
@@ -170,7 +170,7 @@ public final class StatusRequest extends Answer<PeerStatus> implements ReplyHand
     }
 
     private void lost(Throwable cause) {
-        failed(new NotReachableException(address + ": " + Failures.inWords(cause), cause));
+        failed(new NotReachableException(address + ": " + StreamErrors.describe(cause), cause));
     }
 
     @Override

@@ -19,7 +19,7 @@ class AddressesTest {
 
     @Test
     void whatWasLearnedIsTriedAfterAllThatWereGiven() {
-        addresses.learn(List.of(LEARNED, GIVEN.get(0)));
+        addresses.setDiscovered(List.of(LEARNED, GIVEN.get(0)));
         assertThat(addresses.size()).isEqualTo(3);
         assertThat(next(2)).containsExactlyInAnyOrderElementsOf(GIVEN);
         assertThat(next(1)).containsExactly(LEARNED);
@@ -28,7 +28,7 @@ class AddressesTest {
 
     @Test
     void aClientThatIsSettledBeginsWithThoseThatWereGiven() {
-        addresses.learn(List.of(LEARNED));
+        addresses.setDiscovered(List.of(LEARNED));
         next(2);
         addresses.reached();
         assertThat(next(2)).containsExactlyInAnyOrderElementsOf(GIVEN);
@@ -36,8 +36,8 @@ class AddressesTest {
 
     @Test
     void whoeverHasGoneIsForgotten() {
-        addresses.learn(List.of(LEARNED));
-        addresses.learn(List.of());
+        addresses.setDiscovered(List.of(LEARNED));
+        addresses.setDiscovered(List.of());
         assertThat(next(4)).doesNotContain(LEARNED);
     }
 }

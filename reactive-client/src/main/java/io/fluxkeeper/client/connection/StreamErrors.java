@@ -18,13 +18,13 @@ import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
 /** Classifies stream errors as error responses from the peer or as connection failures. */
-public final class Failures {
+public final class StreamErrors {
     private static final int APPLICATION_CODE_MIN = ErrorCode.NO_NODE.wireCode();
 
     /** Matches the error that a peer port returns to a client's SETUP frame. */
     private static final Pattern PEERS_PORT = Pattern.compile("wanted \\d+ bytes, \\d+ are left.*");
 
-    private Failures() {}
+    private StreamErrors() {}
 
     /** Decodes the peer's error response; null if the error is not an API error. */
     static ServerReply.@Nullable Refused refusal(Throwable error) {
@@ -37,7 +37,7 @@ public final class Failures {
     }
 
     /** Describes the error for users, without class names or generated addresses. */
-    public static String inWords(Throwable error) {
+    public static String describe(Throwable error) {
         String message = error.getMessage();
         if (error instanceof ConnectException) {
             return "connection refused";
@@ -57,7 +57,7 @@ public final class Failures {
             return why.contains("certificate")
                     ? "the peer requires a trusted client certificate: " + why
                     : "TLS failed: " + why;
-        } else if (isDistrust(error)) {
+        } else if (isUntrustedCertificate(error)) {
             return "the peer's certificate is not trusted or does not match the host name: " + message;
         } else if (error instanceof DecoderException) {
             return "the server speaks another protocol; check that this is the client port";
@@ -66,11 +66,11 @@ public final class Failures {
     }
 
     /** Whether the failure is permanent, so that retrying this address cannot succeed. */
-    public static boolean isHopeless(Throwable error) {
-        return error instanceof SetupException || error instanceof DecoderException || isDistrust(error);
+    public static boolean isPermanent(Throwable error) {
+        return error instanceof SetupException || error instanceof DecoderException || isUntrustedCertificate(error);
     }
 
-    private static boolean isDistrust(Throwable error) {
+    private static boolean isUntrustedCertificate(Throwable error) {
         return error instanceof SSLHandshakeException && error.getCause() instanceof CertificateException;
     }
 

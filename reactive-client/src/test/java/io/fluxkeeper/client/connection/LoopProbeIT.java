@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The tests control when the event loop runs its tasks and when the probe samples it. */
 @Timeout(120)
-class LoopProbeTest {
+class LoopProbeIT {
     private static final Duration SOON = Duration.ofSeconds(60);
 
     private final Queue<Runnable> tasks = new ArrayDeque<>();
@@ -50,7 +50,7 @@ class LoopProbeTest {
 
     /** Takes one extra sample, because the first only submits the probe's task to the loop. */
     private static List<String> placesAfter(int looks, LoopProbe probe) {
-        return Stream.generate(probe::look)
+        return Stream.generate(probe::sample)
                 .limit(1L + looks)
                 .filter(Objects::nonNull)
                 .map(found -> found.place().getMethodName())
@@ -60,18 +60,18 @@ class LoopProbeTest {
     @Test
     void aPlaceThatWaitsIsNamedAndThenNotAgainForAWhile() {
         LoopProbe probe = ofAWaitingThread();
-        assertThat(placesAfter(LoopProbe.WAITING_LOOKS, probe)).containsExactly("waitForTheEnd");
+        assertThat(placesAfter(LoopProbe.WAITING_SAMPLES, probe)).containsExactly("waitForTheEnd");
         tasks.remove().run();
-        assertThat(placesAfter(LoopProbe.QUIET_LOOKS, probe)).isEmpty();
+        assertThat(placesAfter(LoopProbe.QUIET_SAMPLES, probe)).isEmpty();
         tasks.remove().run();
-        assertThat(placesAfter(LoopProbe.WAITING_LOOKS, probe)).containsExactly("waitForTheEnd");
+        assertThat(placesAfter(LoopProbe.WAITING_SAMPLES, probe)).containsExactly("waitForTheEnd");
     }
 
     @Test
     void shortWaitsDoNotAddUp() {
         LoopProbe probe = ofAWaitingThread();
-        for (int i = 0; i < LoopProbe.BUSY_LOOKS; i++) {
-            assertThat(placesAfter(LoopProbe.WAITING_LOOKS - 1, probe)).isEmpty();
+        for (int i = 0; i < LoopProbe.BUSY_SAMPLES; i++) {
+            assertThat(placesAfter(LoopProbe.WAITING_SAMPLES - 1, probe)).isEmpty();
             tasks.remove().run();
         }
     }
@@ -81,7 +81,7 @@ class LoopProbeTest {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Thread thread = started(socket::accept);
             await().atMost(SOON)
-                    .until(() -> placesAfter(LoopProbe.WAITING_LOOKS, new LoopProbe(tasks::add, thread))
+                    .until(() -> placesAfter(LoopProbe.WAITING_SAMPLES, new LoopProbe(tasks::add, thread))
                                     .size()
                             == 1);
         }

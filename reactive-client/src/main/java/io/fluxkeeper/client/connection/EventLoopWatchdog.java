@@ -15,16 +15,16 @@ import reactor.core.Disposables;
  * A watchdog that logs where application code blocks a client's event loop, well before missed heartbeats expire the
  * session. One daemon thread monitors all loops while any client exists. The fields are guarded by the class lock.
  */
-final class BlockedLoops {
-    private static final Logger LOG = LoggerFactory.getLogger(BlockedLoops.class);
-    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(100);
+final class EventLoopWatchdog {
+    private static final Logger LOG = LoggerFactory.getLogger(EventLoopWatchdog.class);
+    private static final Duration SAMPLE_INTERVAL = Duration.ofMillis(100);
 
     private static final Map<Thread, Watched> WATCHED = new HashMap<>();
     private static boolean running;
 
     private record Watched(LoopProbe probe, int clients) {}
 
-    private BlockedLoops() {}
+    private EventLoopWatchdog() {}
 
     /** Monitors the calling thread's event loop until the result is disposed. */
     static synchronized Disposable watch(Executor loop) {
@@ -37,7 +37,7 @@ final class BlockedLoops {
                 new Watched(new LoopProbe(loop, thread), 1),
                 (known, added) -> new Watched(known.probe, known.clients + 1));
         if (!running) {
-            Thread watchdog = new Thread(BlockedLoops::run, "fluxkeeper-watchdog");
+            Thread watchdog = new Thread(EventLoopWatchdog::run, "fluxkeeper-watchdog");
             watchdog.setDaemon(true);
             watchdog.start();
             running = true;
@@ -59,12 +59,12 @@ final class BlockedLoops {
     private static void run() {
         for (List<Watched> round = nextRound(); !round.isEmpty(); round = nextRound()) {
             for (Watched each : round) {
-                LoopProbe.Blockage found = each.probe.look();
+                LoopProbe.Blockage found = each.probe.sample();
                 if (found != null) {
                     report(found);
                 }
             }
-            LockSupport.parkNanos(BETWEEN_LOOKS.toNanos());
+            LockSupport.parkNanos(SAMPLE_INTERVAL.toNanos());
         }
     }
 

@@ -8,11 +8,11 @@ import org.reactivestreams.Subscription;
 import reactor.core.CoreSubscriber;
 
 /** A stream that has a dedicated RSocket stream. Confined to the client's event loop, except {@link #onError}. */
-final class OwnStreamRequester<R> extends ItemStream<R> implements CoreSubscriber<Payload> {
+final class DedicatedStreamRequester<R> extends ItemStream<R> implements CoreSubscriber<Payload> {
     private final int firstDemand;
     private @Nullable Subscription upstream;
 
-    OwnStreamRequester(Link link, Routes.Route<?, R> route, int firstDemand, StreamHandler<? super R> handler) {
+    DedicatedStreamRequester(Link link, Routes.Route<?, R> route, int firstDemand, StreamHandler<? super R> handler) {
         super(link, route, handler);
         this.firstDemand = firstDemand;
     }
@@ -41,7 +41,7 @@ final class OwnStreamRequester<R> extends ItemStream<R> implements CoreSubscribe
      */
     @Override
     public void onError(Throwable error) {
-        ServerReply.Refused refused = Failures.refusal(error);
+        ServerReply.Refused refused = StreamErrors.refusal(error);
         link().loop().execute(() -> {
             if (refused != null) {
                 refused(refused);
