@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.admin;
 
-import io.fluxkeeper.client.inspect.LockLine;
+import io.fluxkeeper.client.inspect.LockQueueView;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ListedChild;
 import io.fluxkeeper.core.protocol.ReadStamp;
@@ -27,23 +27,23 @@ public record HoldersPage(Inquiry inquiry) implements Page {
     public Mono<Answer> answer(Query query) {
         query.allowOnly(Set.of("path"));
         ZnodePath path = query.znode("path");
-        return line(path).flatMap(line -> line.size() > 0 ? Mono.just(json(line.places(), line.size())) : leases(path));
+        return line(path).flatMap(line -> line.size() > 0 ? Mono.just(json(line.participants(), line.size())) : leases(path));
     }
 
     /** Curator's semaphore has its znodes one level deeper. */
     private Mono<Answer> leases(ZnodePath path) {
         return Mono.zip(
-                lineIfAny(path.child(LockLine.LEASES)), lineIfAny(path.child(LockLine.LOCKS)), (given, wanting) -> {
-                    List<LockLine.Place> places = given.size() == 0 ? List.of() : given.leases(wanting);
+                lineIfAny(path.child(LockQueueView.LEASES)), lineIfAny(path.child(LockQueueView.LOCKS)), (given, wanting) -> {
+                    List<LockQueueView.Participant> places = given.size() == 0 ? List.of() : given.leases(wanting);
                     return json(places, Math.max(places.size(), given.size()));
                 });
     }
 
-    private Mono<LockLine> lineIfAny(ZnodePath path) {
-        return line(path).onErrorReturn(BadQuery.having(HttpResponseStatus.NOT_FOUND), new LockLine(ITEMS_MAX));
+    private Mono<LockQueueView> lineIfAny(ZnodePath path) {
+        return line(path).onErrorReturn(BadQuery.having(HttpResponseStatus.NOT_FOUND), new LockQueueView(ITEMS_MAX));
     }
 
-    private Mono<LockLine> line(ZnodePath path) {
+    private Mono<LockQueueView> line(ZnodePath path) {
         return page(path, null)
                 .expand(page -> page.more()
                         ? page(
@@ -51,7 +51,7 @@ public record HoldersPage(Inquiry inquiry) implements Page {
                                 page.children().get(page.children().size() - 1).name())
                         : Mono.empty())
                 .flatMapIterable(ServerReply.Listed::children)
-                .collect(() -> new LockLine(ITEMS_MAX), LockLine::add);
+                .collect(() -> new LockQueueView(ITEMS_MAX), LockQueueView::add);
     }
 
     /** Lists one page. Fetches the data, which names the holders, only if the page has ephemeral znodes. */
@@ -77,14 +77,14 @@ public record HoldersPage(Inquiry inquiry) implements Page {
         return stat != null && stat.ephemeralOwner().value() != 0;
     }
 
-    private static Answer json(List<LockLine.Place> places, long count) {
+    private static Answer json(List<LockQueueView.Participant> places, long count) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("items", places.stream().map(HoldersPage::item).toList());
         json.put("more", count - places.size());
         return Answer.json(json);
     }
 
-    private static Map<String, Object> item(LockLine.Place place) {
+    private static Map<String, Object> item(LockQueueView.Participant place) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("holds", place.holds());
         json.put("since", place.since());

@@ -1,6 +1,6 @@
 package io.fluxkeeper.client.cli;
 
-import io.fluxkeeper.client.inspect.Biggest;
+import io.fluxkeeper.client.inspect.TopN;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ final class BiggestCommand extends SurveyCommand {
     @Option(names = "--children", order = 2, description = "Sort by number of children.")
     private boolean byChildren;
 
-    private @Nullable Biggest<Sized> biggest;
+    private @Nullable TopN<Sized> biggest;
 
     private record Sized(ZnodePath path, int bytes, int children) {}
 
@@ -29,10 +29,10 @@ final class BiggestCommand extends SurveyCommand {
         Comparator<Sized> bySize = byChildren
                 ? Comparator.comparingInt(Sized::children).thenComparingInt(Sized::bytes)
                 : Comparator.comparingInt(Sized::bytes).thenComparingInt(Sized::children);
-        Biggest<Sized> shown = new Biggest<>(top, bySize.thenComparing(Sized::path, Comparator.reverseOrder()));
+        TopN<Sized> shown = new TopN<>(top, bySize.thenComparing(Sized::path, Comparator.reverseOrder()));
         biggest = shown;
         add(path, survey(service));
-        print(shown.all());
+        print(shown.sorted());
         return reportUnreadable();
     }
 

@@ -1,6 +1,6 @@
 package io.fluxkeeper.client.cli;
 
-import io.fluxkeeper.client.inspect.Biggest;
+import io.fluxkeeper.client.inspect.TopN;
 import io.fluxkeeper.client.cli.SubtreeWalker.Branch;
 import io.fluxkeeper.core.znode.Stat;
 import java.util.ArrayList;
@@ -23,18 +23,18 @@ final class CountCommand extends SurveyCommand {
 
     private final Branch others = new Branch(path);
     private long branches;
-    private @Nullable Biggest<Branch> biggest;
+    private @Nullable TopN<Branch> biggest;
 
     @Override
     int run(BlockingClient service) throws InterruptedException {
-        Biggest<Branch> shown = new Biggest<>(
+        TopN<Branch> shown = new TopN<>(
                 top,
                 Comparator.comparingLong((Branch branch) -> branch.znodes)
                         .thenComparingLong(branch -> branch.bytes)
                         .thenComparing(branch -> branch.path, Comparator.reverseOrder()));
         biggest = shown;
         Stat stat = survey(service);
-        List<Branch> children = shown.all();
+        List<Branch> children = shown.sorted();
         long znodes = others.znodes;
         long bytes = others.bytes;
         for (Branch child : children) {

@@ -1,11 +1,11 @@
 package io.fluxkeeper.client.cli;
 
-import io.fluxkeeper.client.inspect.LockLine;
+import io.fluxkeeper.client.inspect.LockQueueView;
 import io.fluxkeeper.client.ChildrenSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.client.NoNodeException;
-import io.fluxkeeper.client.inspect.LockLine.Place;
+import io.fluxkeeper.client.inspect.LockQueueView.Participant;
 import io.fluxkeeper.client.cli.BlockingClient.PeerResponse;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.protocol.ErrorCode;
@@ -62,8 +62,8 @@ final class HoldersCommand extends ServiceCommand {
 
     @Override
     int run(BlockingClient service) throws InterruptedException {
-        List<Place> all = read(service);
-        List<Place> shown = all.subList(0, Math.min(top, all.size()));
+        List<Participant> all = read(service);
+        List<Participant> shown = all.subList(0, Math.min(top, all.size()));
         Set<SessionId> owners = new HashSet<>();
         shown.forEach(place -> owners.add(place.owner()));
         List<PeerResponse<List<ConnectedClient>>> peers = owners.isEmpty()
@@ -82,7 +82,7 @@ final class HoldersCommand extends ServiceCommand {
         return PeerFailures.report(peers, environment().console());
     }
 
-    private List<Place> read(BlockingClient service) throws InterruptedException {
+    private List<Participant> read(BlockingClient service) throws InterruptedException {
         FluxkeeperClient client = service.forReads();
         ServerReply.Existence found = service.await(client.existence(path.value(), Freshness.linearizable()));
         Stat stat = found.stat();
@@ -92,16 +92,16 @@ final class HoldersCommand extends ServiceCommand {
         }
         if (!stat.ephemeralOwner().equals(SessionId.NONE)) { // an election on a single ephemeral znode: its owner leads
             byte[] data = service.await(client.get(path.value())).data();
-            return List.of(new Place(true, stat.ctime(), LockLine.inWords(data), stat.ephemeralOwner()));
+            return List.of(new Participant(true, stat.ctime(), LockQueueView.holderName(data), stat.ephemeralOwner()));
         }
-        LockLine line = line(service, client, path);
-        LockLine leases = line.size() > 0 ? line : line(service, client, path.child(LockLine.LEASES));
+        LockQueueView line = line(service, client, path);
+        LockQueueView leases = line.size() > 0 ? line : line(service, client, path.child(LockQueueView.LEASES));
         size = line.size();
-        return line.size() > 0 ? line.places() : leases.leases(line(service, client, path.child(LockLine.LOCKS)));
+        return line.size() > 0 ? line.participants() : leases.leases(line(service, client, path.child(LockQueueView.LOCKS)));
     }
 
-    private LockLine line(BlockingClient service, FluxkeeperClient client, ZnodePath parent) throws InterruptedException {
-        LockLine line = new LockLine(top);
+    private LockQueueView line(BlockingClient service, FluxkeeperClient client, ZnodePath parent) throws InterruptedException {
+        LockQueueView line = new LockQueueView(top);
         service.awaitEnd(client.list(ChildrenSpec.of(parent.value()), true)
                 .doOnNext(line::add)
                 .onErrorComplete(NoNodeException.class)
@@ -109,9 +109,9 @@ final class HoldersCommand extends ServiceCommand {
         return line;
     }
 
-    private void print(List<Place> places, long more, Map<SessionId, Found> where) {
+    private void print(List<Participant> places, long more, Map<SessionId, Found> where) {
         List<List<String>> rows = new ArrayList<>(List.of(HEADER));
-        for (Place place : places) {
+        for (Participant place : places) {
             Found found = where.get(place.owner());
             if (environment().json()) {
                 print(() -> "", () -> json(place, found));
@@ -127,7 +127,7 @@ final class HoldersCommand extends ServiceCommand {
         }
     }
 
-    private static List<String> row(Place place, @Nullable Found found) {
+    private static List<String> row(Participant place, @Nullable Found found) {
         return List.of(
                 place.holds() ? "holds" : "waits",
                 Instant.ofEpochMilli(place.since()).toString(),
@@ -138,7 +138,7 @@ final class HoldersCommand extends ServiceCommand {
                 found == null ? "-" : ClientsCommand.identitiesCell(found.client()));
     }
 
-    private static JsonLine json(Place place, @Nullable Found found) {
+    private static JsonLine json(Participant place, @Nullable Found found) {
         return new JsonLine()
                 .put("holds", place.holds())
                 .put("since", place.since())

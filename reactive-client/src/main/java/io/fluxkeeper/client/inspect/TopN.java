@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.PriorityQueue;
 
 /** Keeps the N largest items of a stream of any length. Not thread-safe. */
-public final class Biggest<T> {
+public final class TopN<T> {
     private final int max;
     private final Comparator<T> order;
     private final PriorityQueue<T> kept;
 
     /** @param order must be a total order without ties, so that the result does not depend on arrival order */
-    public Biggest(int max, Comparator<T> order) {
+    public TopN(int max, Comparator<T> order) {
         this.max = max;
         this.order = order;
         this.kept = new PriorityQueue<>(order);
@@ -29,7 +29,7 @@ public final class Biggest<T> {
     }
 
     /** Returns the retained items, largest first. */
-    public List<T> all() {
+    public List<T> sorted() {
         List<T> sorted = new ArrayList<>(kept);
         sorted.sort(Collections.reverseOrder(order));
         return sorted;

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * entries are kept, because later ones cannot affect their state. Public for the server's console, not for
  * applications.
  */
-public final class LockLine {
+public final class LockQueueView {
     /** The child under which Curator's semaphore keeps one znode per granted permit. */
     public static final String LEASES = "leases";
 
@@ -35,8 +35,8 @@ public final class LockLine {
     private static final Pattern TWIN = Pattern.compile("^in[0-9a-f]+-twin-");
 
     private static final String PERMIT = "-permit-";
-    private static final Comparator<Ticket> ORDER =
-            Comparator.comparing((Ticket ticket) -> ticket.stat.czxid()).thenComparing(ticket -> ticket.name);
+    private static final Comparator<LockZnode> ORDER =
+            Comparator.comparing((LockZnode ticket) -> ticket.stat.czxid()).thenComparing(ticket -> ticket.name);
 
     /**
      * A holder or a waiter.
@@ -44,30 +44,30 @@ public final class LockLine {
      * @param since when its znode was created, in milliseconds since 1970
      * @param name the name that the client gave; empty if it gave none
      */
-    public record Place(boolean holds, long since, String name, SessionId owner) {}
+    public record Participant(boolean holds, long since, String name, SessionId owner) {}
 
     /** @param kind the part of the znode's name before the sequence number */
-    private record Ticket(String name, String kind, byte @Nullable [] data, Stat stat) {
+    private record LockZnode(String name, String kind, byte @Nullable [] data, Stat stat) {
         boolean isShared() {
             return SHARED.stream().anyMatch(kind::endsWith);
         }
 
         /** Permits of one acquisition are created in one transaction and have the same data. */
-        boolean isTakenWith(Ticket other) {
+        boolean isTakenWith(LockZnode other) {
             return stat.czxid().equals(other.stat.czxid()) && Arrays.equals(data, other.data);
         }
 
-        Place place(boolean holds) {
-            return new Place(holds, stat.ctime(), inWords(data), stat.ephemeralOwner());
+        Participant place(boolean holds) {
+            return new Participant(holds, stat.ctime(), holderName(data), stat.ephemeralOwner());
         }
     }
 
-    private final Biggest<Ticket> first;
+    private final TopN<LockZnode> first;
     private long size;
 
     /** @param max how many entries to keep */
-    public LockLine(int max) {
-        first = new Biggest<>(max, Collections.reverseOrder(ORDER));
+    public LockQueueView(int max) {
+        first = new TopN<>(max, Collections.reverseOrder(ORDER));
     }
 
     /** Adds a child if it is a lock znode, and ignores it otherwise. */
@@ -79,7 +79,7 @@ public final class LockLine {
                 && named.matches()
                 && !TWIN.matcher(child.name()).find()) {
             size++;
-            first.add(new Ticket(child.name(), named.group(1), child.data(), stat));
+            first.add(new LockZnode(child.name(), named.group(1), child.data(), stat));
         }
     }
 
@@ -89,12 +89,12 @@ public final class LockLine {
     }
 
     /** Returns the first holders and waiters, in queue order. */
-    public List<Place> places() {
-        List<Ticket> tickets = first.all();
-        List<Place> places = new ArrayList<>();
+    public List<Participant> participants() {
+        List<LockZnode> tickets = first.sorted();
+        List<Participant> places = new ArrayList<>();
         boolean exclusive = false;
         for (int i = 0; i < tickets.size(); i++) {
-            Ticket ticket = tickets.get(i);
+            LockZnode ticket = tickets.get(i);
             boolean holds = ticket.kind.endsWith(PERMIT)
                     ? isGranted(ticket, tickets)
                     : i == 0 || ticket.isShared() && !exclusive;
@@ -105,7 +105,7 @@ public final class LockLine {
     }
 
     /** A client that acquires its permits updates the data of its last znode to notify the next waiter. */
-    private static boolean isGranted(Ticket ticket, List<Ticket> all) {
+    private static boolean isGranted(LockZnode ticket, List<LockZnode> all) {
         return all.stream().anyMatch(other -> other.isTakenWith(ticket) && other.stat.version() > 0);
     }
 
@@ -115,14 +115,14 @@ public final class LockLine {
      *
      * @param wanting the semaphore's queue of waiters
      */
-    public List<Place> leases(LockLine wanting) {
-        List<Ticket> leases = first.all();
-        List<Ticket> line = wanting.first.all();
+    public List<Participant> leases(LockQueueView wanting) {
+        List<LockZnode> leases = first.sorted();
+        List<LockZnode> line = wanting.first.sorted();
         SessionId next = line.isEmpty() ? SessionId.NONE : line.get(0).stat.ephemeralOwner();
         Zxid since = line.isEmpty() ? Zxid.ZERO : line.get(0).stat.czxid();
-        List<Place> places = new ArrayList<>();
+        List<Participant> places = new ArrayList<>();
         boolean isShown = false;
-        for (Ticket lease : leases) {
+        for (LockZnode lease : leases) {
             boolean waits = lease.stat.ephemeralOwner().equals(next)
                     && lease.stat.czxid().isAfter(since);
             isShown |= waits;
@@ -133,7 +133,7 @@ public final class LockLine {
     }
 
     /** Returns the holder's name on one line; empty if the data is not text. */
-    public static String inWords(byte @Nullable [] data) {
+    public static String holderName(byte @Nullable [] data) {
         String text = data == null ? null : Text.of(data);
         return text == null
                 ? ""
