@@ -52,7 +52,7 @@ class ArchitectureTest {
             .that()
             .resideInAPackage("io.fluxkeeper.client.recipe..")
             .and()
-            .doNotHaveSimpleName("Chance")
+            .doNotHaveSimpleName("RandomSource")
             .should()
             .callMethod(Retry.class, "backoff", long.class, Duration.class)
             .orShould()

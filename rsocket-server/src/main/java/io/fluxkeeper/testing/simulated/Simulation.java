@@ -1,7 +1,7 @@
 package io.fluxkeeper.testing.simulated;
 
 import io.fluxkeeper.client.connection.SimulatedHost;
-import io.fluxkeeper.client.recipe.support.Chance;
+import io.fluxkeeper.client.recipe.support.RandomSource;
 import io.fluxkeeper.core.consensus.Algorithm;
 import java.util.ArrayList;
 import java.util.List;
@@ -118,7 +118,7 @@ public final class Simulation {
         Peers peers = new Peers(world, peerCount, consensus);
         Disposable standIns = Disposables.composite(
                 VirtualSchedulers.use(timeline),
-                Chance.use(world.random().split()),
+                RandomSource.use(world.random().split()),
                 SimulatedHost.use(() -> new ClientHost(world, peers)));
         try {
             world.runUntil("the peers to serve", peers::allServe);

@@ -5,9 +5,9 @@ import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.client.recipe.member.Groups;
 import io.fluxkeeper.client.recipe.member.Membership;
-import io.fluxkeeper.client.recipe.support.Chance;
+import io.fluxkeeper.client.recipe.support.RandomSource;
 import io.fluxkeeper.client.recipe.support.Directories;
-import io.fluxkeeper.client.recipe.support.Outlasting;
+import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.core.znode.ZnodePath;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -43,7 +43,7 @@ public final class Barrier {
     public Mono<Void> pass(FluxkeeperClient client) {
         return Mono.defer(() -> {
             String waiting = path.child("waiting").value();
-            String name = Long.toHexString(Chance.current().nextLong());
+            String name = Long.toHexString(RandomSource.current().nextLong());
             return Flux.usingWhen(
                             Groups.of(client).join(waiting, name, null),
                             here -> Mono.firstWithSignal(isOpen(client), open(client, waiting)),
@@ -53,7 +53,7 @@ public final class Barrier {
     }
 
     private Mono<Void> isOpen(FluxkeeperClient client) {
-        return Outlasting.observe(client, ObserveSpec.znode(path.child("open").value()))
+        return RetryPolicy.observe(client, ObserveSpec.znode(path.child("open").value()))
                 .ofType(TreeEvent.OfZnode.class)
                 .next()
                 .then();
@@ -69,7 +69,7 @@ public final class Barrier {
                 .filter(members -> members.size() >= parties)
                 .next()
                 .then(Mono.defer(() -> Directories.ensure(client, path.child("open"))))
-                .retryWhen(Outlasting.of("the barrier " + path))
+                .retryWhen(RetryPolicy.of("the barrier " + path))
                 .then();
     }
 }

@@ -6,9 +6,9 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.NodeExistsException;
 import io.fluxkeeper.client.ObserveSpec;
-import io.fluxkeeper.client.recipe.support.Chance;
+import io.fluxkeeper.client.recipe.support.RandomSource;
 import io.fluxkeeper.client.recipe.support.Directories;
-import io.fluxkeeper.client.recipe.support.Outlasting;
+import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Duration;
 import java.util.SortedMap;
@@ -36,22 +36,22 @@ public final class Setting<T> {
     private static final Duration RETRY_MIN = Duration.ofMillis(5);
     private static final Duration RETRY_MAX = Duration.ofMillis(500);
 
-    private final Document<T> document;
+    private final SettingCodec<T> document;
     private final Consumer<InvalidSettingException> onInvalid;
 
-    private Setting(Document<T> document, Consumer<InvalidSettingException> onInvalid) {
+    private Setting(SettingCodec<T> document, Consumer<InvalidSettingException> onInvalid) {
         this.document = document;
         this.onInvalid = onInvalid;
     }
 
     /** @throws IllegalArgumentException if the path is invalid */
     public static <T> Setting<T> of(String path, Class<T> type) {
-        return new Setting<>(Document.of(path, type), Setting::log);
+        return new Setting<>(SettingCodec.of(path, type), Setting::log);
     }
 
     /** As {@link #of(String, Class)}, for types such as {@code List<String>}. */
     public static <T> Setting<T> of(String path, TypeReference<T> type) {
-        return new Setting<>(Document.of(path, type.getType()), Setting::log);
+        return new Setting<>(SettingCodec.of(path, type.getType()), Setting::log);
     }
 
     private static void log(InvalidSettingException invalid) {
@@ -61,8 +61,8 @@ public final class Setting<T> {
     /**
      * Sets the callback for invalid data found by {@link #values} or {@link #treeValues}. The default logs a warning.
      */
-    public Setting<T> whenInvalid(Consumer<InvalidSettingException> told) {
-        return new Setting<>(document, told);
+    public Setting<T> whenInvalid(Consumer<InvalidSettingException> callback) {
+        return new Setting<>(document, callback);
     }
 
     /**
@@ -85,12 +85,12 @@ public final class Setting<T> {
 
     private Flux<T> values(FluxkeeperClient client, ObserveSpec spec, boolean tree) {
         return Flux.defer(() -> {
-            Stored stored = new Stored();
+            ObservedData stored = new ObservedData();
             AtomicReference<@Nullable T> last = new AtomicReference<>();
-            return Outlasting.observe(client, spec.includingData())
-                    .filter(stored::take)
+            return RetryPolicy.observe(client, spec.includingData())
+                    .filter(stored::apply)
                     .onBackpressureLatest()
-                    .mapNotNull(event -> readNews(stored.znodes(), tree, last));
+                    .mapNotNull(event -> readIfChanged(stored.znodes(), tree, last));
         });
     }
 
@@ -99,7 +99,7 @@ public final class Setting<T> {
      *
      * @param last the last value emitted; reset to null by invalid data
      */
-    private @Nullable T readNews(SortedMap<ZnodePath, byte[]> znodes, boolean tree, AtomicReference<@Nullable T> last) {
+    private @Nullable T readIfChanged(SortedMap<ZnodePath, byte[]> znodes, boolean tree, AtomicReference<@Nullable T> last) {
         if (znodes.isEmpty()) {
             return null;
         }
@@ -141,7 +141,7 @@ public final class Setting<T> {
                             .then()
                             .onErrorResume(NoNodeException.class, missing -> create(client, data));
                 })
-                .retryWhen(whileOthersAreFaster());
+                .retryWhen(retryOnConflict());
     }
 
     /**
@@ -165,7 +165,7 @@ public final class Setting<T> {
                             T changed = change.apply(initial);
                             return create(client, document.write(changed)).thenReturn(changed);
                         }))
-                .retryWhen(whileOthersAreFaster());
+                .retryWhen(retryOnConflict());
     }
 
     private Mono<Void> create(FluxkeeperClient client, byte[] data) {
@@ -178,8 +178,8 @@ public final class Setting<T> {
      * Retries conflicts without limit. Every conflict means that some client succeeded, but one client's wait is not
      * bounded.
      */
-    private static Retry whileOthersAreFaster() {
-        return Chance.backoff(Long.MAX_VALUE, RETRY_MIN)
+    private static Retry retryOnConflict() {
+        return RandomSource.backoff(Long.MAX_VALUE, RETRY_MIN)
                 .maxBackoff(RETRY_MAX)
                 .filter(failure -> failure instanceof BadVersionException
                         || failure instanceof NodeExistsException

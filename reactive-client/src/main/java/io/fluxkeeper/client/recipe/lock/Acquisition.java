@@ -3,8 +3,8 @@ package io.fluxkeeper.client.recipe.lock;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.SessionEvent;
 import io.fluxkeeper.client.SessionExpiredException;
-import io.fluxkeeper.client.recipe.support.Outlasting;
-import io.fluxkeeper.client.recipe.support.Tenure;
+import io.fluxkeeper.client.recipe.support.RetryPolicy;
+import io.fluxkeeper.client.recipe.support.LeaseTimer;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Duration;
 import java.util.List;
@@ -45,10 +45,10 @@ final class Acquisition implements Subscription {
 
     private boolean requested;
     private boolean over;
-    private @Nullable Places places;
+    private @Nullable LockNodes lockNodes;
 
     /** The transient failure that caused the last retry, or null. */
-    private @Nullable Throwable hindrance;
+    private @Nullable Throwable lastTransientFailure;
 
     /** A lease that was acquired before the subscriber requested it. */
     private @Nullable Lease ready;
@@ -60,31 +60,31 @@ final class Acquisition implements Subscription {
     }
 
     void start() {
-        Duration patience = spec.patience();
-        if (patience != null && !patience.isZero()) {
-            waiting.add(Mono.delay(patience).subscribe(late -> fail(notFree(patience))));
+        Duration timeout = spec.timeout();
+        if (timeout != null && !timeout.isZero()) {
+            waiting.add(Mono.delay(timeout).subscribe(late -> fail(timeoutError(timeout))));
         }
         begin();
     }
 
-    private synchronized TimeoutException notFree(Duration patience) {
-        if (hindrance != null) {
-            return new TimeoutException("the lock of " + spec + " could not be taken within " + patience.toMillis()
-                    + " ms: " + hindrance.getMessage());
+    private synchronized TimeoutException timeoutError(Duration timeout) {
+        if (lastTransientFailure != null) {
+            return new TimeoutException("the lock of " + spec + " could not be taken within " + timeout.toMillis()
+                    + " ms: " + lastTransientFailure.getMessage());
         }
         return new TimeoutException("the lock of " + spec + " is taken"
-                + (patience.isZero() ? "" : ", and was not free within " + patience.toMillis() + " ms"));
+                + (timeout.isZero() ? "" : ", and was not free within " + timeout.toMillis() + " ms"));
     }
 
     private void begin() {
-        Mono<Entrance> entering = client.sessionEvents()
+        Mono<LockNodeCreator> entering = client.sessionEvents()
                 .ofType(SessionEvent.Opened.class)
                 .next()
-                .switchIfEmpty(Mono.fromRunnable(this::failAsAnyCall))
+                .switchIfEmpty(Mono.fromRunnable(this::failWithClientError))
                 .flatMap(opened -> {
                     FluxkeeperClient session = client.inSession(opened.session());
-                    Tenure tenure = Tenure.of(session, opened.session(), spec.notice());
-                    return Entrance.to(spec, session, Set.copyOf(withCurator))
+                    LeaseTimer tenure = LeaseTimer.of(session, opened.session(), spec.notice());
+                    return LockNodeCreator.to(spec, session, Set.copyOf(withCurator))
                             .doOnNext(entrance -> enter(entrance, tenure));
                 });
         follow(entering, () -> {});
@@ -98,49 +98,49 @@ final class Acquisition implements Subscription {
     }
 
     /** The client has terminated; makes a dummy call to obtain the corresponding error. */
-    private void failAsAnyCall() {
+    private void failWithClientError() {
         client.exists("/").subscribe(there -> {}, this::fail);
     }
 
     /** Creates the lock nodes. Never cancelled, because that could leak znodes. */
-    private void enter(Entrance entrance, Tenure tenure) {
+    private void enter(LockNodeCreator entrance, LeaseTimer tenure) {
         if (!isOver()) {
-            entrance.enter().subscribe(taken -> entered(taken, tenure), this::failed);
+            entrance.create().subscribe(taken -> entered(taken, tenure), this::failed);
         }
     }
 
-    private void entered(Places taken, Tenure tenure) {
+    private void entered(LockNodes taken, LeaseTimer tenure) {
         boolean unwanted;
         synchronized (this) {
             unwanted = over;
-            places = taken;
+            lockNodes = taken;
         }
         if (unwanted) {
             leave(taken);
         } else {
-            List<Line> lines = taken.all().stream()
-                    .map(place -> new Line(taken.session(), place))
+            List<WaitQueue> lines = taken.all().stream()
+                    .map(place -> new WaitQueue(taken.session(), place))
                     .toList();
             follow(turn(lines, tenure), () -> granted(taken, lines, tenure));
         }
     }
 
-    private Mono<Void> turn(List<Line> lines, Tenure tenure) {
-        Duration patience = spec.patience();
-        Mono<Void> busy = patience != null && patience.isZero() ? Mono.error(() -> notFree(patience)) : null;
+    private Mono<Void> turn(List<WaitQueue> lines, LeaseTimer tenure) {
+        Duration timeout = spec.timeout();
+        Mono<Void> busy = timeout != null && timeout.isZero() ? Mono.error(() -> timeoutError(timeout)) : null;
         Mono<Void> turns = Flux.fromIterable(lines)
-                .flatMap(line -> line.turn(busy), LockSpec.PLACES_MAX)
+                .flatMap(line -> line.awaitTurn(busy), LockSpec.NODES_MAX)
                 .then();
         return Mono.firstWithSignal(
-                        turns.retryWhen(Outlasting.of("the lock of " + spec))
-                                .then(tenure.certain())
+                        turns.retryWhen(RetryPolicy.of("the lock of " + spec))
+                                .then(tenure.awaitValid())
                                 .thenReturn(true),
                         tenure.sessionOver().thenReturn(false))
                 .flatMap(ours -> ours ? Mono.empty() : Mono.error(new SessionExpiredException(tenure.session())));
     }
 
-    private void granted(Places taken, List<Line> lines, Tenure tenure) {
-        taken.tellThoseBehind();
+    private void granted(LockNodes taken, List<WaitQueue> lines, LeaseTimer tenure) {
+        taken.notifyNextWaiter();
         Lease lease = new Lease(taken, lines, tenure, spec);
         synchronized (this) {
             if (over) {
@@ -185,30 +185,30 @@ final class Acquisition implements Subscription {
      * fails on transient failures instead.
      */
     private void failed(Throwable failure) {
-        if (failure instanceof Line.BehindCuratorException behind) {
+        if (failure instanceof WaitQueue.BehindCuratorException behind) {
             withCurator.add(behind.path);
         }
-        boolean lostItsPlace = failure instanceof Line.PlaceGoneException
-                || failure instanceof Line.BehindCuratorException
+        boolean lostLockNode = failure instanceof WaitQueue.LockNodeGoneException
+                || failure instanceof WaitQueue.BehindCuratorException
                 || failure instanceof SessionExpiredException;
-        boolean onlyTries = spec.patience() != null && spec.patience().isZero();
-        if (!lostItsPlace && (onlyTries || !Outlasting.passes(failure))) {
+        boolean tryLock = spec.timeout() != null && spec.timeout().isZero();
+        if (!lostLockNode && (tryLock || !RetryPolicy.isTransient(failure))) {
             fail(failure);
             return;
         }
-        Places lost;
+        LockNodes lost;
         synchronized (this) {
             if (over) {
                 return;
             }
-            lost = places;
-            places = null;
-            hindrance = lostItsPlace ? null : failure;
+            lost = lockNodes;
+            lockNodes = null;
+            lastTransientFailure = lostLockNode ? null : failure;
         }
         if (lost != null) {
             leave(lost);
         }
-        if (lostItsPlace) {
+        if (lostLockNode) {
             begin();
         } else {
             LOG.info("acquiring the lock of {} failed and will be retried: {}", spec, failure.toString());
@@ -224,13 +224,13 @@ final class Acquisition implements Subscription {
 
     /** @return false if it had ended before */
     private boolean end() {
-        Places left;
+        LockNodes left;
         synchronized (this) {
             if (over) {
                 return false;
             }
             over = true;
-            left = places;
+            left = lockNodes;
         }
         waiting.dispose();
         if (left != null) {
@@ -243,7 +243,7 @@ final class Acquisition implements Subscription {
         return over;
     }
 
-    private static void leave(Places places) {
-        places.leave().subscribe();
+    private static void leave(LockNodes places) {
+        places.delete().subscribe();
     }
 }

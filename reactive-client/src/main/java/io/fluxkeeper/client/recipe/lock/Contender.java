@@ -16,23 +16,23 @@ import org.jspecify.annotations.Nullable;
 public record Contender(String name, long number) {
     /** Extracts the holder's name from a lock node's data. Data written by another library is returned as text. */
     public static String nameIn(byte @Nullable [] data) {
-        return Note.holderOf(data);
+        return LockNodeData.holderOf(data);
     }
 
     /** Sorts the lock nodes into queue order. Permits acquired together count as one contender. */
     static List<Contender> inOrder(List<Child> children) {
-        Map<Ticket, Contender> places = new LinkedHashMap<>();
+        Map<LockNodeName, Contender> places = new LinkedHashMap<>();
         for (Child child : children) {
-            Ticket ticket = Ticket.of(child.name());
+            LockNodeName ticket = LockNodeName.of(child.name());
             if (ticket != null) {
                 places.put(
                         ticket,
                         new Contender(
-                                Note.holderOf(child.data()),
+                                LockNodeData.holderOf(child.data()),
                                 child.stat().czxid().value()));
             }
         }
-        List<Ticket> order = new ArrayList<>(places.keySet());
+        List<LockNodeName> order = new ArrayList<>(places.keySet());
         order.sort((one, other) -> one.isBefore(other) ? -1 : other.isBefore(one) ? 1 : 0);
         return order.stream().map(places::get).distinct().toList();
     }

@@ -1,6 +1,6 @@
 package io.fluxkeeper.client.recipe.lock;
 
-import io.fluxkeeper.client.recipe.lock.Ticket.Kind;
+import io.fluxkeeper.client.recipe.lock.LockNodeName.Kind;
 import io.fluxkeeper.core.Zxid;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -44,7 +44,7 @@ final class CuratorNames {
 
     /** The names of a lock node's twins, without sequence numbers. */
     static List<String> twins(Zxid directory, Kind kind) {
-        String start = Ticket.start(directory) + TWIN;
+        String start = LockNodeName.start(directory) + TWIN;
         return List.of(start + LATCH, start + readOrWrite(kind));
     }
 
@@ -53,10 +53,10 @@ final class CuratorNames {
     }
 
     /** Parses the name of a node created by one of the two Curator recipes; null for any other name. */
-    static @Nullable Ticket ticket(String name) {
+    static @Nullable LockNodeName ticket(String name) {
         Matcher place = PLACE.matcher(name);
         return place.find()
-                ? Ticket.numbered(
+                ? LockNodeName.numbered(
                         name, place.group(1).equals(READ) ? Kind.SHARED : Kind.EXCLUSIVE, place.group(2), true)
                 : null;
     }

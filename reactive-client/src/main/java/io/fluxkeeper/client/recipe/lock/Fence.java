@@ -20,13 +20,13 @@ import reactor.core.publisher.Mono;
  */
 public final class Fence {
     private final FluxkeeperClient session;
-    private final String right;
+    private final String description;
     private final Zxid taken;
     private final List<Operation> checks;
 
-    private Fence(FluxkeeperClient session, String right, Zxid taken, List<Operation> checks) {
+    private Fence(FluxkeeperClient session, String description, Zxid taken, List<Operation> checks) {
         this.session = session;
-        this.right = right;
+        this.description = description;
         this.taken = taken;
         this.checks = checks;
     }
@@ -72,10 +72,10 @@ public final class Fence {
                 .map(done -> new ServerReply.MultiDone(
                         done.zxid(),
                         done.results().subList(checks.size(), done.results().size())))
-                .onErrorMap(this::isOurs, lost -> new LeaseLostException(right, lost));
+                .onErrorMap(this::isFenceFailure, lost -> new LeaseLostException(description, lost));
     }
 
-    private boolean isOurs(Throwable failure) {
+    private boolean isFenceFailure(Throwable failure) {
         if (failure instanceof RefusedException refused) {
             Integer failed = refused.failedOperation();
             return failed != null && failed < checks.size();
@@ -93,6 +93,6 @@ public final class Fence {
 
     @Override
     public String toString() {
-        return right + " since " + taken;
+        return description + " since " + taken;
     }
 }

@@ -1,6 +1,6 @@
 package io.fluxkeeper.client.recipe.lock;
 
-import io.fluxkeeper.client.recipe.support.Tenure;
+import io.fluxkeeper.client.recipe.support.LeaseTimer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -13,8 +13,8 @@ import reactor.core.publisher.Sinks;
  * ends. {@link Locks#using} manages the lease automatically.
  */
 public final class Lease {
-    private final Places places;
-    private final Tenure tenure;
+    private final LockNodes places;
+    private final LeaseTimer tenure;
     private final Fence fence;
     private final AtomicBoolean releasing = new AtomicBoolean();
     private final Sinks.Empty<Void> released = Sinks.empty();
@@ -26,11 +26,11 @@ public final class Lease {
     private volatile boolean taken = true;
 
     /** @param lines the wait queues in which the lock was granted */
-    Lease(Places places, List<Line> lines, Tenure tenure, LockSpec spec) {
+    Lease(LockNodes places, List<WaitQueue> lines, LeaseTimer tenure, LockSpec spec) {
         this.places = places;
         this.tenure = tenure;
         this.fence = Fence.of(places.session(), "the lock of " + spec, places.taken(), places.paths());
-        this.presence = Presence.over(places.session(), lines)
+        this.presence = LockNodeMonitor.awaitDeletion(places.session(), lines)
                 .takeUntilOther(tenure.sessionOver())
                 .subscribe(null, ended -> lose(), this::lose);
     }
@@ -58,7 +58,7 @@ public final class Lease {
      * another client may already hold the lock. Signals on Reactor's parallel scheduler or the client's event loop.
      */
     public Mono<Void> over() {
-        return Mono.firstWithSignal(tenure.over(), gone.asMono(), released.asMono());
+        return Mono.firstWithSignal(tenure.awaitExpiry(), gone.asMono(), released.asMono());
     }
 
     /**
@@ -69,7 +69,7 @@ public final class Lease {
         return Mono.defer(() -> {
             if (releasing.compareAndSet(false, true)) {
                 presence.dispose(); // stop watching before deleting the lock nodes
-                places.leave().subscribe(null, released::tryEmitError, released::tryEmitEmpty);
+                places.delete().subscribe(null, released::tryEmitError, released::tryEmitEmpty);
             }
             return released.asMono();
         });

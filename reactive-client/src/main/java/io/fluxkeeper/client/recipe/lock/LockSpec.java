@@ -1,6 +1,6 @@
 package io.fluxkeeper.client.recipe.lock;
 
-import io.fluxkeeper.client.recipe.lock.Ticket.Kind;
+import io.fluxkeeper.client.recipe.lock.LockNodeName.Kind;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Duration;
@@ -20,14 +20,14 @@ public final class LockSpec {
     record Part(ZnodePath path, Kind kind, int permits, int permitsMax) {}
 
     private final List<Part> parts;
-    private final @Nullable Duration patience;
+    private final @Nullable Duration timeout;
     private final @Nullable Duration notice;
     private final @Nullable String holder;
 
     private LockSpec(
-            List<Part> parts, @Nullable Duration patience, @Nullable Duration notice, @Nullable String holder) {
+            List<Part> parts, @Nullable Duration timeout, @Nullable Duration notice, @Nullable String holder) {
         this.parts = parts;
-        this.patience = patience;
+        this.timeout = timeout;
         this.notice = notice;
         this.holder = holder;
     }
@@ -59,8 +59,8 @@ public final class LockSpec {
      * @throws IllegalArgumentException if an argument is invalid
      */
     public static LockSpec permits(String path, int permits, int permitsMax) {
-        if (permits < 1 || permits > PLACES_MAX) {
-            throw new IllegalArgumentException("permits must be 1.." + PLACES_MAX + ", not " + permits);
+        if (permits < 1 || permits > NODES_MAX) {
+            throw new IllegalArgumentException("permits must be 1.." + NODES_MAX + ", not " + permits);
         }
         if (permits > permitsMax) {
             throw new IllegalArgumentException(permits + " permits were requested, but the semaphore has only " + permitsMax);
@@ -69,7 +69,7 @@ public final class LockSpec {
     }
 
     /** Maximum lock nodes per acquisition. One multi creates them all, and every fenced write checks them all. */
-    static final int PLACES_MAX = ClientRequest.MULTI_OPERATIONS_MAX * 9 / 10;
+    static final int NODES_MAX = ClientRequest.MULTI_OPERATIONS_MAX * 9 / 10;
 
     private static LockSpec of(Part part) {
         return new LockSpec(List.of(part), null, null, null);
@@ -90,11 +90,11 @@ public final class LockSpec {
             }
         }
         int places = both.stream().mapToInt(Part::permits).sum();
-        if (places > PLACES_MAX) {
+        if (places > NODES_MAX) {
             throw new IllegalArgumentException(
-                    "at most " + PLACES_MAX + " locks and permits can be acquired at once, not " + places);
+                    "at most " + NODES_MAX + " locks and permits can be acquired at once, not " + places);
         }
-        return new LockSpec(both, patience, notice, holder);
+        return new LockSpec(both, timeout, notice, holder);
     }
 
     /**
@@ -114,12 +114,12 @@ public final class LockSpec {
      * @throws IllegalArgumentException if the duration is negative
      */
     public LockSpec notice(Duration ahead) {
-        return new LockSpec(parts, patience, notNegative("notice", ahead), holder);
+        return new LockSpec(parts, timeout, notNegative("notice", ahead), holder);
     }
 
     /** Sets the holder's name, which other clients see in the {@code holder} field of the lock node's data. */
     public LockSpec heldBy(String name) {
-        return new LockSpec(parts, patience, notice, name);
+        return new LockSpec(parts, timeout, notice, name);
     }
 
     private static Duration notNegative(String option, Duration value) {
@@ -134,8 +134,8 @@ public final class LockSpec {
     }
 
     /** The acquisition timeout; null for none. */
-    @Nullable Duration patience() {
-        return patience;
+    @Nullable Duration timeout() {
+        return timeout;
     }
 
     /** The safety margin; null for the default. */

@@ -3,7 +3,7 @@ package io.fluxkeeper.client.recipe.lock;
 import io.fluxkeeper.client.BadRequestException;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.support.Children;
-import io.fluxkeeper.client.recipe.support.Overrun;
+import io.fluxkeeper.client.recipe.support.OverrunDetector;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
@@ -65,7 +65,7 @@ public final class Locks {
         return Flux.usingWhen(
                 acquire(spec),
                 lease ->
-                        whileHeld(lease, spec, Overrun.noticed("the lock of " + spec, () -> work.apply(lease.fence()))),
+                        whileHeld(lease, spec, OverrunDetector.monitor("the lock of " + spec, () -> work.apply(lease.fence()))),
                 Lease::release,
                 (lease, failure) -> {
                     Mono<Void> release = lease.release();

@@ -10,7 +10,7 @@ import io.fluxkeeper.client.SessionExpiredException;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.client.WatchSpec;
 import io.fluxkeeper.client.recipe.support.Directories;
-import io.fluxkeeper.client.recipe.support.Outlasting;
+import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.EventType;
@@ -47,15 +47,15 @@ public final class Membership {
     private volatile byte @Nullable [] data;
 
     /** The last data that the service accepted, used as a fallback if it rejects newer data; initially null. */
-    private volatile @Nullable Shown shown;
+    private volatile @Nullable AcceptedData lastAccepted;
 
     /** The latest session; null before the first. */
     private volatile @Nullable SessionId session;
 
     /** The client, bound to the session that owns the znode; null until the znode is created. */
-    private volatile @Nullable FluxkeeperClient home;
+    private volatile @Nullable FluxkeeperClient owningSession;
 
-    private record Shown(byte @Nullable [] data) {}
+    private record AcceptedData(byte @Nullable [] data) {}
 
     private Membership(FluxkeeperClient client, ZnodePath path, byte @Nullable [] data) {
         this.client = client;
@@ -66,7 +66,7 @@ public final class Membership {
     static Mono<Membership> join(FluxkeeperClient client, ZnodePath path, byte @Nullable [] data) {
         return Mono.defer(() -> {
             Membership membership = new Membership(client, path, data);
-            membership.keep();
+            membership.start();
             return membership
                     .joined
                     .asMono()
@@ -88,8 +88,8 @@ public final class Membership {
     public Mono<Void> update(byte @Nullable [] changed) {
         return Mono.defer(() -> {
             data = changed;
-            FluxkeeperClient where = home; // read after setting data: if null, create() will use the new data
-            return where == null ? Mono.empty() : tell(where, changed);
+            FluxkeeperClient where = owningSession; // read after setting data: if null, create() will use the new data
+            return where == null ? Mono.empty() : publish(where, changed);
         });
     }
 
@@ -115,30 +115,30 @@ public final class Membership {
         });
     }
 
-    private void keep() {
+    private void start() {
         keeping.update(client.sessionEvents()
                 .ofType(SessionEvent.Opened.class)
                 .switchMap(opened -> {
                     session = opened.session();
-                    return beThere(client.inSession(opened.session()), opened.session());
+                    return maintain(client.inSession(opened.session()), opened.session());
                 })
                 .subscribe(null, this::failed, () -> failed(new SessionExpiredException(session))));
     }
 
     private void failed(Throwable why) {
-        home = null;
+        owningSession = null;
         joined.tryEmitError(why);
         over.tryEmitError(why);
     }
 
     /** Keeps the znode in existence for as long as the session lives. */
-    private Mono<Void> beThere(FluxkeeperClient here, SessionId id) {
+    private Mono<Void> maintain(FluxkeeperClient here, SessionId id) {
         return Directories.ensure(here, parent())
                 .then(Mono.defer(() -> create(here, id)))
-                .flatMap(created -> deleted(here, created))
+                .flatMap(created -> awaitDeletion(here, created))
                 .repeat()
                 .then()
-                .retryWhen(Outlasting.of("the member " + path))
+                .retryWhen(RetryPolicy.of("the member " + path))
                 .onErrorComplete(SessionExpiredException.class);
     }
 
@@ -154,15 +154,15 @@ public final class Membership {
                     return here.create(path.value(), told, CreateMode.EPHEMERAL)
                             .map(ServerReply.Created::zxid)
                             .flatMap(created -> {
-                                shown = new Shown(told);
-                                home = here;
-                                return (told == data ? Mono.<Void>empty() : tell(here, data)).thenReturn(created);
+                                lastAccepted = new AcceptedData(told);
+                                owningSession = here;
+                                return (told == data ? Mono.<Void>empty() : publish(here, data)).thenReturn(created);
                             });
                 })
                 .doOnNext(created -> joined.tryEmitValue(this))
                 .onErrorResume(NodeExistsException.class, there -> replace(here, id))
                 .onErrorResume(
-                        BadRequestException.class, wrong -> goBack(wrong) ? create(here, id) : Mono.error(wrong));
+                        BadRequestException.class, wrong -> revertData(wrong) ? create(here, id) : Mono.error(wrong));
     }
 
     /**
@@ -170,8 +170,8 @@ public final class Membership {
      *
      * @return whether there is earlier data to fall back to
      */
-    private boolean goBack(BadRequestException wrong) {
-        Shown before = shown;
+    private boolean revertData(BadRequestException wrong) {
+        AcceptedData before = lastAccepted;
         if (before == null || before.data() == data) {
             return false;
         }
@@ -195,23 +195,23 @@ public final class Membership {
                             ? here.delete(path.value())
                                     .onErrorComplete(NoNodeException.class)
                                     .then()
-                            : deleted(here, there.zxid());
+                            : awaitDeletion(here, there.zxid());
                 })
                 .then(Mono.defer(() -> create(here, id)));
     }
 
     /** Completes when the znode was deleted, or may have been. */
-    private Mono<Void> deleted(FluxkeeperClient here, Zxid after) {
+    private Mono<Void> awaitDeletion(FluxkeeperClient here, Zxid after) {
         return here.watch(WatchSpec.znode(path.value()).only(EventType.DELETED).after(after))
                 .filter(event -> event instanceof TreeEvent.Changed || event instanceof TreeEvent.Exact)
                 .next()
                 .then();
     }
 
-    private Mono<Void> tell(FluxkeeperClient here, byte @Nullable [] news) {
+    private Mono<Void> publish(FluxkeeperClient here, byte @Nullable [] news) {
         return here.set(path.value(), news)
-                .doOnNext(set -> shown = new Shown(news))
-                .doOnError(BadRequestException.class, this::goBack)
+                .doOnNext(set -> lastAccepted = new AcceptedData(news))
+                .doOnError(BadRequestException.class, this::revertData)
                 .then()
                 .onErrorComplete(gone -> gone instanceof NoNodeException || gone instanceof SessionExpiredException);
     }
@@ -233,7 +233,7 @@ public final class Membership {
                 .flatMap(ours -> here.delete(path.value()))
                 .then()
                 .onErrorComplete(NoNodeException.class)
-                .retryWhen(Outlasting.of("removing the member " + path))
+                .retryWhen(RetryPolicy.of("removing the member " + path))
                 .onErrorComplete();
     }
 }

@@ -1,6 +1,6 @@
 package io.fluxkeeper.client.recipe.member;
 
-import io.fluxkeeper.client.recipe.support.Chance;
+import io.fluxkeeper.client.recipe.support.RandomSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +53,7 @@ public final class ServicePicker implements Disposable {
 
     private ServiceInstance pickOf(List<ServiceInstance> able) {
         int next = choice == Choice.RANDOM
-                ? Chance.current().nextInt(able.size())
+                ? RandomSource.current().nextInt(able.size())
                 : Math.floorMod(turn.getAndIncrement(), able.size());
         if (choice != Choice.LEAST_LOADED) {
             return able.get(next);

@@ -42,14 +42,14 @@ final class Assigner {
     /** Never completes. */
     Flux<Void> lead() {
         return client.observe(ObserveSpec.subtree(directory.value()).downTo(1).includingData())
-                .filter(roster::take)
+                .filter(roster::apply)
                 .onBackpressureLatest()
                 .concatMap(event -> assign(), 1);
     }
 
     /** A write that loses a race with a worker is recomputed when the worker's change is observed. */
     private Mono<Void> assign() {
-        List<Map.Entry<String, Entry>> changes = next();
+        List<Map.Entry<String, WorkerAssignment>> changes = next();
         if (changes.isEmpty()) {
             return Mono.empty();
         }
@@ -65,14 +65,14 @@ final class Assigner {
                 .onErrorComplete(Assigner::isOutdated);
     }
 
-    private List<Map.Entry<String, Entry>> next() {
-        SortedMap<String, Entry> changes = Balance.changes(partitions, roster.entries());
+    private List<Map.Entry<String, WorkerAssignment>> next() {
+        SortedMap<String, WorkerAssignment> changes = Balance.changes(partitions, roster.entries());
         return changes.entrySet().stream().limit(CHANGES_MAX).toList();
     }
 
-    private void written(List<Map.Entry<String, Entry>> changes, ServerReply.MultiDone done) {
+    private void written(List<Map.Entry<String, WorkerAssignment>> changes, ServerReply.MultiDone done) {
         Iterator<OperationResult> results = done.results().iterator();
-        for (Map.Entry<String, Entry> change : changes) {
+        for (Map.Entry<String, WorkerAssignment> change : changes) {
             if (results.next() instanceof OperationResult.DataSet set) {
                 roster.written(change.getKey(), change.getValue(), set.stat().version());
             }

@@ -14,9 +14,9 @@ import java.util.TreeMap;
  */
 final class Balance {
     private final int partitions;
-    private final SortedMap<String, Entry> workers;
+    private final SortedMap<String, WorkerAssignment> workers;
 
-    private Balance(int partitions, SortedMap<String, Entry> workers) {
+    private Balance(int partitions, SortedMap<String, WorkerAssignment> workers) {
         this.partitions = partitions;
         this.workers = workers;
     }
@@ -25,18 +25,18 @@ final class Balance {
      * Returns the entries to change, by worker; empty if the assignment is balanced or waiting for workers to release
      * partitions. A pure function.
      */
-    static SortedMap<String, Entry> changes(int partitions, SortedMap<String, Entry> workers) {
+    static SortedMap<String, WorkerAssignment> changes(int partitions, SortedMap<String, WorkerAssignment> workers) {
         return new Balance(partitions, workers).changes();
     }
 
-    private SortedMap<String, Entry> changes() {
+    private SortedMap<String, WorkerAssignment> changes() {
         Map<String, Integer> quotas = quotas();
-        SortedMap<String, Entry> changes = new TreeMap<>();
+        SortedMap<String, WorkerAssignment> changes = new TreeMap<>();
         Map<String, Integer> wanting = new HashMap<>();
         workers.forEach((id, entry) -> {
             int excess = entry.has().cardinality() - quotas.getOrDefault(id, 0);
             if (excess > 0) {
-                changes.put(id, entry.takingAway(excess));
+                changes.put(id, entry.revoking(excess));
             } else if (excess < 0) {
                 wanting.put(id, -excess);
             }
@@ -47,13 +47,13 @@ final class Balance {
 
     private Map<String, Integer> quotas() {
         Map<String, Integer> quotas = new HashMap<>();
-        long weights = workers.values().stream().mapToLong(Entry::weight).sum();
+        long weights = workers.values().stream().mapToLong(WorkerAssignment::weight).sum();
         if (weights == 0) {
             return quotas;
         }
         int spare = partitions;
         Map<String, Long> remainders = new HashMap<>();
-        for (Map.Entry<String, Entry> worker : workers.entrySet()) {
+        for (Map.Entry<String, WorkerAssignment> worker : workers.entrySet()) {
             long product = (long) partitions * worker.getValue().weight();
             int quota = (int) (product / weights);
             quotas.put(worker.getKey(), quota);
@@ -73,7 +73,7 @@ final class Balance {
     }
 
     private boolean hasMoreThan(String id, int quota) {
-        Entry entry = workers.get(id);
+        WorkerAssignment entry = workers.get(id);
         return entry != null && entry.has().cardinality() > quota;
     }
 
@@ -81,7 +81,7 @@ final class Balance {
      * Distributes unassigned partitions in proportion to each worker's deficit, as one run of free partitions per
      * worker.
      */
-    private void give(Map<String, Integer> wanting, SortedMap<String, Entry> changes) {
+    private void give(Map<String, Integer> wanting, SortedMap<String, WorkerAssignment> changes) {
         BitSet free = free();
         int left = free.cardinality();
         List<String> order = wanting.keySet().stream()
@@ -90,11 +90,11 @@ final class Balance {
                 .toList();
         long wanted = wanting.values().stream().mapToLong(Integer::intValue).sum();
         for (String id : order) {
-            Entry entry = workers.get(id);
+            WorkerAssignment entry = workers.get(id);
             int want = wanting.getOrDefault(id, 0);
             int part = (int) Math.min(left, ((long) left * want + wanted - 1) / wanted);
             if (entry != null && part > 0) {
-                changes.put(id, entry.giving(takeLowest(free, part)));
+                changes.put(id, entry.assigning(takeLowest(free, part)));
             }
             left -= part;
             wanted -= want;
@@ -104,7 +104,7 @@ final class Balance {
     private BitSet free() {
         BitSet free = new BitSet();
         free.set(0, partitions);
-        for (Entry entry : workers.values()) {
+        for (WorkerAssignment entry : workers.values()) {
             free.andNot(entry.has());
             free.andNot(entry.leaving());
         }

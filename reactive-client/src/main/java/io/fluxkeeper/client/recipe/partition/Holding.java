@@ -16,7 +16,7 @@ public final class Holding {
     private final Sinks.Empty<Void> leaving = Sinks.empty();
     private final Sinks.Empty<Void> over = Sinks.empty();
 
-    /** Whether the {@code Lost} event was emitted. Accessed only by {@link Enrolment}. */
+    /** Whether the {@code Lost} event was emitted. Accessed only by {@link PartitionWorkerRunner}. */
     private boolean lost;
 
     Holding(int partition, Fence fence, Consumer<Holding> onRelease) {

@@ -7,11 +7,11 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NodeExistsException;
 import io.fluxkeeper.client.recipe.leader.Elections;
 import io.fluxkeeper.client.recipe.lock.LockSpec;
-import io.fluxkeeper.client.recipe.support.Chance;
+import io.fluxkeeper.client.recipe.support.RandomSource;
 import io.fluxkeeper.client.recipe.support.Children;
 import io.fluxkeeper.client.recipe.support.Directories;
-import io.fluxkeeper.client.recipe.support.Outlasting;
-import io.fluxkeeper.client.recipe.support.Overrun;
+import io.fluxkeeper.client.recipe.support.RetryPolicy;
+import io.fluxkeeper.client.recipe.support.OverrunDetector;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -92,13 +92,13 @@ public final class Partitions {
     public <T> Flux<T> work(
             FluxkeeperClient client, Worker worker, Function<Holding, ? extends Publisher<? extends T>> work) {
         return join(client, worker)
-                .doOnNext(Partitions::handOverWhatWaits)
+                .doOnNext(Partitions::releaseIfNotStarted)
                 .ofType(PartitionEvent.Gained.class)
                 .onBackpressureBuffer(WAITING_ROUNDS_MAX * count)
                 .flatMap(gained -> whileHeld(gained.holding(), worker, work), Math.min(count, worker.concurrency()));
     }
 
-    private static void handOverWhatWaits(PartitionEvent event) {
+    private static void releaseIfNotStarted(PartitionEvent event) {
         if (event instanceof PartitionEvent.Lost lost && lost.holding().begin()) {
             lost.holding().release();
         }
@@ -112,7 +112,7 @@ public final class Partitions {
         Mono<Void> leave = worker.grace().isZero()
                 ? holding.leaving()
                 : holding.leaving().then(Mono.delay(worker.grace())).then();
-        return Overrun.<T>noticed(holding.toString(), () -> work.apply(holding))
+        return OverrunDetector.<T>monitor(holding.toString(), () -> work.apply(holding))
                 .takeUntilOther(Mono.firstWithSignal(holding.over(), leave))
                 .doFinally(end -> holding.release());
     }
@@ -127,8 +127,8 @@ public final class Partitions {
             return Flux.error(new IllegalArgumentException("a worker needs a session; this client has none"));
         }
         Mono<Void> directory = prepare(client);
-        return directory.retryWhen(Outlasting.of(this)).thenMany(Flux.create(sink -> {
-            Enrolment enrolment = new Enrolment(client, workers, directory, count, worker, sink);
+        return directory.retryWhen(RetryPolicy.of(this)).thenMany(Flux.create(sink -> {
+            PartitionWorkerRunner enrolment = new PartitionWorkerRunner(client, workers, directory, count, worker, sink);
             Disposable candidacy = candidacy(client, worker).subscribe();
             sink.onDispose(candidacy);
             sink.onCancel(enrolment::cancel);
@@ -144,7 +144,7 @@ public final class Partitions {
         LockSpec office = LockSpec.exclusive(path.child("leader").value()).heldBy(worker.name());
         return Flux.defer(() -> Elections.of(client)
                         .lead(office, term -> new Assigner(client, workers, count, term.fence()).lead()))
-                .retryWhen(Chance.backoff(Long.MAX_VALUE, CANDIDACY_RETRY_MIN)
+                .retryWhen(RandomSource.backoff(Long.MAX_VALUE, CANDIDACY_RETRY_MIN)
                         .maxBackoff(CANDIDACY_RETRY_MAX)
                         .transientErrors(true)
                         .doBeforeRetry(again -> LOG.info(
@@ -166,13 +166,13 @@ public final class Partitions {
 
     private Stream<Share> shareOf(Children.Child child) {
         try {
-            return Stream.of(share(Entry.of(child.data() == null ? new byte[0] : child.data(), count)));
+            return Stream.of(share(WorkerAssignment.of(child.data() == null ? new byte[0] : child.data(), count)));
         } catch (IOException | RuntimeException notOurs) {
             return Stream.empty(); // the leader logs invalid entries
         }
     }
 
-    private static Share share(Entry entry) {
+    private static Share share(WorkerAssignment entry) {
         BitSet all = (BitSet) entry.has().clone();
         all.or(entry.leaving());
         Set<Integer> partitions = Collections.unmodifiableSet(

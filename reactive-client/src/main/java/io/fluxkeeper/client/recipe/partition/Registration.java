@@ -5,9 +5,9 @@ import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.NodeExistsException;
 import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.TreeEvent;
-import io.fluxkeeper.client.recipe.support.Chance;
-import io.fluxkeeper.client.recipe.support.Outlasting;
-import io.fluxkeeper.client.recipe.support.Turns;
+import io.fluxkeeper.client.recipe.support.RandomSource;
+import io.fluxkeeper.client.recipe.support.RetryPolicy;
+import io.fluxkeeper.client.recipe.support.SerialExecutor;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.EventType;
 import io.fluxkeeper.core.znode.CreateMode;
@@ -24,17 +24,17 @@ import reactor.core.publisher.Mono;
 
 /**
  * A worker's znode in one session. The leader writes assignments to it, and the worker removes the partitions it has
- * released. Accessed serially, through {@link Turns}.
+ * released. Accessed serially, through {@link SerialExecutor}.
  */
 final class Registration {
     private static final Duration RETRY = Duration.ofMillis(50);
     private static final BitSet NONE = new BitSet();
 
     private final FluxkeeperClient session;
-    private final Mono<Void> makingDirectory;
+    private final Mono<Void> createDirectory;
     private final int partitions;
     private final Worker worker;
-    private final Turns turns;
+    private final SerialExecutor executor;
     private final Runnable onChange;
     private final Consumer<Throwable> onFailure;
 
@@ -44,7 +44,7 @@ final class Registration {
     private final Disposable.Composite following = Disposables.composite();
 
     /** The znode's content; null until it is known. {@code version} and {@code since} hold its version and mzxid. */
-    private @Nullable Entry entry;
+    private @Nullable WorkerAssignment entry;
 
     private int version = -1;
 
@@ -65,40 +65,40 @@ final class Registration {
     Registration(
             FluxkeeperClient session,
             ZnodePath directory,
-            Mono<Void> makingDirectory,
+            Mono<Void> createDirectory,
             int partitions,
             Worker worker,
-            Turns turns,
+            SerialExecutor executor,
             Runnable onChange,
             Consumer<Throwable> onFailure) {
         this.session = session;
-        this.makingDirectory = makingDirectory;
+        this.createDirectory = createDirectory;
         this.partitions = partitions;
         this.worker = worker;
         this.weight = worker.weight();
-        this.turns = turns;
+        this.executor = executor;
         this.onChange = onChange;
         this.onFailure = onFailure;
         this.path =
-                directory.child("worker-" + Long.toHexString(Chance.current().nextLong()));
+                directory.child("worker-" + Long.toHexString(RandomSource.current().nextLong()));
     }
 
     /** Creates the znode and observes it. */
     void start() {
-        byte[] data = new Entry(worker.name(), weight, NONE, NONE).data();
+        byte[] data = new WorkerAssignment(worker.name(), weight, NONE, NONE).data();
         following.add(session.create(path.value(), data, CreateMode.EPHEMERAL)
                 .then()
                 .onErrorComplete(NodeExistsException.class) // created by an attempt whose response was lost
-                .onErrorResume(NoNodeException.class, deleted -> makingDirectory.then(Mono.error(deleted)))
-                .retryWhen(Outlasting.of("the worker " + path))
-                .thenMany(Outlasting.observe(
+                .onErrorResume(NoNodeException.class, deleted -> createDirectory.then(Mono.error(deleted)))
+                .retryWhen(RetryPolicy.of("the worker " + path))
+                .thenMany(RetryPolicy.observe(
                         session, ObserveSpec.znode(path.value()).includingData()))
                 .subscribe(
-                        event -> turns.take(() -> take(event)),
-                        failure -> turns.take(() -> onFailure.accept(failure))));
+                        event -> executor.execute(() -> onEvent(event)),
+                        failure -> executor.execute(() -> onFailure.accept(failure))));
     }
 
-    private void take(TreeEvent event) {
+    private void onEvent(TreeEvent event) {
         boolean deleted = event instanceof TreeEvent.Changed changed && changed.type() == EventType.DELETED
                 || event instanceof TreeEvent.Exact && !shown;
         if (event instanceof TreeEvent.Reset) {
@@ -121,14 +121,14 @@ final class Registration {
 
     private void read(byte[] data, Stat stat) {
         try {
-            set(Entry.of(data, partitions), stat);
+            set(WorkerAssignment.of(data, partitions), stat);
         } catch (IOException | RuntimeException changedByOthers) {
             gone = true;
             entry = null;
         }
     }
 
-    private void set(Entry now, Stat stat) {
+    private void set(WorkerAssignment now, Stat stat) {
         entry = now;
         version = stat.version();
         since = stat.mzxid();
@@ -166,35 +166,35 @@ final class Registration {
      * @param inUse the partitions with work still running
      * @param weight 0 to drain the worker
      */
-    void tell(BitSet inUse, int weight) {
+    void publish(BitSet inUse, int weight) {
         this.inUse = inUse;
         this.weight = weight;
         write();
     }
 
     private void write() {
-        Entry now = entry;
+        WorkerAssignment now = entry;
         if (writing || now == null || !shown) {
             return;
         }
         BitSet leaving = (BitSet) now.leaving().clone();
         leaving.and(inUse);
-        Entry wanted = new Entry(worker.name(), weight, now.has(), leaving);
+        WorkerAssignment wanted = new WorkerAssignment(worker.name(), weight, now.has(), leaving);
         if (wanted.equals(now)) {
             return;
         }
         writing = true;
         following.add(session.set(path.value(), wanted.data(), version)
                 .subscribe(
-                        done -> turns.take(() -> written(wanted, done.stat())),
+                        done -> executor.execute(() -> written(wanted, done.stat())),
                         failure -> following.add(Mono.delay(RETRY)
-                                .subscribe(later -> turns.take(() -> {
+                                .subscribe(later -> executor.execute(() -> {
                                     writing = false; // version conflict with the leader, or timeout
                                     write();
                                 })))));
     }
 
-    private void written(Entry wanted, Stat stat) {
+    private void written(WorkerAssignment wanted, Stat stat) {
         writing = false;
         if (stat.version() > version) {
             set(wanted, stat);
@@ -213,7 +213,7 @@ final class Registration {
         session.delete(path.value())
                 .then()
                 .onErrorComplete(NoNodeException.class)
-                .retryWhen(Outlasting.of("removing the worker " + path))
+                .retryWhen(RetryPolicy.of("removing the worker " + path))
                 .subscribe(null, goesWithItsSession -> {});
     }
 }

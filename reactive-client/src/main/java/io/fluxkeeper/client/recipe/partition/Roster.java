@@ -15,7 +15,7 @@ final class Roster {
     private static final Logger LOG = LoggerFactory.getLogger(Roster.class);
 
     /** @param version the version of the worker's znode */
-    private record Known(Entry entry, int version) {}
+    private record Known(WorkerAssignment entry, int version) {}
 
     private final ZnodePath directory;
     private final int partitions;
@@ -27,7 +27,7 @@ final class Roster {
      */
     private SortedMap<String, Known> shown = workers;
 
-    private boolean showing = true;
+    private boolean resyncing = true;
 
     Roster(ZnodePath directory, int partitions) {
         this.directory = directory;
@@ -35,20 +35,20 @@ final class Roster {
     }
 
     /** @return whether the entries are complete, that is, no resync is in progress */
-    synchronized boolean take(TreeEvent event) {
+    synchronized boolean apply(TreeEvent event) {
         if (event instanceof TreeEvent.Reset) {
             shown = new TreeMap<>(); // versions may go backwards after a restore from backup
-            showing = true;
+            resyncing = true;
         } else if (event instanceof TreeEvent.Exact) {
             workers = shown;
-            showing = false;
+            resyncing = false;
         } else if (event instanceof TreeEvent.OfZnode znode && !znode.path().equals(directory)) {
-            take(znode);
+            apply(znode);
         }
-        return !showing;
+        return !resyncing;
     }
 
-    private void take(TreeEvent.OfZnode event) {
+    private void apply(TreeEvent.OfZnode event) {
         String id = event.path().name();
         Stat stat = event.stat();
         if (event instanceof TreeEvent.Changed changed && changed.type() == EventType.DELETED || stat == null) {
@@ -57,7 +57,7 @@ final class Roster {
         }
         byte[] data = event.data();
         try {
-            put(shown, id, Entry.of(data == null ? new byte[0] : data, partitions), stat.version());
+            put(shown, id, WorkerAssignment.of(data == null ? new byte[0] : data, partitions), stat.version());
         } catch (IOException | RuntimeException notOurs) {
             LOG.warn(
                     "{} is not a worker of {}, or its data is invalid: {}",
@@ -68,21 +68,21 @@ final class Roster {
     }
 
     /** Records the leader's own write without waiting for the observation to report it. */
-    synchronized void written(String id, Entry entry, int version) {
+    synchronized void written(String id, WorkerAssignment entry, int version) {
         if (workers.containsKey(id)) {
             put(workers, id, entry, version);
         }
     }
 
-    private static void put(SortedMap<String, Known> to, String id, Entry entry, int version) {
+    private static void put(SortedMap<String, Known> to, String id, WorkerAssignment entry, int version) {
         Known known = to.get(id);
         if (known == null || known.version < version) {
             to.put(id, new Known(entry, version));
         }
     }
 
-    synchronized SortedMap<String, Entry> entries() {
-        SortedMap<String, Entry> entries = new TreeMap<>();
+    synchronized SortedMap<String, WorkerAssignment> entries() {
+        SortedMap<String, WorkerAssignment> entries = new TreeMap<>();
         workers.forEach((id, known) -> entries.put(id, known.entry));
         return entries;
     }

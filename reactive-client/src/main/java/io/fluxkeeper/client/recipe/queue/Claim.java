@@ -7,7 +7,7 @@ import io.fluxkeeper.client.MultiBuilder;
 import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.NotEmptyException;
 import io.fluxkeeper.client.recipe.support.Directories;
-import io.fluxkeeper.client.recipe.support.Outlasting;
+import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.znode.CreateMode;
@@ -22,27 +22,27 @@ import reactor.core.publisher.Mono;
  * @param session the client, bound to the session that owns the claim
  * @param created the czxid of the element's znode
  */
-record Claim(Shelf shelf, String name, FluxkeeperClient session, SessionId id, Zxid created, byte @Nullable [] data) {
+record Claim(QueueLayout layout, String name, FluxkeeperClient session, SessionId id, Zxid created, byte @Nullable [] data) {
     private static final Duration PAUSE_MIN = Duration.ofSeconds(1);
     private static final Duration PAUSE_MAX = Duration.ofMinutes(1);
     private static final int REASON_CHARACTERS_MAX = 1_000;
 
     private ZnodePath element() {
-        return shelf.ready().child(name);
+        return layout.ready().child(name);
     }
 
-    private MultiBuilder taken() {
+    private MultiBuilder deleteClaimAndElement() {
         return session.multi()
-                .delete(shelf.claims().child(name).value(), -1)
+                .delete(layout.claims().child(name).value(), -1)
                 .delete(element().value(), -1);
     }
 
     /** Removes the element together with the claim. */
     Mono<Void> done() {
-        return taken().commit()
+        return deleteClaimAndElement().commit()
                 .then()
                 .onErrorResume(NoNodeException.class, gone -> removeUnclaimed())
-                .retryWhen(Outlasting.of(this)
+                .retryWhen(RetryPolicy.of(this)
                         .modifyErrorFilter(passes -> passes.and(failure -> !(failure instanceof NotEmptyException))));
     }
 
@@ -63,17 +63,17 @@ record Claim(Shelf shelf, String name, FluxkeeperClient session, SessionId id, Z
      * dead-letter directory).
      */
     Mono<Void> failed(Throwable why, int attemptsMax) {
-        String next = Shelf.afterFailure(name, created);
-        int failures = Shelf.failures(next);
-        return Mono.defer(() -> failures < attemptsMax ? putOff(next, pause(failures)) : giveUp(next, why))
+        String next = QueueLayout.afterFailure(name, created);
+        int failures = QueueLayout.failures(next);
+        return Mono.defer(() -> failures < attemptsMax ? scheduleRetry(next, pause(failures)) : deadLetter(next, why))
                 .onErrorComplete(NoNodeException.class) // lost response, or deleted manually
-                .retryWhen(Outlasting.of(this));
+                .retryWhen(RetryPolicy.of(this));
     }
 
-    private Mono<Void> putOff(String next, Duration pause) {
+    private Mono<Void> scheduleRetry(String next, Duration pause) {
         String place =
-                shelf.laterPlace(Shelf.nowMillis() + pause.toMillis(), next).value();
-        return taken().create(place, data, CreateMode.PERSISTENT).commit().then();
+                layout.delayedPath(QueueLayout.nowMillis() + pause.toMillis(), next).value();
+        return deleteClaimAndElement().create(place, data, CreateMode.PERSISTENT).commit().then();
     }
 
     private static Duration pause(int failures) {
@@ -81,13 +81,13 @@ record Claim(Shelf shelf, String name, FluxkeeperClient session, SessionId id, Z
         return pause.compareTo(PAUSE_MAX) > 0 ? PAUSE_MAX : pause;
     }
 
-    private Mono<Void> giveUp(String next, Throwable why) {
-        ZnodePath place = shelf.failed().child(next);
+    private Mono<Void> deadLetter(String next, Throwable why) {
+        ZnodePath place = layout.failed().child(next);
         String reason = why.toString();
         String told = reason.length() <= REASON_CHARACTERS_MAX ? reason : reason.substring(0, REASON_CHARACTERS_MAX);
-        return Directories.ensure(session, shelf.failed())
-                .then(Mono.defer(() -> taken().create(place.value(), data, CreateMode.PERSISTENT)
-                        .create(Shelf.reason(place).value(), told.getBytes(UTF_8), CreateMode.PERSISTENT)
+        return Directories.ensure(session, layout.failed())
+                .then(Mono.defer(() -> deleteClaimAndElement().create(place.value(), data, CreateMode.PERSISTENT)
+                        .create(QueueLayout.reason(place).value(), told.getBytes(UTF_8), CreateMode.PERSISTENT)
                         .commit()))
                 .then();
     }

@@ -7,7 +7,7 @@ import io.fluxkeeper.client.ChildrenSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.recipe.support.Directories;
-import io.fluxkeeper.client.recipe.support.Outlasting;
+import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Json;
 import io.fluxkeeper.core.znode.Stat;
@@ -38,13 +38,13 @@ public final class SharedQueue<T> {
     private static final int ATTEMPTS = 5;
     private static final int READS_AT_ONCE = 16;
 
-    private final Shelf shelf;
+    private final QueueLayout layout;
     private final Json<T> elements;
     private final int capacity;
     private final int attempts;
 
-    private SharedQueue(Shelf shelf, Json<T> elements, int capacity, int attempts) {
-        this.shelf = shelf;
+    private SharedQueue(QueueLayout layout, Json<T> elements, int capacity, int attempts) {
+        this.layout = layout;
         this.elements = elements;
         this.capacity = capacity;
         this.attempts = attempts;
@@ -52,12 +52,12 @@ public final class SharedQueue<T> {
 
     /** @throws IllegalArgumentException if the path is invalid */
     public static <T> SharedQueue<T> of(String path, Class<T> type) {
-        return new SharedQueue<>(new Shelf(ZnodePath.of(path)), Json.of(type), CAPACITY, ATTEMPTS);
+        return new SharedQueue<>(new QueueLayout(ZnodePath.of(path)), Json.of(type), CAPACITY, ATTEMPTS);
     }
 
     /** As {@link #of(String, Class)}, for types such as {@code List<String>}. */
     public static <T> SharedQueue<T> of(String path, TypeReference<T> type) {
-        return new SharedQueue<>(new Shelf(ZnodePath.of(path)), Json.of(type.getType()), CAPACITY, ATTEMPTS);
+        return new SharedQueue<>(new QueueLayout(ZnodePath.of(path)), Json.of(type.getType()), CAPACITY, ATTEMPTS);
     }
 
     /**
@@ -68,7 +68,7 @@ public final class SharedQueue<T> {
         if (most < 1) {
             throw new IllegalArgumentException("capacity must be 1 or more, not " + most);
         }
-        return new SharedQueue<>(shelf, elements, most, attempts);
+        return new SharedQueue<>(layout, elements, most, attempts);
     }
 
     /**
@@ -80,7 +80,7 @@ public final class SharedQueue<T> {
         if (most < 1) {
             throw new IllegalArgumentException("attempts must be 1 or more, not " + most);
         }
-        return new SharedQueue<>(shelf, elements, capacity, most);
+        return new SharedQueue<>(layout, elements, capacity, most);
     }
 
     /** Appends a value. Fails with {@link QueueFullException} if the queue is full. */
@@ -101,32 +101,32 @@ public final class SharedQueue<T> {
         return Mono.defer(() -> {
             byte[] data = elements.write(value);
             String place = delay.isZero() || delay.isNegative()
-                    ? shelf.readyPlace(priority)
-                    : shelf.laterPlace(Shelf.nowMillis() + delay.toMillis(), priority);
+                    ? layout.readyPath(priority)
+                    : layout.delayedPath(QueueLayout.nowMillis() + delay.toMillis(), priority);
             return Mono.zip(size(client), failedSize(client))
                     .flatMap(sizes -> sizes.getT1() + sizes.getT2() < capacity
                             ? client.create(place, data, CreateMode.PERSISTENT_SEQUENTIAL)
-                            : Mono.error(new QueueFullException(shelf.path().value(), capacity, sizes.getT2())))
+                            : Mono.error(new QueueFullException(layout.path().value(), capacity, sizes.getT2())))
                     .then();
         });
     }
 
     private Mono<Integer> failedSize(FluxkeeperClient client) {
-        return client.exists(shelf.failed().value()).map(Stat::numChildren).defaultIfEmpty(0);
+        return client.exists(layout.failed().value()).map(Stat::numChildren).defaultIfEmpty(0);
     }
 
     /** Lists the elements that have used up their attempts (dead letters), in queue order. */
     public Flux<FailedElement> failed(FluxkeeperClient client) {
-        return client.childNames(ChildrenSpec.of(shelf.failed().value()))
+        return client.childNames(ChildrenSpec.of(layout.failed().value()))
                 .flatMapSequential(name -> failed(client, name), READS_AT_ONCE)
                 .onErrorComplete(NoNodeException.class);
     }
 
     private Mono<FailedElement> failed(FluxkeeperClient client, String name) {
-        ZnodePath place = shelf.failed().child(name);
+        ZnodePath place = layout.failed().child(name);
         return Mono.zip(
                         client.get(place.value()),
-                        client.get(Shelf.reason(place).value()))
+                        client.get(QueueLayout.reason(place).value()))
                 .map(read -> new FailedElement(
                         name, read.getT1().data(), text(read.getT2().data())))
                 .onErrorComplete(NoNodeException.class);
@@ -140,12 +140,12 @@ public final class SharedQueue<T> {
     public Mono<Long> retryFailed(FluxkeeperClient client) {
         return failed(client)
                 .concatMap(element -> {
-                    ZnodePath place = shelf.failed().child(element.name());
+                    ZnodePath place = layout.failed().child(element.name());
                     return client.multi()
-                            .delete(Shelf.reason(place).value(), -1)
+                            .delete(QueueLayout.reason(place).value(), -1)
                             .delete(place.value(), -1)
                             .create(
-                                    shelf.readyPlace(Shelf.readyPriority(element.name())),
+                                    layout.readyPath(QueueLayout.readyPriority(element.name())),
                                     element.data(),
                                     CreateMode.PERSISTENT_SEQUENTIAL)
                             .commit()
@@ -158,8 +158,8 @@ public final class SharedQueue<T> {
     public Mono<Integer> size(FluxkeeperClient client) {
         return prepare(client)
                 .then(Mono.zip(
-                        client.exists(shelf.ready().value()),
-                        client.exists(shelf.later().value())))
+                        client.exists(layout.ready().value()),
+                        client.exists(layout.delayed().value())))
                 .map(both -> both.getT1().numChildren() + both.getT2().numChildren());
     }
 
@@ -182,18 +182,18 @@ public final class SharedQueue<T> {
             return Flux.error(new IllegalArgumentException("a consumer needs a session; this client has none"));
         }
         return Flux.defer(() -> {
-            Consumer consumer = new Consumer(client, shelf, prepare(client), attempts);
+            QueueConsumer consumer = new QueueConsumer(client, layout, prepare(client), attempts);
             return prepare(client)
-                    .retryWhen(Outlasting.of(consumer))
+                    .retryWhen(RetryPolicy.of(consumer))
                     .thenMany(Flux.range(0, concurrency))
                     .flatMap(
-                            each -> consumer.<T, R>takeOne(elements::read, work).repeat(), concurrency)
-                    .doFinally(end -> consumer.giveBackAll());
+                            each -> consumer.<T, R>consumeOne(elements::read, work).repeat(), concurrency)
+                    .doFinally(end -> consumer.releaseAllClaims());
         });
     }
 
     private Mono<Void> prepare(FluxkeeperClient client) {
-        return Flux.just(shelf.ready(), shelf.later(), shelf.claims())
+        return Flux.just(layout.ready(), layout.delayed(), layout.claims())
                 .concatMap(path -> Directories.ensure(client, path))
                 .then();
     }

@@ -38,7 +38,7 @@ public final class Children {
     public static Flux<List<Child>> of(FluxkeeperClient client, ZnodePath parent) {
         return Flux.defer(() -> {
             Children copy = new Children(parent);
-            return Outlasting.observe(
+            return RetryPolicy.observe(
                             client,
                             ObserveSpec.subtree(parent.value()).downTo(1).includingData())
                     .mapNotNull(copy::after)

@@ -13,10 +13,10 @@ import io.fluxkeeper.client.recipe.partition.Holding;
 import io.fluxkeeper.client.recipe.partition.Partitions;
 import io.fluxkeeper.client.recipe.partition.Share;
 import io.fluxkeeper.client.recipe.partition.Worker;
-import io.fluxkeeper.client.recipe.support.Chance;
+import io.fluxkeeper.client.recipe.support.RandomSource;
 import io.fluxkeeper.client.recipe.support.Children;
 import io.fluxkeeper.client.recipe.support.Directories;
-import io.fluxkeeper.client.recipe.support.Outlasting;
+import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.core.znode.Json;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Duration;
@@ -53,13 +53,13 @@ public final class Tasks<I, R> {
     private static final Duration RETRY_MAX = Duration.ofSeconds(2);
     private static final Json<Plan> PLANS = Json.of(Plan.class);
 
-    private final Layout layout;
+    private final RunLayout layout;
     private final Json<I> inputs;
     private final Json<R> results;
     private final int attempts;
 
     private Tasks(ZnodePath path, Json<I> inputs, Json<R> results, int attempts) {
-        this.layout = new Layout(path);
+        this.layout = new RunLayout(path);
         this.inputs = inputs;
         this.results = results;
         this.attempts = attempts;
@@ -98,7 +98,7 @@ public final class Tasks<I, R> {
                 return Mono.error(
                         new IllegalArgumentException("a run must have 1.." + TASKS_MAX + " tasks, not " + tasks.size()));
             }
-            String submission = Long.toHexString(Chance.current().nextLong());
+            String submission = Long.toHexString(RandomSource.current().nextLong());
             Plan plan = new Plan(tasks.size(), Math.min(tasks.size(), PAGES_MAX), attempts, submission);
             return Flux.just(layout.inputs(submission), layout.states(), layout.results())
                     .concatMap(path -> Directories.ensure(client, ZnodePath.of(path)))
@@ -112,7 +112,7 @@ public final class Tasks<I, R> {
     private Mono<Void> submitPage(FluxkeeperClient client, Plan plan, int page, List<I> tasks) {
         byte[] data = inputs.list().write(tasks.subList(plan.firstOf(page), plan.firstOf(page + 1)));
         return client.create(layout.inputs(plan.submission(), page), data)
-                .then(client.create(layout.state(page), Page.STATES.write(PageState.NEW)))
+                .then(client.create(layout.state(page), TaskPageRunner.STATES.write(PageState.NEW)))
                 .then()
                 .onErrorComplete(NodeExistsException.class); // another submission created the same initial state
     }
@@ -144,8 +144,8 @@ public final class Tasks<I, R> {
             Plan plan,
             Function<? super Task<I>, ? extends Publisher<? extends R>> work,
             Holding holding) {
-        return Mono.defer(() -> Page.run(client, layout, plan, inputs.list(), results, work, holding))
-                .retryWhen(Outlasting.of("page " + holding.partition() + " of " + layout.run())) // rereads the page
+        return Mono.defer(() -> TaskPageRunner.run(client, layout, plan, inputs.list(), results, work, holding))
+                .retryWhen(RetryPolicy.of("page " + holding.partition() + " of " + layout.run())) // rereads the page
                 .onErrorComplete(LeaseLostException.class); // another worker takes over
     }
 
@@ -170,7 +170,7 @@ public final class Tasks<I, R> {
     private Flux<List<PageState>> states(FluxkeeperClient client) {
         return Children.of(client, ZnodePath.of(layout.states()))
                 .map(pages -> pages.stream()
-                        .map(page -> Page.STATES.read(page.data()))
+                        .map(page -> TaskPageRunner.STATES.read(page.data()))
                         .filter(Objects::nonNull)
                         .toList());
     }
@@ -214,7 +214,7 @@ public final class Tasks<I, R> {
     private <T> Flux<T> whilePlanned(FluxkeeperClient client, Function<Plan, Publisher<T>> then) {
         return Children.of(client, layout.run())
                 .map(children -> children.stream()
-                        .filter(child -> child.name().equals(Layout.PLAN) && child.data() != null)
+                        .filter(child -> child.name().equals(RunLayout.PLAN) && child.data() != null)
                         .findFirst()
                         .map(child -> PLANS.read(child.data())))
                 .distinctUntilChanged()
@@ -227,7 +227,7 @@ public final class Tasks<I, R> {
                 .then()
                 .onErrorComplete(NoNodeException.class)
                 .then(Mono.defer(() -> deleteRest(client)))
-                .retryWhen(Chance.backoff(DELETION_TRIES_MAX, RETRY_MIN)
+                .retryWhen(RandomSource.backoff(DELETION_TRIES_MAX, RETRY_MIN)
                         .maxBackoff(RETRY_MAX)
                         .filter(failure -> failure instanceof NoNodeException || failure instanceof NotEmptyException)
                         .onRetryExhaustedThrow((spec, last) -> last.failure()));

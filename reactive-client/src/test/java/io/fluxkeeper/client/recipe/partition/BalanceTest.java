@@ -17,17 +17,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BalanceTest {
     private static final int PARTITIONS = 1_000;
 
-    private final SortedMap<String, Entry> workers = new TreeMap<>();
+    private final SortedMap<String, WorkerAssignment> workers = new TreeMap<>();
     private int moved;
     private int named;
 
-    private static Entry entry(int weight) {
-        return new Entry("w", weight, new BitSet(), new BitSet());
+    private static WorkerAssignment entry(int weight) {
+        return new WorkerAssignment("w", weight, new BitSet(), new BitSet());
     }
 
     /** Runs one assignment round of the leader, and returns whether anything changed. */
     private boolean assign() {
-        SortedMap<String, Entry> changes = Balance.changes(PARTITIONS, workers);
+        SortedMap<String, WorkerAssignment> changes = Balance.changes(PARTITIONS, workers);
         changes.forEach((id, now) -> {
             BitSet gained = (BitSet) now.has().clone();
             gained.andNot(workers.get(id).has());
@@ -40,7 +40,7 @@ class BalanceTest {
 
     private void assertNoneHasTwoOwners() {
         BitSet seen = new BitSet();
-        for (Entry entry : workers.values()) {
+        for (WorkerAssignment entry : workers.values()) {
             for (BitSet part : List.of(entry.has(), entry.leaving())) {
                 assertThat(seen.intersects(part)).isFalse();
                 seen.or(part);
@@ -54,7 +54,7 @@ class BalanceTest {
             entry.leaving().stream()
                     .filter(p -> random.nextInt(10) < partsOfTen)
                     .forEach(still::clear);
-            return new Entry(entry.worker(), entry.weight(), entry.has(), still);
+            return new WorkerAssignment(entry.worker(), entry.weight(), entry.has(), still);
         });
     }
 
@@ -75,11 +75,11 @@ class BalanceTest {
      * independently of the algorithm under test.
      */
     private int mustMove() {
-        long weights = workers.values().stream().mapToLong(Entry::weight).sum();
+        long weights = workers.values().stream().mapToLong(WorkerAssignment::weight).sum();
         int spare = PARTITIONS;
         int kept = 0;
         int couldKeepOneMore = 0;
-        for (Entry entry : workers.values()) {
+        for (WorkerAssignment entry : workers.values()) {
             double part = (double) PARTITIONS * entry.weight() / weights;
             int least = (int) Math.floor(part + 1e-9);
             int has = entry.has().cardinality();
@@ -100,7 +100,7 @@ class BalanceTest {
         } else {
             workers.computeIfPresent(
                     ids.get(random.nextInt(ids.size())),
-                    (id, old) -> new Entry("w", 1 + random.nextInt(4), old.has(), old.leaving()));
+                    (id, old) -> new WorkerAssignment("w", 1 + random.nextInt(4), old.has(), old.leaving()));
         }
     }
 
@@ -121,8 +121,8 @@ class BalanceTest {
     }
 
     private void assertBalanced() {
-        long weights = workers.values().stream().mapToLong(Entry::weight).sum();
-        for (Map.Entry<String, Entry> worker : workers.entrySet()) {
+        long weights = workers.values().stream().mapToLong(WorkerAssignment::weight).sum();
+        for (Map.Entry<String, WorkerAssignment> worker : workers.entrySet()) {
             double part = (double) PARTITIONS * worker.getValue().weight() / weights;
             assertThat((double) worker.getValue().has().cardinality()).isBetween(Math.floor(part), Math.ceil(part));
         }
@@ -148,12 +148,12 @@ class BalanceTest {
         workers.put("a", entry(1));
         workers.put("b", entry(1));
         settle();
-        workers.put("a", new Entry("w", 0, workers.get("a").has(), new BitSet()));
+        workers.put("a", new WorkerAssignment("w", 0, workers.get("a").has(), new BitSet()));
         settle();
         assertThat(workers.get("a").isEmpty()).isTrue();
         assertThat(workers.get("b").has().cardinality()).isEqualTo(PARTITIONS);
 
-        workers.put("b", new Entry("w", 0, workers.get("b").has(), new BitSet()));
+        workers.put("b", new WorkerAssignment("w", 0, workers.get("b").has(), new BitSet()));
         settle();
         assertThat(workers.get("b").isEmpty()).isTrue();
         assertThat(Balance.changes(PARTITIONS, new TreeMap<>())).isEmpty();
@@ -165,9 +165,9 @@ class BalanceTest {
         has.set(0, 5);
         has.set(7);
         has.set(900, 1_000);
-        Entry entry = new Entry("host \"7\"", 3, has, new BitSet());
+        WorkerAssignment entry = new WorkerAssignment("host \"7\"", 3, has, new BitSet());
         assertThat(new String(entry.data(), java.nio.charset.StandardCharsets.UTF_8))
                 .isEqualTo("{\"worker\":\"host \\\"7\\\"\",\"weight\":3,\"has\":\"0-4,7,900-999\",\"leaving\":\"\"}");
-        assertThat(Entry.of(entry.data(), PARTITIONS)).isEqualTo(entry);
+        assertThat(WorkerAssignment.of(entry.data(), PARTITIONS)).isEqualTo(entry);
     }
 }

@@ -15,7 +15,7 @@ import io.fluxkeeper.client.recipe.leader.Elections;
 import io.fluxkeeper.client.recipe.leader.Term;
 import io.fluxkeeper.client.recipe.lock.Contender;
 import io.fluxkeeper.client.recipe.lock.LockSpec;
-import io.fluxkeeper.client.recipe.support.Overrun;
+import io.fluxkeeper.client.recipe.support.OverrunDetector;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -164,7 +164,7 @@ class ElectionsTest {
     @Test
     void workThatBlocksIsNoticed() throws InterruptedException {
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
-        Logger logger = (Logger) LoggerFactory.getLogger(Overrun.class);
+        Logger logger = (Logger) LoggerFactory.getLogger(OverrunDetector.class);
         lines.start();
         logger.addAppender(lines);
         CountDownLatch begun = new CountDownLatch(1);

@@ -15,19 +15,19 @@ import reactor.core.publisher.Mono;
  * cancelled and may overlap with the next owner. All that can be done is to log, from another thread, where it is
  * blocked.
  */
-public final class Overrun {
-    private static final Logger LOG = LoggerFactory.getLogger(Overrun.class);
+public final class OverrunDetector {
+    private static final Logger LOG = LoggerFactory.getLogger(OverrunDetector.class);
 
     /** Time allowed for cancelled work to return before it is reported. */
     private static final Duration GRACE = Duration.ofMillis(500);
 
-    private final String right;
+    private final String description;
 
     /** The thread that is currently subscribing to the work, which should return immediately; otherwise null. */
     private volatile @Nullable Thread inside;
 
-    private Overrun(String right) {
-        this.right = right;
+    private OverrunDetector(String description) {
+        this.description = description;
     }
 
     /**
@@ -35,15 +35,15 @@ public final class Overrun {
      *
      * @param right describes what the work owns, for the log
      */
-    public static <T> Flux<T> noticed(String right, Supplier<? extends Publisher<? extends T>> work) {
+    public static <T> Flux<T> monitor(String right, Supplier<? extends Publisher<? extends T>> work) {
         return Flux.defer(() -> {
-            Overrun overrun = new Overrun(right);
+            OverrunDetector overrun = new OverrunDetector(right);
             Flux<T> begun =
                     Flux.from(subscriber -> overrun.begin(Flux.defer(() -> Flux.<T>from(work.get())), subscriber));
             return Mono.just(begun)
                     .hide() // allows cancellation before the work has called onSubscribe
                     .flatMapMany(each -> each)
-                    .doOnCancel(() -> Mono.delay(GRACE).subscribe(late -> overrun.look()));
+                    .doOnCancel(() -> Mono.delay(GRACE).subscribe(late -> overrun.reportIfBlocked()));
         });
     }
 
@@ -56,14 +56,14 @@ public final class Overrun {
         }
     }
 
-    private void look() {
+    private void reportIfBlocked() {
         Thread blocked = inside;
         if (blocked != null) {
             Throwable where = new IllegalStateException("blocked by the work");
             where.setStackTrace(blocked.getStackTrace());
             LOG.error(
                     "{} has ended, but its work is still running: it blocks thread {} and cannot be cancelled",
-                    right,
+                    description,
                     blocked.getName(),
                     where);
         }

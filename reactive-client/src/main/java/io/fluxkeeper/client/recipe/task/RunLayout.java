@@ -3,7 +3,7 @@ package io.fluxkeeper.client.recipe.task;
 import io.fluxkeeper.core.znode.ZnodePath;
 
 /** The znode layout of a run. */
-record Layout(ZnodePath run) {
+record RunLayout(ZnodePath run) {
     static final String PLAN = "plan";
 
     /** The znode that holds the {@link Plan}. It is written last, so a run without it is incomplete and ignored. */

@@ -5,8 +5,8 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.SessionEvent;
 import io.fluxkeeper.client.SessionExpiredException;
 import io.fluxkeeper.client.recipe.lock.Fence;
-import io.fluxkeeper.client.recipe.support.Tenure;
-import io.fluxkeeper.client.recipe.support.Turns;
+import io.fluxkeeper.client.recipe.support.LeaseTimer;
+import io.fluxkeeper.client.recipe.support.SerialExecutor;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.BitSet;
 import java.util.List;
@@ -22,21 +22,21 @@ import reactor.core.publisher.Mono;
 /**
  * Runs one worker for as long as it is subscribed, across all sessions of its client. Compares the worker's assignment
  * with the partitions it holds and emits the difference as events. All fields are modified serially, through
- * {@link Turns}.
+ * {@link SerialExecutor}.
  */
-final class Enrolment {
+final class PartitionWorkerRunner {
     private static final BitSet NONE = new BitSet();
 
     private final FluxkeeperClient client;
     private final ZnodePath directory;
 
     /** Recreates the directory if it has been deleted. */
-    private final Mono<Void> makingDirectory;
+    private final Mono<Void> createDirectory;
 
     private final int partitions;
     private final Worker worker;
     private final FluxSink<PartitionEvent> sink;
-    private final Turns turns = new Turns();
+    private final SerialExecutor executor = new SerialExecutor();
     private final Disposable.Composite following = Disposables.composite();
 
     /**
@@ -49,27 +49,27 @@ final class Enrolment {
     private final BitSet inUse = new BitSet();
 
     private @Nullable Registration registration;
-    private @Nullable Tenure currentTenure;
+    private @Nullable LeaseTimer currentTenure;
     private Disposable laterGain = Disposables.disposed();
     private Disposable clock = Disposables.disposed();
     private SessionEvent.@Nullable Lost lost;
 
     /** Whether the session lease is still valid by the local clock, so that the assignment can be trusted. */
-    private boolean certain;
+    private boolean leaseValid;
 
     private boolean draining;
     private boolean over;
 
-    Enrolment(
+    PartitionWorkerRunner(
             FluxkeeperClient client,
             ZnodePath directory,
-            Mono<Void> makingDirectory,
+            Mono<Void> createDirectory,
             int partitions,
             Worker worker,
             FluxSink<PartitionEvent> sink) {
         this.client = client;
         this.directory = directory;
-        this.makingDirectory = makingDirectory;
+        this.createDirectory = createDirectory;
         this.partitions = partitions;
         this.worker = worker;
         this.sink = sink;
@@ -78,15 +78,15 @@ final class Enrolment {
     void start() {
         following.add(client.sessionEvents()
                 .subscribe(
-                        event -> turns.take(() -> take(event)),
-                        failure -> turns.take(() -> finish(failure)),
-                        () -> turns.take(this::clientIsOver)));
+                        event -> executor.execute(() -> onSessionEvent(event)),
+                        failure -> executor.execute(() -> finish(failure)),
+                        () -> executor.execute(this::onClientTerminated)));
         following.add(Flux.from(worker.drain())
                 .take(1)
-                .subscribe(signal -> {}, failure -> turns.take(() -> finish(failure)), () -> turns.take(this::drain)));
+                .subscribe(signal -> {}, failure -> executor.execute(() -> finish(failure)), () -> executor.execute(this::drain)));
     }
 
-    private void take(SessionEvent event) {
+    private void onSessionEvent(SessionEvent event) {
         leaveSession();
         if (over) {
             return;
@@ -96,19 +96,19 @@ final class Enrolment {
         } else {
             enter(client.inSession(event.session()), event);
         }
-        compare();
+        reconcile();
     }
 
     private void enter(FluxkeeperClient session, SessionEvent opened) {
-        Tenure tenure = Tenure.of(session, opened.session(), null);
+        LeaseTimer tenure = LeaseTimer.of(session, opened.session(), null);
         currentTenure = tenure;
         register(session);
-        clock = tenure.certain()
-                .then(Mono.fromRunnable(() -> turns.take(() -> setCertain(true))))
-                .then(Mono.defer(tenure::over))
+        clock = tenure.awaitValid()
+                .then(Mono.fromRunnable(() -> executor.execute(() -> setLeaseValid(true))))
+                .then(Mono.defer(tenure::awaitExpiry))
                 .then(Mono.fromRunnable(() -> {
                     holdings.values().forEach(Holding::end); // now, even if a subscriber is blocking
-                    turns.take(() -> setCertain(false));
+                    executor.execute(() -> setLeaseValid(false));
                 }))
                 .repeat()
                 .subscribe();
@@ -118,11 +118,11 @@ final class Enrolment {
         Registration next = new Registration(
                 session,
                 directory,
-                makingDirectory,
+                createDirectory,
                 partitions,
                 worker,
-                turns,
-                this::compare,
+                executor,
+                this::reconcile,
                 this::registrationFailed);
         registration = next;
         next.start();
@@ -138,25 +138,25 @@ final class Enrolment {
     private void leaveSession() {
         clock.dispose();
         laterGain.dispose();
-        certain = false;
+        leaseValid = false;
         if (registration != null) {
             registration.stop();
             registration = null;
         }
     }
 
-    private void setCertain(boolean now) {
-        certain = now;
-        compare();
+    private void setLeaseValid(boolean now) {
+        leaseValid = now;
+        reconcile();
     }
 
     private void drain() {
         draining = true;
-        compare();
+        reconcile();
     }
 
     /** Emits the partitions lost and gained since the last comparison. */
-    private void compare() {
+    private void reconcile() {
         Registration mine = registration;
         if (over) {
             return;
@@ -166,10 +166,10 @@ final class Enrolment {
             register(mine.session());
             mine = null;
         }
-        BitSet assigned = mine == null || !certain ? NONE : mine.assigned();
+        BitSet assigned = mine == null || !leaseValid ? NONE : mine.assigned();
         for (Holding holding : List.copyOf(holdings.values())) {
             if (!assigned.get(holding.partition())) {
-                lose(holding, mine == null || !certain);
+                lose(holding, mine == null || !leaseValid);
             }
         }
         for (int next = assigned.nextSetBit(0); next >= 0 && mine != null; next = assigned.nextSetBit(next + 1)) {
@@ -177,7 +177,7 @@ final class Enrolment {
                 gain(next, mine);
             }
         }
-        tell();
+        publishState();
     }
 
     private void lose(Holding holding, boolean atOnce) {
@@ -193,15 +193,15 @@ final class Enrolment {
     }
 
     private void gain(int partition, Registration mine) {
-        Tenure tenure = currentTenure;
+        LeaseTimer tenure = currentTenure;
         if (tenure != null && tenure.left().isZero()) { // after a pause, an assignment may beat the lease timer
             laterGain.dispose();
-            laterGain = tenure.certain().subscribe(null, null, () -> turns.take(this::compare));
+            laterGain = tenure.awaitValid().subscribe(null, null, () -> executor.execute(this::reconcile));
             return;
         }
         String right = "partition " + partition + " of " + directory.parent();
         Fence fence = Fence.of(mine.session(), right, mine.since(), List.of(mine.path()));
-        Holding holding = new Holding(partition, fence, released -> turns.take(() -> released(released)));
+        Holding holding = new Holding(partition, fence, released -> executor.execute(() -> released(released)));
         holdings.put(partition, holding);
         inUse.set(partition);
         sink.next(new PartitionEvent.Gained(holding));
@@ -211,10 +211,10 @@ final class Enrolment {
         if (holding.isLost() && holdings.get(holding.partition()) == holding) {
             forget(holding);
             Registration mine = registration;
-            if (!over && certain && mine != null && mine.assigned().get(holding.partition())) {
+            if (!over && leaseValid && mine != null && mine.assigned().get(holding.partition())) {
                 gain(holding.partition(), mine);
             }
-            tell();
+            publishState();
         }
     }
 
@@ -224,18 +224,18 @@ final class Enrolment {
         inUse.clear(holding.partition());
     }
 
-    private void tell() {
+    private void publishState() {
         Registration mine = registration;
         if (mine == null || over) {
             return;
         }
-        mine.tell((BitSet) inUse.clone(), draining ? 0 : worker.weight());
+        mine.publish((BitSet) inUse.clone(), draining ? 0 : worker.weight());
         if (draining && holdings.isEmpty() && mine.isDrained()) {
             finish(null);
         }
     }
 
-    private void clientIsOver() {
+    private void onClientTerminated() {
         boolean expired = lost != null && lost.reason() == SessionEvent.Reason.EXPIRED;
         finish(expired && lost != null ? new SessionExpiredException(lost.session()) : null);
     }
@@ -255,7 +255,7 @@ final class Enrolment {
     /** Stops the work on all partitions before deregistering from the service. */
     void cancel() {
         holdings.values().forEach(Holding::end);
-        turns.take(this::leave);
+        executor.execute(this::leave);
     }
 
     private void leave() {

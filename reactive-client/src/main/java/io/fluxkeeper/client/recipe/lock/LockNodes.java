@@ -6,7 +6,7 @@ import io.fluxkeeper.client.OutcomeUnknownException;
 import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.RetryableException;
 import io.fluxkeeper.client.SessionExpiredException;
-import io.fluxkeeper.client.recipe.support.Chance;
+import io.fluxkeeper.client.recipe.support.RandomSource;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -24,22 +24,22 @@ import reactor.util.retry.Retry;
  * @param data the data of each znode
  * @param taken the zxid of that transaction
  */
-record Places(FluxkeeperClient session, List<Place> all, byte[] data, Zxid taken) {
+record LockNodes(FluxkeeperClient session, List<LockNode> all, byte[] data, Zxid taken) {
     private static final Duration RETRY_MIN = Duration.ofMillis(50);
     private static final Duration RETRY_MAX = Duration.ofSeconds(5);
 
     List<ZnodePath> paths() {
         return all.stream()
-                .flatMap(place -> place.tickets().stream().map(place::pathOf))
+                .flatMap(place -> place.names().stream().map(place::pathOf))
                 .toList();
     }
 
     /** Called after acquiring permits. Tells the next waiter to start watching for released permits. */
-    void tellThoseBehind() {
-        for (Place place : all) {
-            if (place.part().kind() == Ticket.Kind.PERMIT) {
+    void notifyNextWaiter() {
+        for (LockNode place : all) {
+            if (place.part().kind() == LockNodeName.Kind.PERMIT) {
                 session.set(place.pathOf(place.last()).value(), data)
-                        .retryWhen(untilItIsTaken())
+                        .retryWhen(retryUntilAccepted())
                         .subscribe(told -> {}, gone -> {}); // if the node is gone, the waiter sees its deletion
             }
         }
@@ -49,25 +49,25 @@ record Places(FluxkeeperClient session, List<Place> all, byte[] data, Zxid taken
      * Deletes the lock nodes. Completes when they are gone or certain to go, either with their session or by a write
      * that is resent for as long as the session lives.
      */
-    Mono<Void> leave() {
+    Mono<Void> delete() {
         List<Operation> deletions = Stream.concat(
                         paths().stream(), all.stream().flatMap(place -> place.twins().stream()))
-                .map(Places::deletion)
+                .map(LockNodes::deletion)
                 .toList();
         return session.multi(deletions)
                 .then()
-                .onErrorResume(RefusedException.class, oneIsGone -> leaveOneByOne(deletions))
-                .retryWhen(untilItIsTaken())
-                .onErrorComplete(Places::goesWithItsSession);
+                .onErrorResume(RefusedException.class, oneIsGone -> deleteOneByOne(deletions))
+                .retryWhen(retryUntilAccepted())
+                .onErrorComplete(LockNodes::goesWithItsSession);
     }
 
-    private static Retry untilItIsTaken() {
-        return Chance.backoff(Long.MAX_VALUE, RETRY_MIN)
+    private static Retry retryUntilAccepted() {
+        return RandomSource.backoff(Long.MAX_VALUE, RETRY_MIN)
                 .maxBackoff(RETRY_MAX)
                 .filter(RetryableException.class::isInstance);
     }
 
-    private Mono<Void> leaveOneByOne(List<Operation> deletions) {
+    private Mono<Void> deleteOneByOne(List<Operation> deletions) {
         return Flux.fromIterable(deletions)
                 .concatMap(each -> session.multi(List.of(each)).onErrorComplete(RefusedException.class))
                 .then();

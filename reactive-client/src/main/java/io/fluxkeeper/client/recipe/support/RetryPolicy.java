@@ -18,18 +18,18 @@ import reactor.util.retry.RetryBackoffSpec;
  * full tree, and recreate their znodes as soon as possible. Only a caller's error or the client's termination ends
  * them.
  */
-public final class Outlasting {
-    private static final Logger LOG = LoggerFactory.getLogger(Outlasting.class);
+public final class RetryPolicy {
+    private static final Logger LOG = LoggerFactory.getLogger(RetryPolicy.class);
     private static final Duration PAUSE_MIN = Duration.ofMillis(50);
     private static final Duration PAUSE_MAX = Duration.ofSeconds(2);
 
     /** A warning is logged only after this many consecutive retries. */
     private static final int QUIET_TRIES = 3;
 
-    private Outlasting() {}
+    private RetryPolicy() {}
 
     /** Whether the failure is transient, so that a retry may succeed without any action by the caller. */
-    public static boolean passes(Throwable failure) {
+    public static boolean isTransient(Throwable failure) {
         return failure instanceof RetryableException
                 || failure instanceof OutcomeUnknownException
                 || failure instanceof RefusedException refused
@@ -42,10 +42,10 @@ public final class Outlasting {
      * @param what describes the operation in the log
      */
     public static RetryBackoffSpec of(Object what) {
-        return Chance.backoff(Long.MAX_VALUE, PAUSE_MIN)
+        return RandomSource.backoff(Long.MAX_VALUE, PAUSE_MIN)
                 .maxBackoff(PAUSE_MAX)
                 .transientErrors(true)
-                .filter(Outlasting::passes)
+                .filter(RetryPolicy::isTransient)
                 .doBeforeRetry(again -> {
                     if (again.totalRetriesInARow() == QUIET_TRIES) {
                         LOG.warn("{} failed and will be retried: {}", what, String.valueOf(again.failure()));

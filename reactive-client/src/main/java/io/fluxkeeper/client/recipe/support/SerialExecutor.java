@@ -11,12 +11,12 @@ import reactor.util.context.Context;
  * Runs tasks serially in submission order, on whichever submitting thread finds no task running. Protects state shared
  * between threads without holding a lock while subscribers are called.
  */
-public final class Turns {
+public final class SerialExecutor {
     private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicInteger count = new AtomicInteger();
 
     /** Runs the task now, or queues it for the thread that is currently running tasks. */
-    public void take(Runnable turn) {
+    public void execute(Runnable turn) {
         waiting.add(turn);
         if (count.getAndIncrement() == 0) {
             do {

@@ -6,7 +6,7 @@ import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.OutcomeUnknownException;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.client.recipe.support.Directories;
-import io.fluxkeeper.client.recipe.support.Outlasting;
+import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.OperationResult;
@@ -24,7 +24,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Creates the lock nodes exactly once, and recovers them if the response is lost. */
-final class Entrance {
+final class LockNodeCreator {
     private final FluxkeeperClient session;
     private final LockSpec spec;
 
@@ -36,27 +36,27 @@ final class Entrance {
 
     private final byte[] data;
 
-    private Entrance(FluxkeeperClient session, LockSpec spec, List<Zxid> directories, Set<ZnodePath> withCurator) {
+    private LockNodeCreator(FluxkeeperClient session, LockSpec spec, List<Zxid> directories, Set<ZnodePath> withCurator) {
         this.session = session;
         this.spec = spec;
         this.directories = directories;
         this.withCurator = withCurator;
-        this.data = Note.newFor(spec.holder()).toBytes();
+        this.data = LockNodeData.newFor(spec.holder()).toBytes();
     }
 
     /** Creates any missing lock directories. Creates no lock nodes yet, so it is safe to cancel. */
-    static Mono<Entrance> to(LockSpec spec, FluxkeeperClient session, Set<ZnodePath> withCurator) {
+    static Mono<LockNodeCreator> to(LockSpec spec, FluxkeeperClient session, Set<ZnodePath> withCurator) {
         return Flux.fromIterable(spec.parts())
                 .concatMap(part -> Directories.ensure(session, part.path()).map(Stat::czxid))
                 .collectList()
-                .map(directories -> new Entrance(session, spec, directories, withCurator));
+                .map(directories -> new LockNodeCreator(session, spec, directories, withCurator));
     }
 
     /**
      * Creates the lock nodes. Must not be cancelled: a caller that no longer wants the nodes must await and delete
      * them.
      */
-    Mono<Places> enter() {
+    Mono<LockNodes> create() {
         List<Operation> creations = new ArrayList<>();
         for (int i = 0; i < directories.size(); i++) {
             LockSpec.Part part = spec.parts().get(i);
@@ -68,10 +68,10 @@ final class Entrance {
         return session.multi(creations)
                 .map(this::taken)
                 // Curator creates lock directories as containers, which are deleted whenever they are empty.
-                .onErrorMap(NoNodeException.class, gone -> new Line.PlaceGoneException(spec.toString()))
+                .onErrorMap(NoNodeException.class, gone -> new WaitQueue.LockNodeGoneException(spec.toString()))
                 .onErrorResume(
                         OutcomeUnknownException.class,
-                        unknown -> whenSettled().then(find()).switchIfEmpty(Mono.defer(this::enter)));
+                        unknown -> writeBarrier().then(find()).switchIfEmpty(Mono.defer(this::create)));
     }
 
     /** The node name prefixes for one part of the spec: one per permit, followed by the twins. */
@@ -80,54 +80,54 @@ final class Entrance {
         Zxid directory = directories.get(index);
         boolean twins = withCurator.contains(part.path());
         List<String> names =
-                new ArrayList<>(Collections.nCopies(part.permits(), Ticket.prefix(directory, part.kind(), twins)));
+                new ArrayList<>(Collections.nCopies(part.permits(), LockNodeName.prefix(directory, part.kind(), twins)));
         if (twins) {
             names.addAll(CuratorNames.twins(directory, part.kind()));
         }
         return names;
     }
 
-    private Places taken(ServerReply.MultiDone done) {
+    private LockNodes taken(ServerReply.MultiDone done) {
         List<ZnodePath> paths = done.results().stream()
                 .map(result -> ((OperationResult.Created) result).path())
                 .toList();
-        return placesAt(paths, done.zxid());
+        return lockNodesAt(paths, done.zxid());
     }
 
     /** @param paths grouped by part, in the order of {@link #names} */
-    private Places placesAt(List<ZnodePath> paths, Zxid zxid) {
-        List<Place> places = new ArrayList<>();
+    private LockNodes lockNodesAt(List<ZnodePath> paths, Zxid zxid) {
+        List<LockNode> places = new ArrayList<>();
         int next = 0;
         for (int i = 0; i < directories.size(); i++) {
             LockSpec.Part part = spec.parts().get(i);
             int end = next + names(i).size();
-            List<Ticket> tickets = new ArrayList<>();
+            List<LockNodeName> tickets = new ArrayList<>();
             for (int permit = 0; permit < part.permits(); permit++) {
-                Ticket ticket = Ticket.of(paths.get(next++).name());
+                LockNodeName ticket = LockNodeName.of(paths.get(next++).name());
                 if (ticket == null) {
                     throw new IllegalStateException("the service returned a lock node without a sequence number: " + paths);
                 }
                 tickets.add(ticket);
             }
-            places.add(new Place(part, directories.get(i), List.copyOf(tickets), paths.subList(next, end)));
+            places.add(new LockNode(part, directories.get(i), List.copyOf(tickets), paths.subList(next, end)));
             next = end;
         }
-        return new Places(session, List.copyOf(places), data, zxid);
+        return new LockNodes(session, List.copyOf(places), data, zxid);
     }
 
     /**
      * Sends a no-op write as a barrier. A session's writes execute in order, so afterwards the earlier write has either
      * been applied or never will be.
      */
-    private Mono<Void> whenSettled() {
+    private Mono<Void> writeBarrier() {
         return session.multi(List.of(new Operation.Check(ZnodePath.ROOT, Operation.ANY_VERSION)))
                 .onErrorComplete(NoNodeException.class) // the client's root may have been deleted
                 .then()
-                .retryWhen(Outlasting.of("recovering the lock request for " + spec));
+                .retryWhen(RetryPolicy.of("recovering the lock request for " + spec));
     }
 
     /** Finds this attempt's lock nodes by their unique data; empty if there are none. */
-    private Mono<Places> find() {
+    private Mono<LockNodes> find() {
         return Flux.fromIterable(spec.parts())
                 .concatMap(
                         part -> session.observe(ObserveSpec.subtree(part.path().value())
@@ -138,10 +138,10 @@ final class Entrance {
                                 .filter(present -> Arrays.equals(data, present.data()))
                                 .sort(Comparator.comparing(present -> present.path())))
                 .collectList()
-                .retryWhen(Outlasting.of("finding the lock nodes of " + spec))
+                .retryWhen(RetryPolicy.of("finding the lock nodes of " + spec))
                 .filter(found -> !found.isEmpty())
                 .map(found ->
-                        placesAt(found.stream().map(TreeEvent.Present::path).toList(), created(found.get(0))));
+                        lockNodesAt(found.stream().map(TreeEvent.Present::path).toList(), created(found.get(0))));
     }
 
     private static Zxid created(TreeEvent.Present found) {

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.fluxkeeper.client.recipe.support.Chance;
+import io.fluxkeeper.client.recipe.support.RandomSource;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
@@ -18,13 +18,13 @@ import org.jspecify.annotations.Nullable;
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 @JsonIgnoreProperties(ignoreUnknown = true)
-record Note(
+record LockNodeData(
         @JsonProperty("holder") @Nullable String holder,
         @JsonProperty("id") String id) {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    static Note newFor(@Nullable String holder) {
-        return new Note(holder, Long.toHexString(Chance.current().nextLong()));
+    static LockNodeData newFor(@Nullable String holder) {
+        return new LockNodeData(holder, Long.toHexString(RandomSource.current().nextLong()));
     }
 
     byte[] toBytes() {
@@ -41,7 +41,7 @@ record Note(
             return "";
         }
         try {
-            Note note = JSON.readValue(data, Note.class);
+            LockNodeData note = JSON.readValue(data, LockNodeData.class);
             String holder = note == null ? null : note.holder();
             return holder == null ? "" : holder;
         } catch (IOException other) {

@@ -12,9 +12,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Converts between znode data and objects of one type. */
-record Document<T>(ZnodePath path, Json<T> json) {
-    static <T> Document<T> of(String path, Type type) {
-        return new Document<>(ZnodePath.of(path), Json.of(type));
+record SettingCodec<T>(ZnodePath path, Json<T> json) {
+    static <T> SettingCodec<T> of(String path, Type type) {
+        return new SettingCodec<>(ZnodePath.of(path), Json.of(type));
     }
 
     byte[] write(T value) {

@@ -8,10 +8,10 @@ import reactor.util.retry.Retry;
 import reactor.util.retry.RetryBackoffSpec;
 
 /** The source of all randomness in recipes, so that a simulation can replay them from a seed. */
-public final class Chance {
+public final class RandomSource {
     private static final ThreadLocal<RandomGenerator> SEEDED = new ThreadLocal<>();
 
-    private Chance() {}
+    private RandomSource() {}
 
     /** Makes recipes on this thread use the seeded generator until the result is disposed. For simulations. */
     public static Disposable use(RandomGenerator seeded) {

@@ -14,7 +14,7 @@ import reactor.core.publisher.Mono;
  *
  * @param client the client, bound to the session
  */
-public record Tenure(FluxkeeperClient client, SessionId session, Duration notice) {
+public record LeaseTimer(FluxkeeperClient client, SessionId session, Duration margin) {
     /** The default margin is the session timeout divided by this. */
     private static final int NOTICE_SHARE = 10;
 
@@ -25,7 +25,7 @@ public record Tenure(FluxkeeperClient client, SessionId session, Duration notice
     private static final int NOTICE_SHARE_MAX = 2;
 
     /** The polling interval while waiting for the lease to be renewed. */
-    private static final Duration ASK_AGAIN = Duration.ofMillis(50);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     /**
      * Creates a timer for the session.
@@ -34,7 +34,7 @@ public record Tenure(FluxkeeperClient client, SessionId session, Duration notice
      * @param wanted the safety margin; null for a tenth of the session timeout
      * @throws IllegalArgumentException if the margin exceeds half the session timeout
      */
-    public static Tenure of(FluxkeeperClient client, SessionId session, @Nullable Duration wanted) {
+    public static LeaseTimer of(FluxkeeperClient client, SessionId session, @Nullable Duration wanted) {
         Duration timeout = client.sessionTimeout();
         Duration notice = wanted == null ? timeout.dividedBy(NOTICE_SHARE) : wanted;
         Duration longest = timeout.dividedBy(NOTICE_SHARE_MAX);
@@ -42,17 +42,17 @@ public record Tenure(FluxkeeperClient client, SessionId session, Duration notice
             throw new IllegalArgumentException("notice must be at most half of the session timeout, which is "
                     + timeout.toMillis() + " ms, not " + notice.toMillis() + " ms");
         }
-        return new Tenure(client, session, notice);
+        return new LeaseTimer(client, session, notice);
     }
 
     /** The remaining lease minus the margin; zero when work must stop. */
     public Duration left() {
-        Duration left = client.leaseLeft().minus(notice);
+        Duration left = client.leaseLeft().minus(margin);
         return left.isNegative() ? Duration.ZERO : left;
     }
 
     /** Completes when work must stop. */
-    public Mono<Void> over() {
+    public Mono<Void> awaitExpiry() {
         return Mono.firstWithSignal(sessionOver(), runsOut());
     }
 
@@ -76,8 +76,8 @@ public record Tenure(FluxkeeperClient client, SessionId session, Duration notice
      * Completes once the remaining time is positive, which is immediately unless this process was paused or is
      * disconnected.
      */
-    public Mono<Void> certain() {
-        return Mono.defer(() -> left().isZero() ? Mono.delay(ASK_AGAIN).then() : Mono.empty())
+    public Mono<Void> awaitValid() {
+        return Mono.defer(() -> left().isZero() ? Mono.delay(POLL_INTERVAL).then() : Mono.empty())
                 .repeat(() -> left().isZero())
                 .then();
     }

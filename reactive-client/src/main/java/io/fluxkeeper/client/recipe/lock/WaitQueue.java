@@ -6,7 +6,7 @@ import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.client.WatchSpec;
-import io.fluxkeeper.client.recipe.lock.Ticket.Kind;
+import io.fluxkeeper.client.recipe.lock.LockNodeName.Kind;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.EventType;
 import io.fluxkeeper.core.protocol.ServerReply;
@@ -24,9 +24,9 @@ import reactor.core.publisher.Mono;
  * node. This tells its successor that it is now the first waiter, and only the first waiter watches for released
  * permits.
  */
-final class Line {
+final class WaitQueue {
     private final FluxkeeperClient client;
-    private final Place place;
+    private final LockNode node;
     private final String path;
 
     /** The zxid at which the lock node was last seen. */
@@ -37,15 +37,15 @@ final class Line {
      */
     private volatile boolean namesInOrder;
 
-    Line(FluxkeeperClient client, Place place) {
+    WaitQueue(FluxkeeperClient client, LockNode node) {
         this.client = client;
-        this.place = place;
-        this.path = place.part().path().value();
-        this.seen = place.directory();
+        this.node = node;
+        this.path = node.part().path().value();
+        this.seen = node.directory();
     }
 
-    Place place() {
-        return place;
+    LockNode node() {
+        return node;
     }
 
     /** The zxid at which the lock node was last known to exist. */
@@ -54,10 +54,10 @@ final class Line {
     }
 
     /** The lock node or the whole lock directory was deleted externally. */
-    static final class PlaceGoneException extends RuntimeException {
+    static final class LockNodeGoneException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        PlaceGoneException(String path) {
+        LockNodeGoneException(String path) {
             super("the lock node below " + path + " was deleted", null, true, false);
         }
     }
@@ -79,9 +79,9 @@ final class Line {
      *
      * @param busy runs instead of waiting, for a try-lock; null to wait
      */
-    Mono<Void> turn(@Nullable Mono<Void> busy) {
-        return Mono.defer(this::obstacle)
-                .flatMap(change -> (busy == null ? happens(change) : busy).thenReturn(true))
+    Mono<Void> awaitTurn(@Nullable Mono<Void> busy) {
+        return Mono.defer(this::nextWatch)
+                .flatMap(change -> (busy == null ? awaitChange(change) : busy).thenReturn(true))
                 .defaultIfEmpty(false)
                 .repeat()
                 .takeWhile(waited -> waited)
@@ -89,7 +89,7 @@ final class Line {
     }
 
     /** Waits for one matching change. A full-state resync counts too, because it may hide missed changes. */
-    private Mono<Void> happens(WatchSpec change) {
+    private Mono<Void> awaitChange(WatchSpec change) {
         return client.watch(change)
                 .filter(event -> event instanceof TreeEvent.Changed || event instanceof TreeEvent.Exact)
                 .next()
@@ -97,62 +97,62 @@ final class Line {
     }
 
     /** Returns the change to wait for before checking again; empty if this node holds the lock. */
-    private Mono<WatchSpec> obstacle() {
-        Mono<WatchSpec> thorough = Mono.defer(this::lookAtAll);
-        Mono<WatchSpec> obstacle = place.part().kind() == Kind.EXCLUSIVE
+    private Mono<WatchSpec> nextWatch() {
+        Mono<WatchSpec> thorough = Mono.defer(this::scanQueue);
+        Mono<WatchSpec> obstacle = node.part().kind() == Kind.EXCLUSIVE
                 ? isFirstOfAll().flatMap(first -> first ? Mono.empty() : thorough)
                 : thorough;
-        return obstacle.onErrorMap(NoNodeException.class, gone -> new PlaceGoneException(path));
+        return obstacle.onErrorMap(NoNodeException.class, gone -> new LockNodeGoneException(path));
     }
 
     /** Fast path for a free or just released lock: reads only the first child, regardless of the queue's length. */
     private Mono<Boolean> isFirstOfAll() {
         return client.children(path, null, 1).map(page -> {
-            requireSameLine(page);
+            requireSameDirectory(page);
             seen = page.zxid();
-            return page.names().contains(place.first().name()) && (namesInOrder || !page.more());
+            return page.names().contains(node.first().name()) && (namesInOrder || !page.more());
         });
     }
 
-    private Mono<WatchSpec> lookAtAll() {
+    private Mono<WatchSpec> scanQueue() {
         return client.childPages(ChildrenSpec.of(path))
-                .doOnNext(this::requireSameLine)
-                .takeUntil(page -> place.part().kind() == Kind.PERMIT
-                        && page.names().contains(place.last().name())) // successors are irrelevant
-                .collect(() -> new Look(place), Look::add)
-                .flatMap(this::verdict);
+                .doOnNext(this::requireSameDirectory)
+                .takeUntil(page -> node.part().kind() == Kind.PERMIT
+                        && page.names().contains(node.last().name())) // successors are irrelevant
+                .collect(() -> new QueueScan(node), QueueScan::add)
+                .flatMap(this::evaluate);
     }
 
     /** Fails if the lock directory was recreated, because its sequence numbers have then restarted. */
-    private void requireSameLine(ServerReply.ChildNames page) {
-        if (!page.stat().czxid().equals(place.directory())) {
-            throw new PlaceGoneException(path);
+    private void requireSameDirectory(ServerReply.ChildNames page) {
+        if (!page.stat().czxid().equals(node.directory())) {
+            throw new LockNodeGoneException(path);
         }
     }
 
-    private Mono<WatchSpec> verdict(Look look) {
-        if (look.own < place.tickets().size()) {
-            return Mono.error(new PlaceGoneException(path));
+    private Mono<WatchSpec> evaluate(QueueScan look) {
+        if (look.own < node.names().size()) {
+            return Mono.error(new LockNodeGoneException(path));
         }
         seen = look.zxid;
-        Ticket nearest = look.nearest;
+        LockNodeName nearest = look.nearest;
         if (nearest == null || look.hasPermits()) {
             return Mono.empty();
         }
-        if (look.behindCurator && place.sortsFirstForCurator()) {
-            return Mono.error(new BehindCuratorException(place.part().path()));
+        if (look.behindCurator && node.sortsFirstForCurator()) {
+            return Mono.error(new BehindCuratorException(node.part().path()));
         }
         namesInOrder = look.namesInOrder;
-        String before = place.pathOf(nearest).value();
-        return place.part().kind() == Kind.PERMIT
-                ? permitObstacle(before, look.zxid)
+        String before = node.pathOf(nearest).value();
+        return node.part().kind() == Kind.PERMIT
+                ? permitWatch(before, look.zxid)
                 : Mono.just(WatchSpec.znode(before).only(EventType.DELETED).after(look.zxid));
     }
 
     /**
      * If the predecessor already holds permits, waits for any release. Otherwise waits for the predecessor to change.
      */
-    private Mono<WatchSpec> permitObstacle(String before, Zxid looked) {
+    private Mono<WatchSpec> permitWatch(String before, Zxid looked) {
         return client.existence(before, Freshness.local()).map(there -> {
             Stat stat = there.stat();
             if (stat == null) {
@@ -165,19 +165,19 @@ final class Line {
     }
 
     /** The result of scanning the child names. */
-    private static final class Look {
-        private final Place place;
+    private static final class QueueScan {
+        private final LockNode place;
         private Zxid zxid = Zxid.ZERO;
 
         /** The nearest conflicting predecessor. */
-        private @Nullable Ticket nearest;
+        private @Nullable LockNodeName nearest;
 
         private int before;
         private int own;
         private boolean behindCurator;
         private boolean namesInOrder = true;
 
-        Look(Place place) {
+        QueueScan(LockNode place) {
             this.place = place;
         }
 
@@ -188,15 +188,15 @@ final class Line {
         void add(ServerReply.ChildNames page) {
             zxid = zxid.equals(Zxid.ZERO) ? page.zxid() : zxid;
             for (String name : page.names()) {
-                Ticket ticket = Ticket.of(name);
+                LockNodeName ticket = LockNodeName.of(name);
                 if (ticket != null) {
                     add(ticket);
                 }
             }
         }
 
-        private void add(Ticket ticket) {
-            if (place.tickets().contains(ticket)) {
+        private void add(LockNodeName ticket) {
+            if (place.names().contains(ticket)) {
                 own++;
             } else if (ticket.isBefore(place.first())) {
                 before++;

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param number the sequence number, which wraps from 2^31 - 1 to -2^31
  * @param needsTwins whether the node belongs to a Curator recipe that cannot parse the sequence number in our names
  */
-record Ticket(String name, Kind kind, int number, boolean needsTwins) {
+record LockNodeName(String name, Kind kind, int number, boolean needsTwins) {
     /** The type of a lock node, with the marker that precedes the sequence number in its name. */
     enum Kind {
         EXCLUSIVE("-sole-lock-"),
@@ -45,7 +45,7 @@ record Ticket(String name, Kind kind, int number, boolean needsTwins) {
     }
 
     /** Parses a child name; null if it is not a lock node. */
-    static @Nullable Ticket of(String name) {
+    static @Nullable LockNodeName of(String name) {
         for (Kind kind : new Kind[] {Kind.SHARED, Kind.PERMIT}) {
             int at = name.lastIndexOf(kind.mark);
             if (at >= 0) {
@@ -59,9 +59,9 @@ record Ticket(String name, Kind kind, int number, boolean needsTwins) {
     }
 
     /** Null if {@code number} is not an integer. */
-    static @Nullable Ticket numbered(String name, Kind kind, String number, boolean needsTwins) {
+    static @Nullable LockNodeName numbered(String name, Kind kind, String number, boolean needsTwins) {
         try {
-            return new Ticket(name, kind, Integer.parseInt(number), needsTwins);
+            return new LockNodeName(name, kind, Integer.parseInt(number), needsTwins);
         } catch (NumberFormatException other) {
             return null;
         }
@@ -70,7 +70,7 @@ record Ticket(String name, Kind kind, int number, boolean needsTwins) {
     /**
      * Whether this node was created before the other. Compares by subtraction, because sequence numbers wrap around.
      */
-    boolean isBefore(Ticket other) {
+    boolean isBefore(LockNodeName other) {
         return number - other.number < 0;
     }
 }

@@ -6,7 +6,7 @@ import io.fluxkeeper.client.MultiBuilder;
 import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.RetryableException;
 import io.fluxkeeper.client.recipe.partition.Holding;
-import io.fluxkeeper.client.recipe.support.Outlasting;
+import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.OperationResult;
 import io.fluxkeeper.core.protocol.ServerReply;
@@ -26,7 +26,7 @@ import reactor.core.publisher.Mono;
  * version, stores a task's result, updates the page state and marks the next task as started. Each result is therefore
  * recorded exactly once.
  */
-final class Page<I, R> {
+final class TaskPageRunner<I, R> {
     /**
      * How many times a task may start without finishing before it is treated as a poison task that kills its workers.
      */
@@ -34,7 +34,7 @@ final class Page<I, R> {
 
     static final Json<PageState> STATES = Json.of(PageState.class);
 
-    private final Layout layout;
+    private final RunLayout layout;
     private final Plan plan;
     private final Json<R> results;
     private final Function<? super Task<I>, ? extends Publisher<? extends R>> work;
@@ -49,8 +49,8 @@ final class Page<I, R> {
 
     private volatile boolean leaving;
 
-    private Page(
-            Layout layout,
+    private TaskPageRunner(
+            RunLayout layout,
             Plan plan,
             Json<R> results,
             Function<? super Task<I>, ? extends Publisher<? extends R>> work,
@@ -71,7 +71,7 @@ final class Page<I, R> {
     /** Completes when the page is done or, if the page is being reassigned, after the current task. */
     static <I, R> Mono<Void> run(
             FluxkeeperClient client,
-            Layout layout,
+            RunLayout layout,
             Plan plan,
             Json<List<I>> inputs,
             Json<R> results,
@@ -81,11 +81,11 @@ final class Page<I, R> {
         return Mono.zip(
                         client.get(layout.inputs(plan.submission(), page)).mapNotNull(read -> inputs.read(read.data())),
                         client.get(layout.state(page)))
-                .map(read -> new Page<>(layout, plan, results, work, holding, read.getT1(), read.getT2()))
-                .flatMap(Page::goOn);
+                .map(read -> new TaskPageRunner<>(layout, plan, results, work, holding, read.getT1(), read.getT2()))
+                .flatMap(TaskPageRunner::runTasks);
     }
 
-    private Mono<Void> goOn() {
+    private Mono<Void> runTasks() {
         holding.leaving()
                 .subscribe(null, null, () -> leaving = true); // always completes, at the latest on release
         return record(state, multi -> multi)
@@ -136,13 +136,13 @@ final class Page<I, R> {
                     current = next;
                     version = versionOf(done);
                 })
-                .retryWhen(Outlasting.of("page " + holding.partition() + " of " + layout.run())
-                        .modifyErrorFilter(passes -> Page::isRefusedForNow))
+                .retryWhen(RetryPolicy.of("page " + holding.partition() + " of " + layout.run())
+                        .modifyErrorFilter(passes -> TaskPageRunner::isSafeToRetry))
                 .then();
     }
 
     /** Whether the write was definitely not applied and can be retried without rerunning the task. */
-    private static boolean isRefusedForNow(Throwable failure) {
+    private static boolean isSafeToRetry(Throwable failure) {
         return failure instanceof RetryableException
                 || failure instanceof RefusedException refused
                         && (refused.code() == ErrorCode.TREE_FULL || refused.code() == ErrorCode.QUOTA_EXCEEDED);

@@ -7,9 +7,9 @@ import io.fluxkeeper.client.NodeExistsException;
 import io.fluxkeeper.client.SessionEvent;
 import io.fluxkeeper.client.SessionExpiredException;
 import io.fluxkeeper.client.WatchSpec;
-import io.fluxkeeper.client.recipe.support.Outlasting;
-import io.fluxkeeper.client.recipe.support.Overrun;
-import io.fluxkeeper.client.recipe.support.Tenure;
+import io.fluxkeeper.client.recipe.support.RetryPolicy;
+import io.fluxkeeper.client.recipe.support.OverrunDetector;
+import io.fluxkeeper.client.recipe.support.LeaseTimer;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.znode.CreateMode;
@@ -32,11 +32,11 @@ import reactor.core.publisher.Mono;
  * Consumes elements for one subscriber: claims the first unclaimed element, runs the work, and then deletes the element
  * and its claim together.
  */
-final class Consumer {
-    private static final Logger LOG = LoggerFactory.getLogger(Consumer.class);
+final class QueueConsumer {
+    private static final Logger LOG = LoggerFactory.getLogger(QueueConsumer.class);
 
     private final FluxkeeperClient client;
-    private final Shelf shelf;
+    private final QueueLayout layout;
 
     /** Recreates the queue if it has been deleted. */
     private final Mono<Void> preparing;
@@ -47,9 +47,9 @@ final class Consumer {
     /** Elements that are claimed, or about to be. */
     private final Set<String> claimed = ConcurrentHashMap.newKeySet();
 
-    Consumer(FluxkeeperClient client, Shelf shelf, Mono<Void> preparing, int attempts) {
+    QueueConsumer(FluxkeeperClient client, QueueLayout layout, Mono<Void> preparing, int attempts) {
         this.client = client;
-        this.shelf = shelf;
+        this.layout = layout;
         this.preparing = preparing;
         this.attempts = attempts;
     }
@@ -61,7 +61,7 @@ final class Consumer {
      * @param reading the decoder, which returns null for JSON null and throws {@link IllegalArgumentException} for
      *     invalid data
      */
-    <T, R> Flux<R> takeOne(
+    <T, R> Flux<R> consumeOne(
             Function<byte @Nullable [], @Nullable T> reading,
             Function<? super T, ? extends Publisher<? extends R>> work) {
         return next().flatMapMany(claim -> {
@@ -70,15 +70,15 @@ final class Consumer {
                 element = reading.apply(claim.data());
             } catch (IllegalArgumentException unreadable) {
                 LOG.warn("{} {}", claim, unreadable.getMessage());
-                return this.<R>failed(claim, unreadable).doFinally(end -> giveBack(claim.name()));
+                return this.<R>failed(claim, unreadable).doFinally(end -> releaseClaim(claim.name()));
             }
-            return whileOurs(claim, () -> work.apply(element)).doFinally(end -> giveBack(claim.name()));
+            return runWhileClaimed(claim, () -> work.apply(element)).doFinally(end -> releaseClaim(claim.name()));
         });
     }
 
-    private <R> Flux<R> whileOurs(Claim claim, Supplier<? extends Publisher<? extends R>> work) {
-        Mono<Void> over = Tenure.of(claim.session(), claim.id(), null).over();
-        return Overrun.<R>noticed(claim.toString(), work)
+    private <R> Flux<R> runWhileClaimed(Claim claim, Supplier<? extends Publisher<? extends R>> work) {
+        Mono<Void> over = LeaseTimer.of(claim.session(), claim.id(), null).awaitExpiry();
+        return OverrunDetector.<R>monitor(claim.toString(), work)
                 .takeUntilOther(over.then(Mono.error(() -> new SessionExpiredException(claim.id()))))
                 .collectList()
                 .delayUntil(results -> claim.done().doOnSuccess(removed -> claimed.remove(claim.name())))
@@ -100,29 +100,29 @@ final class Consumer {
                 .ofType(SessionEvent.Opened.class)
                 .next()
                 .switchIfEmpty(Mono.error(() -> new SessionExpiredException(null)))
-                .flatMap(opened -> Mono.defer(() -> look(client.inSession(opened.session()), opened.session()))
+                .flatMap(opened -> Mono.defer(() -> tryClaimFirst(client.inSession(opened.session()), opened.session()))
                         .onErrorResume(NoNodeException.class, deleted -> preparing.then(Mono.error(deleted)))
-                        .retryWhen(Outlasting.of(this))
+                        .retryWhen(RetryPolicy.of(this))
                         .repeatWhenEmpty(again -> again))
                 .onErrorResume(
                         SessionExpiredException.class, over -> over.session() == null ? Mono.error(over) : next());
     }
 
     /** Claims the first available element. If there is none, waits for a change and completes empty. */
-    private Mono<Claim> look(FluxkeeperClient session, SessionId id) {
+    private Mono<Claim> tryClaimFirst(FluxkeeperClient session, SessionId id) {
         Zxid seen = client.lastSeen();
-        return names(shelf.later())
-                .filter(Shelf::isLaterName)
+        return names(layout.delayed())
+                .filter(QueueLayout::isDelayedName)
                 .next()
                 .defaultIfEmpty("")
                 .flatMap(later -> {
-                    long wait = later.isEmpty() ? Long.MAX_VALUE : Shelf.dueMillis(later) - Shelf.nowMillis();
+                    long wait = later.isEmpty() ? Long.MAX_VALUE : QueueLayout.dueMillis(later) - QueueLayout.nowMillis();
                     if (wait <= 0) {
-                        return makeReady(session, later).then(Mono.defer(() -> look(session, id)));
+                        return makeReady(session, later).then(Mono.defer(() -> tryClaimFirst(session, id)));
                     }
-                    return names(shelf.claims())
+                    return names(layout.claims())
                             .collect(HashSet<String>::new, HashSet::add)
-                            .flatMapMany(taken -> names(shelf.ready()).filter(name -> !taken.contains(name)))
+                            .flatMapMany(taken -> names(layout.ready()).filter(name -> !taken.contains(name)))
                             .concatMap(name -> claim(session, id, name), 1)
                             .next()
                             .switchIfEmpty(change(seen, wait).then(Mono.empty()));
@@ -134,7 +134,7 @@ final class Consumer {
     }
 
     private Mono<Void> change(Zxid since, long waitMillis) {
-        Mono<?> changed = client.watch(WatchSpec.subtree(shelf.path().value()).after(since))
+        Mono<?> changed = client.watch(WatchSpec.subtree(layout.path().value()).after(since))
                 .next();
         return waitMillis == Long.MAX_VALUE
                 ? changed.then()
@@ -147,11 +147,11 @@ final class Consumer {
      * Atomically moves a delayed element that is due to the ready queue. Does nothing if another consumer was faster.
      */
     private Mono<Void> makeReady(FluxkeeperClient session, String name) {
-        String place = shelf.later().child(name).value();
-        String before = Shelf.nameBefore(name);
+        String place = layout.delayed().child(name).value();
+        String before = QueueLayout.nameBefore(name);
         String ready = before == null
-                ? shelf.readyPlace(Shelf.priority(name))
-                : shelf.ready().child(before).value();
+                ? layout.readyPath(QueueLayout.priority(name))
+                : layout.ready().child(before).value();
         CreateMode mode = before == null ? CreateMode.PERSISTENT_SEQUENTIAL : CreateMode.PERSISTENT;
         return client.get(place)
                 .flatMap(read -> session.multi()
@@ -167,38 +167,38 @@ final class Consumer {
         if (!claimed.add(name)) {
             return Mono.empty();
         }
-        return session.create(shelf.claims().child(name).value(), null, CreateMode.EPHEMERAL)
-                .flatMap(created -> client.get(shelf.ready().child(name).value()))
-                .map(read -> new Claim(shelf, name, session, id, read.stat().czxid(), read.data()))
+        return session.create(layout.claims().child(name).value(), null, CreateMode.EPHEMERAL)
+                .flatMap(created -> client.get(layout.ready().child(name).value()))
+                .map(read -> new Claim(layout, name, session, id, read.stat().czxid(), read.data()))
                 .onErrorResume(NodeExistsException.class, others -> {
                     claimed.remove(name);
                     return Mono.empty();
                 })
                 .onErrorResume(NoNodeException.class, done -> {
-                    giveBack(name);
+                    releaseClaim(name);
                     return Mono.empty();
                 })
-                .doOnError(failure -> giveBack(name));
+                .doOnError(failure -> releaseClaim(name));
     }
 
     /** Releases all claims. Call this only after all work has stopped. */
-    void giveBackAll() {
-        List.copyOf(claimed).forEach(this::giveBack);
+    void releaseAllClaims() {
+        List.copyOf(claimed).forEach(this::releaseClaim);
     }
 
     /** Deletes the claim after all earlier writes. If that fails, the claim is deleted when the session ends. */
-    private void giveBack(String name) {
+    private void releaseClaim(String name) {
         if (claimed.remove(name)) {
-            client.delete(shelf.claims().child(name).value())
+            client.delete(layout.claims().child(name).value())
                     .then()
                     .onErrorComplete(NoNodeException.class)
-                    .retryWhen(Outlasting.of("a claim of " + name))
+                    .retryWhen(RetryPolicy.of("a claim of " + name))
                     .subscribe(null, goneWithItsSession -> {});
         }
     }
 
     @Override
     public String toString() {
-        return "a consumer of " + shelf.path();
+        return "a consumer of " + layout.path();
     }
 }

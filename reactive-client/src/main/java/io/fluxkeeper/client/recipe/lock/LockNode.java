@@ -8,24 +8,24 @@ import java.util.List;
  * One acquisition's entry in the wait queue of one lock path.
  *
  * @param directory the czxid of the lock directory
- * @param tickets the znodes in order: one for a lock, or one per permit
+ * @param names the znodes in order: one for a lock, or one per permit
  * @param twins extra znodes for Curator, usually none; see {@link CuratorNames}
  */
-record Place(LockSpec.Part part, Zxid directory, List<Ticket> tickets, List<ZnodePath> twins) {
+record LockNode(LockSpec.Part part, Zxid directory, List<LockNodeName> names, List<ZnodePath> twins) {
     /** Whether Curator sorts this node before all of its own, regardless of sequence numbers. */
     boolean sortsFirstForCurator() {
-        return twins.isEmpty() && part.kind() != Ticket.Kind.PERMIT;
+        return twins.isEmpty() && part.kind() != LockNodeName.Kind.PERMIT;
     }
 
-    Ticket first() {
-        return tickets.get(0);
+    LockNodeName first() {
+        return names.get(0);
     }
 
-    Ticket last() {
-        return tickets.get(tickets.size() - 1);
+    LockNodeName last() {
+        return names.get(names.size() - 1);
     }
 
-    ZnodePath pathOf(Ticket ticket) {
+    ZnodePath pathOf(LockNodeName ticket) {
         return part.path().child(ticket.name());
     }
 }

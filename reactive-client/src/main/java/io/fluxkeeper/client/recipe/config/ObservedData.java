@@ -9,24 +9,24 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** A copy of znode data, built from the events of an observation. */
-final class Stored {
+final class ObservedData {
     private final SortedMap<ZnodePath, byte[]> znodes = new TreeMap<>();
-    private boolean showing = true;
+    private boolean resyncing = true;
 
     /** @return whether the copy is now consistent, that is, complete and at a transaction boundary */
-    synchronized boolean take(TreeEvent event) {
+    synchronized boolean apply(TreeEvent event) {
         if (event instanceof TreeEvent.Reset) {
-            showing = true;
+            resyncing = true;
             znodes.clear();
         } else if (event instanceof TreeEvent.Exact) {
-            showing = false;
+            resyncing = false;
         } else if (event instanceof TreeEvent.Changed changed && changed.type() == EventType.DELETED) {
             znodes.remove(changed.path());
         } else if (event instanceof TreeEvent.OfZnode znode) {
             byte[] data = znode.data();
             znodes.put(znode.path(), data == null ? new byte[0] : data);
         }
-        return !showing && isLastOfItsTransaction(event);
+        return !resyncing && isLastOfItsTransaction(event);
     }
 
     private static boolean isLastOfItsTransaction(TreeEvent event) {

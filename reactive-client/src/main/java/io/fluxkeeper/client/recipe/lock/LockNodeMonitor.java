@@ -4,7 +4,7 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.OtherHistoryException;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.client.WatchSpec;
-import io.fluxkeeper.client.recipe.support.Outlasting;
+import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.EventType;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -19,33 +19,33 @@ import reactor.core.publisher.Mono;
  * Detects the deletion of a holder's lock nodes. An operator may delete them, or restore a backup that lacks them;
  * another client can then acquire the lock although the holder's session is alive.
  */
-final class Presence {
+final class LockNodeMonitor {
     private final FluxkeeperClient session;
-    private final Place place;
+    private final LockNode place;
     private final Set<ZnodePath> znodes;
 
     /** The zxid at which the nodes were last known to exist. */
     private volatile Zxid seen;
 
-    private Presence(FluxkeeperClient session, Line line) {
+    private LockNodeMonitor(FluxkeeperClient session, WaitQueue line) {
         this.session = session;
-        this.place = line.place();
-        this.znodes = place.tickets().stream().map(place::pathOf).collect(Collectors.toCollection(LinkedHashSet::new));
+        this.place = line.node();
+        this.znodes = place.names().stream().map(place::pathOf).collect(Collectors.toCollection(LinkedHashSet::new));
         this.seen = line.seen();
     }
 
     /** Completes when any of the lock nodes is gone. Uses one watch per lock path. */
-    static Mono<Void> over(FluxkeeperClient session, List<Line> lines) {
+    static Mono<Void> awaitDeletion(FluxkeeperClient session, List<WaitQueue> lines) {
         return Flux.fromIterable(lines)
-                .flatMap(line -> new Presence(session, line).over().thenReturn(true), LockSpec.PLACES_MAX)
+                .flatMap(line -> new LockNodeMonitor(session, line).awaitDeletion().thenReturn(true), LockSpec.NODES_MAX)
                 .next()
                 .then();
     }
 
-    private Mono<Void> over() {
-        return Mono.defer(this::mayBeOver)
-                .then(Mono.defer(this::areAllThere))
-                .retryWhen(Outlasting.of("checking the lock nodes of " + place.part().path()))
+    private Mono<Void> awaitDeletion() {
+        return Mono.defer(this::awaitPossibleDeletion)
+                .then(Mono.defer(this::allExist))
+                .retryWhen(RetryPolicy.of("checking the lock nodes of " + place.part().path()))
                 .repeat()
                 .takeWhile(all -> all)
                 .then();
@@ -55,7 +55,7 @@ final class Presence {
      * Completes when a node may have been deleted: on a deletion, on a full-state resync (which may hide one), or after
      * a restore from backup.
      */
-    private Mono<Void> mayBeOver() {
+    private Mono<Void> awaitPossibleDeletion() {
         WatchSpec deletions = znodes.size() == 1
                 ? WatchSpec.znode(place.pathOf(place.first()).value())
                 : WatchSpec.children(place.part().path().value());
@@ -69,7 +69,7 @@ final class Presence {
                 .then();
     }
 
-    private Mono<Boolean> areAllThere() {
+    private Mono<Boolean> allExist() {
         return Flux.fromIterable(znodes)
                 .flatMap(znode -> session.exists(znode.value()))
                 .count()

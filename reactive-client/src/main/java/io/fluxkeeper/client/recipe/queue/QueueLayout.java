@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Schedulers;
 
 /** The znode layout of a queue. Elements are consumed in name order. */
-record Shelf(ZnodePath path) {
+record QueueLayout(ZnodePath path) {
     private static final int DUE_DIGITS = 13;
     private static final int PRIORITY_DIGITS = 3;
 
@@ -27,7 +27,7 @@ record Shelf(ZnodePath path) {
     }
 
     /** The parent of delayed elements that are not due yet. */
-    ZnodePath later() {
+    ZnodePath delayed() {
         return path.child("later");
     }
 
@@ -42,20 +42,20 @@ record Shelf(ZnodePath path) {
     }
 
     /** The path prefix of a new element; the service appends the sequence number. */
-    String readyPlace(int priority) {
+    String readyPath(int priority) {
         return ready().value() + "/" + digits(priority, PRIORITY_DIGITS) + "-";
     }
 
-    String laterPlace(long dueMillis, int priority) {
-        return later().value() + "/" + digits(dueMillis, DUE_DIGITS) + "-" + digits(priority, PRIORITY_DIGITS) + "-";
+    String delayedPath(long dueMillis, int priority) {
+        return delayed().value() + "/" + digits(dueMillis, DUE_DIGITS) + "-" + digits(priority, PRIORITY_DIGITS) + "-";
     }
 
     /**
      * The path of an element awaiting a retry. It embeds the element's unique name, which preserves its position in the
      * queue.
      */
-    ZnodePath laterPlace(long dueMillis, String name) {
-        return later().child(digits(dueMillis, DUE_DIGITS) + "-" + name);
+    ZnodePath delayedPath(long dueMillis, String name) {
+        return delayed().child(digits(dueMillis, DUE_DIGITS) + "-" + name);
     }
 
     /**
@@ -92,7 +92,7 @@ record Shelf(ZnodePath path) {
     }
 
     /** Whether the name is that of a delayed element, as opposed to a manually created znode. */
-    static boolean isLaterName(String name) {
+    static boolean isDelayedName(String name) {
         return LATER_NAME.matcher(name).matches();
     }
 

@@ -13,16 +13,16 @@ import java.util.BitSet;
  * @param has the partitions assigned to the worker
  * @param leaving revoked partitions that the worker has not released yet
  */
-record Entry(String worker, int weight, BitSet has, BitSet leaving) {
+record WorkerAssignment(String worker, int weight, BitSet has, BitSet leaving) {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** The JSON representation. */
     @JsonIgnoreProperties(ignoreUnknown = true)
     private record Stored(String worker, int weight, String has, String leaving) {}
 
-    static Entry of(byte[] data, int partitions) throws IOException {
+    static WorkerAssignment of(byte[] data, int partitions) throws IOException {
         Stored stored = JSON.readValue(data, Stored.class);
-        return new Entry(
+        return new WorkerAssignment(
                 stored.worker,
                 stored.weight,
                 Ranges.parse(stored.has, partitions),
@@ -42,7 +42,7 @@ record Entry(String worker, int weight, BitSet has, BitSet leaving) {
     }
 
     /** Returns a copy with the given number of partitions, highest first, moved from {@code has} to {@code leaving}. */
-    Entry takingAway(int partitions) {
+    WorkerAssignment revoking(int partitions) {
         BitSet less = (BitSet) has.clone();
         BitSet more = (BitSet) leaving.clone();
         for (int i = 0; i < partitions; i++) {
@@ -50,12 +50,12 @@ record Entry(String worker, int weight, BitSet has, BitSet leaving) {
             less.clear(last);
             more.set(last);
         }
-        return new Entry(worker, weight, less, more);
+        return new WorkerAssignment(worker, weight, less, more);
     }
 
-    Entry giving(BitSet partitions) {
+    WorkerAssignment assigning(BitSet partitions) {
         BitSet more = (BitSet) has.clone();
         more.or(partitions);
-        return new Entry(worker, weight, more, leaving);
+        return new WorkerAssignment(worker, weight, more, leaving);
     }
 }
