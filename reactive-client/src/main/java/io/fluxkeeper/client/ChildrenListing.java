@@ -27,7 +27,7 @@ final class ChildrenListing {
         return Flux.defer(() -> {
             ChildrenListing listing = new ChildrenListing(session, spec);
             Flux<ChildNames> pages = listing.first().expand(listing::next).doOnCancel(listing::unpin);
-            return spec.pinned() ? Flux.using(session::stay, pinned -> pages, Disposable::dispose) : pages;
+            return spec.pinned() ? Flux.using(session::pinToPeer, pinned -> pages, Disposable::dispose) : pages;
         });
     }
 

@@ -612,7 +612,7 @@ public final class FluxkeeperClient {
     public Flux<PeerStatus> statusOfAllPeers(Duration timeout) {
         return checkedFlux(() -> {
             ClientOptions.positive("timeout", timeout);
-            return Flux.defer(() -> StatusRequest.askAll(
+            return Flux.defer(() -> StatusRequest.queryAll(
                     session.options(), timeout, session.loop().another()));
         });
     }

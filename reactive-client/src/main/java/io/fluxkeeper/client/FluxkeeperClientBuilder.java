@@ -345,7 +345,7 @@ public final class FluxkeeperClientBuilder {
         ClientOptions.positive("timeout", timeout);
         ClientOptions options = options();
         Timer clock = timer;
-        return Flux.defer(() -> StatusRequest.askAll(options, timeout, ClientLoop.next(clock)));
+        return Flux.defer(() -> StatusRequest.queryAll(options, timeout, ClientLoop.next(clock)));
     }
 
     /**

@@ -1,7 +1,7 @@
 package io.fluxkeeper.client;
 
 import io.fluxkeeper.client.connection.NullableBytes;
-import io.fluxkeeper.client.session.Refusals;
+import io.fluxkeeper.client.session.ErrorResponses;
 import io.fluxkeeper.core.protocol.OperationResult;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -97,7 +97,7 @@ record RootPath(ZnodePath top) {
                 original.resume());
         return failure instanceof ListingEndedException ended
                 ? new ListingEndedException(refused, ended.after())
-                : Refusals.exceptionOf(refused, 0);
+                : ErrorResponses.exceptionOf(refused, 0);
     }
 
     /** An error may refer to a znode above the root, for example one whose quota is exceeded. */

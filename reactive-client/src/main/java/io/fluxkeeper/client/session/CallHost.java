@@ -9,7 +9,7 @@ interface CallHost extends WatchHost {
     void progress();
 
     /** The last connection failure; null if the client is connected or no attempt has failed yet. */
-    @Nullable Throwable unreached();
+    @Nullable Throwable connectionFailure();
 
     /** Whether calls are observed and may therefore carry a trace context. */
     boolean isObserved();

@@ -44,33 +44,33 @@ import reactor.core.publisher.Sinks;
  * A client's session with the ensemble, from the first connection until it is closed or expires. A lasting client opens
  * a new session after session expiry: in-flight writes fail, while queued calls and all watches carry over. All state
  * is confined to the client's event loop. {@link #read}, {@link #write}, {@link #states}, {@link #close} and the other
- * methods marked thread-safe may be called on any thread; calls reach the loop through the {@link Inbox}.
+ * methods marked thread-safe may be called on any thread; calls reach the loop through the {@link CallQueue}.
  */
-public final class ClientSession implements CallHost, Attaching.Listener {
+public final class ClientSession implements CallHost, SessionAttacher.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(ClientSession.class);
 
     private final ClientOptions options;
     private final ClientLoop loop;
     private final Random random;
     private final Connector connector;
-    private final Attaching attaching;
+    private final SessionAttacher attacher;
     private final Addresses addresses;
-    private final Homecoming homecoming;
-    private final LearnedPeers learnedPeers;
+    private final PreferredPeerReturn preferredPeerReturn;
+    private final PeerDiscovery peerDiscovery;
     private final Heartbeats heartbeats;
-    private final Writes writes;
-    private final Reads reads;
+    private final WritePipeline writes;
+    private final PendingReads reads;
 
     /** Insertion-ordered, so that watches resume in the order they were created. */
     private final Set<WatchSubscription> watches = new LinkedHashSet<>();
 
-    private final Inbox inbox;
+    private final CallQueue inbox;
     private final Deadlines deadlines;
     private final PendingCalls pendingWrites;
     private final PendingCalls pendingReads;
 
     /** Number of activities, such as pinned listings, that would break if the client moved to another peer. */
-    private final AtomicInteger bound = new AtomicInteger();
+    private final AtomicInteger peerPins = new AtomicInteger();
 
     private final SessionStates states;
     private final SessionEvents events = new SessionEvents();
@@ -90,7 +90,7 @@ public final class ClientSession implements CallHost, Attaching.Listener {
     private @Nullable Disposable closeTimeout;
     private @Nullable Opening opening;
     private boolean closing;
-    private boolean over;
+    private boolean terminated;
 
     /** The fatal error that makes the client unusable, or null. */
     private @Nullable ClientClosedException broken;
@@ -101,9 +101,9 @@ public final class ClientSession implements CallHost, Attaching.Listener {
         this.random = random;
         this.connector = new Connector(
                 loop, options.connectTimeout(), options.keepAlive(), options.keepAliveTimeout(), options.tls());
-        this.writes = new Writes(this);
-        this.reads = new Reads(this, writes);
-        this.inbox = new Inbox(loop, this::accept);
+        this.writes = new WritePipeline(this);
+        this.reads = new PendingReads(this, writes);
+        this.inbox = new CallQueue(loop, this::accept);
         this.pendingWrites = new PendingCalls(options.pendingWritesMax());
         this.pendingReads = new PendingCalls(options.pendingReadsMax());
         this.deadlines = new Deadlines(loop, options.requestTimeout(), action -> {
@@ -113,9 +113,9 @@ public final class ClientSession implements CallHost, Attaching.Listener {
         this.heartbeats = new Heartbeats(this);
         this.states = new SessionStates(loop, () -> heartbeats.leaseLeft(null));
         this.addresses = new Addresses(options.addresses(), random);
-        this.homecoming = new Homecoming(loop, options, addresses.preferred(), random, this::goHome);
-        this.learnedPeers = new LearnedPeers(loop, addresses, options.learnsPeers());
-        this.attaching = new Attaching(loop, connector, addresses, options, newBackoff(), this);
+        this.preferredPeerReturn = new PreferredPeerReturn(loop, options, addresses.preferred(), random, this::returnToPreferredPeer);
+        this.peerDiscovery = new PeerDiscovery(loop, addresses, options.learnsPeers());
+        this.attacher = new SessionAttacher(loop, connector, addresses, options, newBackoff(), this);
     }
 
     /** Opens a new session for every subscription, and emits it on the loop once it is attached. */
@@ -137,7 +137,7 @@ public final class ClientSession implements CallHost, Attaching.Listener {
         loop.execute(() -> {
             loop.onLinkageError(session::broken);
             session.deadlines.begin();
-            session.attaching.start();
+            session.attacher.start();
         });
         return session;
     }
@@ -162,16 +162,16 @@ public final class ClientSession implements CallHost, Attaching.Listener {
     /**
      * Returns a write that is applied exactly once with a session, and at most once without. Cold and thread-safe.
      *
-     * @param only the session that the write is restricted to; null for any
+     * @param boundSession the session that the write is restricted to; null for any
      */
     public <R extends ServerReply> Mono<R> write(
             Routes.Route<?, R> route,
-            @Nullable SessionId only,
+            @Nullable SessionId boundSession,
             Function<@Nullable WriteStamp, ? extends ClientRequest> request) {
         return observed(route, new Mono<>() {
             @Override
             public void subscribe(CoreSubscriber<? super R> actual) {
-                inbox.submit(writes.new Write<R>(route, only, request, actual), actual, pendingWrites);
+                inbox.submit(writes.new Write<R>(route, boundSession, request, actual), actual, pendingWrites);
             }
         });
     }
@@ -206,10 +206,10 @@ public final class ClientSession implements CallHost, Attaching.Listener {
      * How long the session is guaranteed to stay alive without further contact; zero once the lease has run out.
      * Thread-safe.
      *
-     * @param only returns zero unless this is the current session; null for whichever session is current
+     * @param boundSession returns zero unless this is the current session; null for whichever session is current
      */
-    public Duration leaseLeft(@Nullable SessionId only) {
-        return heartbeats.leaseLeft(only);
+    public Duration leaseLeft(@Nullable SessionId boundSession) {
+        return heartbeats.leaseLeft(boundSession);
     }
 
     /** The timeout granted to the current or last session, or the requested timeout before the first. Thread-safe. */
@@ -219,9 +219,9 @@ public final class ClientSession implements CallHost, Attaching.Listener {
     }
 
     /** Keeps the client at its current peer, barring failures, until the result is disposed. Thread-safe. */
-    public Disposable stay() {
-        bound.incrementAndGet();
-        return Disposables.composite(bound::decrementAndGet);
+    public Disposable pinToPeer() {
+        peerPins.incrementAndGet();
+        return Disposables.composite(peerPins::decrementAndGet);
     }
 
     /** Closes the session after all earlier writes, and completes when it is closed. Thread-safe. */
@@ -254,7 +254,7 @@ public final class ClientSession implements CallHost, Attaching.Listener {
             newOpening.timeout = loop.after(timeout, this::notOpened);
         }
         deadlines.begin();
-        attaching.start();
+        attacher.start();
     }
 
     private void notOpened() {
@@ -263,7 +263,7 @@ public final class ClientSession implements CallHost, Attaching.Listener {
     }
 
     private NotReachableException notReachable(String what) {
-        Throwable last = attaching.lastFailure();
+        Throwable last = attacher.lastFailure();
         return new NotReachableException(
                 "no peer of " + options.addresses() + what
                         + (last == null ? "" : "; last error: " + StreamErrors.describe(last)),
@@ -275,16 +275,16 @@ public final class ClientSession implements CallHost, Attaching.Listener {
      * change.
      */
     @Override
-    public boolean onHopeless() {
+    public boolean onPermanentFailure() {
         boolean goesOn = opening == null;
         failOpening(notReachable(" accepts this client"));
         return goesOn;
     }
 
     /** Fails all calls, pending and future ones. */
-    private void broken(LinkageError misfit) {
-        if (!over) {
-            ClientClosedException why = ClientClosedException.of(misfit);
+    private void broken(LinkageError linkageError) {
+        if (!terminated) {
+            ClientClosedException why = ClientClosedException.of(linkageError);
             broken = why;
             failOpening(why);
             end(new SessionState.Closed());
@@ -301,19 +301,19 @@ public final class ClientSession implements CallHost, Attaching.Listener {
         }
     }
 
-    private void accept(Operation<?> operation) {
+    private void accept(ClientCall<?> operation) {
         if (operation.isCancelled()) {
-            operation.freePlace();
-        } else if (closing || over) {
-            operation.freePlace();
-            operation.fail(whyOver());
+            operation.releaseSlot();
+        } else if (closing || terminated) {
+            operation.releaseSlot();
+            operation.fail(terminationError());
         } else {
             deadlines.set(operation);
             try {
                 operation.accepted();
-            } catch (LinkageError misfit) {
-                broken(misfit);
-                operation.fail(whyOver());
+            } catch (LinkageError linkageError) {
+                broken(linkageError);
+                operation.fail(terminationError());
             }
         }
     }
@@ -329,8 +329,8 @@ public final class ClientSession implements CallHost, Attaching.Listener {
     @Override
     public void onAttached(Link attached, ServerReply.@Nullable SessionOpened opened, long sentNanos) {
         link = attached;
-        homecoming.attached(attached.address());
-        learnedPeers.attached(attached);
+        preferredPeerReturn.attached(attached.address());
+        peerDiscovery.attached(attached);
         seenHere = Zxid.ZERO;
         attached.whenClosed(() -> lost(attached));
         boolean isNew = session == null;
@@ -339,9 +339,9 @@ public final class ClientSession implements CallHost, Attaching.Listener {
             // Opening or attaching a session is a transaction, so its zxid exceeds every earlier zxid of the same
             // history.
             boolean isEarlier = before != null && !opened.zxid().isAfter(before);
-            if (isEarlier || !writes.areKnown(opened.lastCxid())) {
+            if (isEarlier || !writes.serviceHasAckedWrites(opened.lastCxid())) {
                 otherHistory(opened.zxid());
-                writes.otherHistory(opened.lastCxid());
+                writes.onHistoryChanged(opened.lastCxid());
             }
             seen(opened.zxid());
             session = opened.session();
@@ -372,12 +372,12 @@ public final class ClientSession implements CallHost, Attaching.Listener {
             case SESSION_OVER -> {
                 if (session != null && refused.code() == ErrorCode.SESSION_EXPIRED) {
                     expired();
-                    return !over;
+                    return !terminated;
                 }
             }
             case BAD_REQUEST, NOT_APPLIED -> {
                 if (opening != null) {
-                    failOpening(Refusals.exceptionOf(refused, 0));
+                    failOpening(ErrorResponses.exceptionOf(refused, 0));
                     return false;
                 }
             }
@@ -406,8 +406,8 @@ public final class ClientSession implements CallHost, Attaching.Listener {
         }
         LOG.info("{} disconnects from {}: {}{}", name(), left.address(), why, cause == null ? "" : ": " + cause);
         link = null;
-        homecoming.stop();
-        learnedPeers.stop();
+        preferredPeerReturn.stop();
+        peerDiscovery.stop();
         heartbeats.detached();
         writes.detached();
         states.suspend();
@@ -418,8 +418,8 @@ public final class ClientSession implements CallHost, Attaching.Listener {
      * Moves back to the preferred peer. Not while a client without a session has writes in flight: they have no cxid,
      * so they cannot be resent safely.
      */
-    private boolean goHome() {
-        if (link == null || bound.get() > 0 || session == null && writes.anySent()) {
+    private boolean returnToPreferredPeer() {
+        if (link == null || peerPins.get() > 0 || session == null && writes.anySent()) {
             return false;
         }
         addresses.startOver();
@@ -431,7 +431,7 @@ public final class ClientSession implements CallHost, Attaching.Listener {
     private void leave(Link left, Throwable why) {
         left.close(); // close first, so that detaching the watches sends no cancel frames
         watches.forEach(WatchSubscription::detached);
-        attaching.next(why);
+        attacher.next(why);
     }
 
     @Override
@@ -440,7 +440,7 @@ public final class ClientSession implements CallHost, Attaching.Listener {
         if (closing || !options.lasting()) {
             end(closing ? new SessionState.Closed() : new SessionState.Expired());
         } else if (ended != null) { // otherwise this expiry was already handled
-            openAnother(ended);
+            openNextSession(ended);
         }
     }
 
@@ -448,7 +448,7 @@ public final class ClientSession implements CallHost, Attaching.Listener {
      * Opens the next session of a lasting client. Writes sent in the expired session fail; everything else waits for
      * the new session.
      */
-    private void openAnother(SessionId ended) {
+    private void openNextSession(SessionId ended) {
         LOG.info("{} has expired; opening another one", ended);
         session = null;
         password = null;
@@ -464,7 +464,7 @@ public final class ClientSession implements CallHost, Attaching.Listener {
     }
 
     private void beginClose() {
-        if (closing || over) {
+        if (closing || terminated) {
             return;
         }
         closing = true;
@@ -473,9 +473,9 @@ public final class ClientSession implements CallHost, Attaching.Listener {
             end(new SessionState.Closed());
             return;
         }
-        Duration patience = options.requestTimeout().isZero() ? options.sessionTimeout() : options.requestTimeout();
-        closeTimeout = loop.after(patience, () -> end(new SessionState.Closed())); // leave the session to expire
-        Writes.Write<ServerReply.SessionClosed> close =
+        Duration closeWait = options.requestTimeout().isZero() ? options.sessionTimeout() : options.requestTimeout();
+        closeTimeout = loop.after(closeWait, () -> end(new SessionState.Closed())); // leave the session to expire
+        WritePipeline.Write<ServerReply.SessionClosed> close =
                 writes.new Write<>(Routes.SESSION_CLOSE, null, ClientRequest.CloseSession::new, new Closing());
         close.request(1);
         close.accepted();
@@ -483,30 +483,30 @@ public final class ClientSession implements CallHost, Attaching.Listener {
 
     /** Terminates the client and fails all pending calls. */
     private void end(SessionState last) {
-        if (over) {
+        if (terminated) {
             return;
         }
-        over = true;
+        terminated = true;
         LOG.info("{} is {}", name(), last);
-        heartbeats.over();
+        heartbeats.stop();
         states.enter(last); // first, so that a caller whose call fails sees the final state
         states.complete();
         events.lost(last instanceof SessionState.Expired ? SessionEvent.Reason.EXPIRED : SessionEvent.Reason.CLOSED);
         events.complete();
         Link left = link;
         link = null;
-        attaching.stop();
-        homecoming.stop();
-        learnedPeers.stop();
+        attacher.stop();
+        preferredPeerReturn.stop();
+        peerDiscovery.stop();
         deadlines.end();
         watchdog.dispose();
         if (closeTimeout != null) {
             closeTimeout.dispose();
         }
-        writes.failAll(this::whyOver);
-        reads.failAll(this::whyOver);
+        writes.failAll(this::terminationError);
+        reads.failAll(this::terminationError);
         for (WatchSubscription watch : List.copyOf(watches)) {
-            watch.end(last instanceof SessionState.Expired || broken != null ? whyOver() : null);
+            watch.end(last instanceof SessionState.Expired || broken != null ? terminationError() : null);
         }
         watches.clear();
         if (left != null) {
@@ -515,7 +515,7 @@ public final class ClientSession implements CallHost, Attaching.Listener {
         closed.tryEmitEmpty();
     }
 
-    private Throwable whyOver() {
+    private Throwable terminationError() {
         if (broken != null) {
             return broken;
         }
@@ -530,12 +530,12 @@ public final class ClientSession implements CallHost, Attaching.Listener {
 
     @Override
     public void progress() {
-        attaching.progress();
+        attacher.resetBackoff();
     }
 
     @Override
-    public @Nullable Throwable unreached() {
-        return link == null ? attaching.lastFailure() : null;
+    public @Nullable Throwable connectionFailure() {
+        return link == null ? attacher.lastFailure() : null;
     }
 
     @Override
@@ -583,8 +583,8 @@ public final class ClientSession implements CallHost, Attaching.Listener {
 
     @Override
     public void enter(WatchSubscription watch) {
-        if (over || closing) {
-            watch.end(whyOver());
+        if (terminated || closing) {
+            watch.end(terminationError());
             return;
         }
         watches.add(watch);
@@ -599,7 +599,7 @@ public final class ClientSession implements CallHost, Attaching.Listener {
     }
 
     /** The subscriber waiting for the session to open. */
-    private final class Opening extends Answer<ClientSession> {
+    private final class Opening extends SingleValueSubscription<ClientSession> {
         private @Nullable Disposable timeout;
 
         Opening(CoreSubscriber<? super ClientSession> actual) {

@@ -18,17 +18,17 @@ final class Deadlines {
     private static final Duration SWEEP_MAX = Duration.ofSeconds(1);
 
     /** Passes each pending call to the action, which may fail it. */
-    interface Unanswered {
-        void forEach(Consumer<Operation<?>> action);
+    interface PendingCallSource {
+        void forEach(Consumer<ClientCall<?>> action);
     }
 
     private final ClientLoop loop;
     private final Duration timeout;
-    private final Unanswered unanswered;
+    private final PendingCallSource unanswered;
     private @Nullable Disposable sweep;
 
     /** @param timeout the timeout of each call; zero for none */
-    Deadlines(ClientLoop loop, Duration timeout, Unanswered unanswered) {
+    Deadlines(ClientLoop loop, Duration timeout, PendingCallSource unanswered) {
         this.loop = loop;
         this.timeout = timeout;
         this.unanswered = unanswered;
@@ -48,7 +48,7 @@ final class Deadlines {
     }
 
     /** Sets the call's deadline, counting from now. */
-    void set(Operation<?> operation) {
+    void set(ClientCall<?> operation) {
         if (!timeout.isZero()) {
             operation.deadlineNanos = loop.nanos() + timeout.toNanos();
         }

@@ -67,7 +67,7 @@ final class Heartbeats {
     }
 
     /** Stops heartbeats permanently. */
-    void over() {
+    void stop() {
         endLease();
         detached();
     }
@@ -75,11 +75,11 @@ final class Heartbeats {
     /**
      * The remaining lease; zero once it has run out or the session is closing. Thread-safe.
      *
-     * @param only returns zero unless this is the current session; null for whichever session is current
+     * @param boundSession returns zero unless this is the current session; null for whichever session is current
      */
-    Duration leaseLeft(@Nullable SessionId only) {
+    Duration leaseLeft(@Nullable SessionId boundSession) {
         Lease now = lease;
-        if (ended || now == null || only != null && !only.equals(now.session)) {
+        if (ended || now == null || boundSession != null && !boundSession.equals(now.session)) {
             return Duration.ZERO;
         }
         long left = timeoutNanos - (host.loop().nanos() - now.fromNanos);
@@ -92,10 +92,10 @@ final class Heartbeats {
     }
 
     private void schedule() {
-        next = host.loop().after(Duration.ofNanos(timeoutNanos / PER_TIMEOUT), this::beat);
+        next = host.loop().after(Duration.ofNanos(timeoutNanos / PER_TIMEOUT), this::sendHeartbeat);
     }
 
-    private void beat() {
+    private void sendHeartbeat() {
         Link current = link;
         SessionId session = host.session();
         Lease confirmed = lease;

@@ -17,16 +17,16 @@ final class SessionEvents {
      * @param session the current session, or null
      * @param whyNone why the last session ended; null while a session is open
      */
-    private record Present(@Nullable SessionId session, SessionEvent.@Nullable Reason whyNone) {}
+    private record CurrentSession(@Nullable SessionId session, SessionEvent.@Nullable Reason whyNone) {}
 
-    private final Sinks.Many<Present> present = Sinks.many().replay().latest();
+    private final Sinks.Many<CurrentSession> present = Sinks.many().replay().latest();
 
     void opened(SessionId session) {
-        present.tryEmitNext(new Present(session, null));
+        present.tryEmitNext(new CurrentSession(session, null));
     }
 
     void lost(SessionEvent.Reason why) {
-        present.tryEmitNext(new Present(null, why));
+        present.tryEmitNext(new CurrentSession(null, why));
     }
 
     /** Completes the stream; no further session will be opened. */
@@ -37,17 +37,17 @@ final class SessionEvents {
     /** Thread-safe. */
     Flux<SessionEvent> events() {
         return Flux.defer(() -> {
-            Told told = new Told();
+            SubscriberView told = new SubscriberView();
             return present.asFlux().onBackpressureLatest().concatMapIterable(told::of, 1);
         });
     }
 
     /** Tracks which sessions one subscriber has been notified of. */
-    private static final class Told {
+    private static final class SubscriberView {
         private @Nullable SessionId session;
         private @Nullable SessionId previous;
 
-        List<SessionEvent> of(Present next) {
+        List<SessionEvent> of(CurrentSession next) {
             List<SessionEvent> news = new ArrayList<>(2);
             SessionId known = session;
             if (known != null && !known.equals(next.session)) {

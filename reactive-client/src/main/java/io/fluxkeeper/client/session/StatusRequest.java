@@ -24,18 +24,18 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Queries one address for its status over a dedicated connection. Confined to one event loop. */
-public final class StatusRequest extends Answer<PeerStatus> implements ReplyHandler<ServerReply.Status> {
+public final class StatusRequest extends SingleValueSubscription<PeerStatus> implements ReplyHandler<ServerReply.Status> {
     private final ClientLoop loop;
     private final Connector connector;
-    private final Duration patience;
+    private final Duration queryTimeout;
     private final Address address;
-    private final List<ClientRequest.Authenticate> proofs;
+    private final List<ClientRequest.Authenticate> credentials;
 
     /**
      * Whether to authenticate first. Done only after an anonymous request fails, because an unhealthy peer may be
      * unable to verify credentials.
      */
-    private boolean proving;
+    private boolean authenticating;
 
     private @Nullable Disposable connecting;
     private @Nullable Disposable timeout;
@@ -43,34 +43,34 @@ public final class StatusRequest extends Answer<PeerStatus> implements ReplyHand
 
     private StatusRequest(
             ClientOptions options,
-            Duration patience,
+            Duration queryTimeout,
             ClientLoop loop,
             Address address,
             CoreSubscriber<? super PeerStatus> actual) {
         super(actual);
         this.loop = loop;
-        this.connector = new Connector(loop, patience, options.keepAlive(), options.keepAliveTimeout(), options.tls());
-        this.patience = patience;
+        this.connector = new Connector(loop, queryTimeout, options.keepAlive(), options.keepAliveTimeout(), options.tls());
+        this.queryTimeout = queryTimeout;
         this.address = address;
-        this.proofs = options.proofs();
+        this.credentials = options.proofs();
     }
 
     /**
      * Queries all addresses in parallel and emits the results in order. Cold.
      *
-     * @param patience the timeout for all queries together
+     * @param queryTimeout the timeout for all queries together
      */
-    public static Flux<PeerStatus> askAll(ClientOptions options, Duration patience, ClientLoop loop) {
+    public static Flux<PeerStatus> queryAll(ClientOptions options, Duration queryTimeout, ClientLoop loop) {
         return Flux.fromIterable(options.addresses())
-                .flatMapSequential(address -> ask(options, patience, loop, address), Integer.MAX_VALUE);
+                .flatMapSequential(address -> query(options, queryTimeout, loop, address), Integer.MAX_VALUE);
     }
 
     /** Emits a failure as a value, so that one unavailable peer does not abort the other queries. */
-    static Mono<PeerStatus> ask(ClientOptions options, Duration patience, ClientLoop loop, Address address) {
+    static Mono<PeerStatus> query(ClientOptions options, Duration queryTimeout, ClientLoop loop, Address address) {
         return new Mono<>() {
             @Override
             public void subscribe(CoreSubscriber<? super PeerStatus> actual) {
-                StatusRequest request = new StatusRequest(options, patience, loop, address, actual);
+                StatusRequest request = new StatusRequest(options, queryTimeout, loop, address, actual);
                 actual.onSubscribe(request);
                 loop.execute(request::begin);
             }
@@ -81,9 +81,9 @@ public final class StatusRequest extends Answer<PeerStatus> implements ReplyHand
         if (isCancelled()) {
             return;
         }
-        loop.onLinkageError(misfit -> failed(ClientClosedException.of(misfit)));
+        loop.onLinkageError(linkageError -> failed(ClientClosedException.of(linkageError)));
         timeout = loop.after(
-                patience, () -> failed(new NotReachableException(address + " did not answer in time", null)));
+                queryTimeout, () -> failed(new NotReachableException(address + " did not answer in time", null)));
         connect();
     }
 
@@ -92,35 +92,35 @@ public final class StatusRequest extends Answer<PeerStatus> implements ReplyHand
                 address,
                 connected -> {
                     link = connected;
-                    ask(connected, proving ? 0 : proofs.size());
+                    query(connected, authenticating ? 0 : credentials.size());
                 },
                 this::lost);
     }
 
     /** @param next the index of the next credential to send before the status request */
-    private void ask(Link connected, int next) {
-        if (next < proofs.size()) {
-            connected.request(Routes.AUTHENTICATE, proofs.get(next), next, new Proved(connected));
+    private void query(Link connected, int next) {
+        if (next < credentials.size()) {
+            connected.request(Routes.AUTHENTICATE, credentials.get(next), next, new AuthHandler(connected));
         } else {
-            connected.request(Routes.ENSEMBLE_STATUS, new ClientRequest.EnsembleStatus(), proving ? 1 : 0, this);
+            connected.request(Routes.ENSEMBLE_STATUS, new ClientRequest.EnsembleStatus(), authenticating ? 1 : 0, this);
         }
     }
 
-    private final class Proved implements ReplyHandler<ServerReply.WhoIs> {
+    private final class AuthHandler implements ReplyHandler<ServerReply.WhoIs> {
         private final Link connected;
 
-        Proved(Link connected) {
+        AuthHandler(Link connected) {
             this.connected = connected;
         }
 
         @Override
         public void onReply(ServerReply.WhoIs who, int place) {
-            ask(connected, place + 1);
+            query(connected, place + 1);
         }
 
         @Override
         public void onRefused(ServerReply.Refused refused, int place) {
-            failed(Refusals.exceptionOf(refused, 0));
+            failed(ErrorResponses.exceptionOf(refused, 0));
         }
 
         @Override
@@ -135,12 +135,12 @@ public final class StatusRequest extends Answer<PeerStatus> implements ReplyHand
      *
      * @return false if there are no credentials or they were already tried
      */
-    private boolean proveInstead(int attempt) {
-        if (attempt > 0 || proofs.isEmpty()) {
+    private boolean retryAuthenticated(int attempt) {
+        if (attempt > 0 || credentials.isEmpty()) {
             return false;
         }
-        if (!proving) {
-            proving = true;
+        if (!authenticating) {
+            authenticating = true;
             if (link != null) {
                 link.close();
             }
@@ -157,14 +157,14 @@ public final class StatusRequest extends Answer<PeerStatus> implements ReplyHand
 
     @Override
     public void onRefused(ServerReply.Refused refused, int attempt) {
-        if (refused.code() != ErrorCode.NO_AUTH || !proveInstead(attempt)) {
-            failed(Refusals.exceptionOf(refused, 0));
+        if (refused.code() != ErrorCode.NO_AUTH || !retryAuthenticated(attempt)) {
+            failed(ErrorResponses.exceptionOf(refused, 0));
         }
     }
 
     @Override
     public void onLost(Throwable cause, int attempt) {
-        if (!proveInstead(attempt)) {
+        if (!retryAuthenticated(attempt)) {
             lost(cause);
         }
     }

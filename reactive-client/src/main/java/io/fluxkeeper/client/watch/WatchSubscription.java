@@ -7,7 +7,7 @@ import io.fluxkeeper.client.connection.Backoff;
 import io.fluxkeeper.client.connection.ItemStream;
 import io.fluxkeeper.client.connection.Link;
 import io.fluxkeeper.client.connection.StreamHandler;
-import io.fluxkeeper.client.session.Refusals;
+import io.fluxkeeper.client.session.ErrorResponses;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.protocol.ErrorCode;
@@ -349,7 +349,7 @@ public final class WatchSubscription implements Subscription {
             }
             retryLater();
         } else {
-            end(Refusals.exceptionOf(refused, 0));
+            end(ErrorResponses.exceptionOf(refused, 0));
         }
     }
 

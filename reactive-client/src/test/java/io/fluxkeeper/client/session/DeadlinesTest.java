@@ -17,7 +17,7 @@ import reactor.core.Disposable;
 class DeadlinesTest {
     private final Clock clock = new Clock();
     private final ClientLoop loop = ClientLoop.next(clock);
-    private final List<Operation<?>> unanswered = new ArrayList<>();
+    private final List<ClientCall<?>> unanswered = new ArrayList<>();
 
     private Deadlines begun(Duration timeout) {
         Deadlines deadlines =

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.BaseSubscriber;
 
 /** A call that is never sent and records its outcome. */
-final class TestCall extends Operation<ServerReply.Synced> {
+final class TestCall extends ClientCall<ServerReply.Synced> {
     private final Caller caller;
     boolean timedOut;
 
@@ -19,7 +19,7 @@ final class TestCall extends Operation<ServerReply.Synced> {
         this.caller = caller;
     }
 
-    TestCall submitTo(Inbox inbox, PendingCalls pending) {
+    TestCall submitTo(CallQueue inbox, PendingCalls pending) {
         inbox.submit(this, caller, pending);
         return this;
     }

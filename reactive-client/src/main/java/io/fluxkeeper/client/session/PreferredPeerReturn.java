@@ -14,7 +14,7 @@ import reactor.core.Disposable;
  * would stay on the other peers forever. Each client prefers a random peer, which spreads the load. Confined to the
  * client's event loop.
  */
-final class Homecoming {
+final class PreferredPeerReturn {
     /**
      * Delay before probing the preferred peer. Jitter shortens it by up to half, so that clients do not all return at
      * once.
@@ -28,34 +28,34 @@ final class Homecoming {
     private static final Duration PAUSE_MAX = Duration.ofHours(1);
 
     /** The session to move. */
-    interface Traveller {
+    interface Migrator {
         /** @return false if the session cannot move right now */
-        boolean goHome();
+        boolean returnToPreferredPeer();
     }
 
     private final ClientLoop loop;
     private final ClientOptions options;
-    private final Address home;
+    private final Address preferred;
     private final Random random;
-    private final Traveller traveller;
+    private final Migrator migrator;
 
     private Duration pause = PAUSE_MIN;
     private @Nullable Disposable next;
 
-    Homecoming(ClientLoop loop, ClientOptions options, Address home, Random random, Traveller traveller) {
+    PreferredPeerReturn(ClientLoop loop, ClientOptions options, Address preferred, Random random, Migrator migrator) {
         this.loop = loop;
         this.options = options;
-        this.home = home;
+        this.preferred = preferred;
         this.random = random;
-        this.traveller = traveller;
+        this.migrator = migrator;
     }
 
     void attached(Address peer) {
         stop();
-        if (peer.equals(home)) {
+        if (peer.equals(preferred)) {
             next = loop.after(pause, () -> pause = PAUSE_MIN);
         } else {
-            lookLater();
+            scheduleProbe();
         }
     }
 
@@ -67,26 +67,26 @@ final class Homecoming {
         }
     }
 
-    private void lookLater() {
+    private void scheduleProbe() {
         long nanos = pause.toNanos();
-        next = loop.after(Duration.ofNanos(nanos - (long) (random.nextDouble() * nanos / 2)), this::look);
+        next = loop.after(Duration.ofNanos(nanos - (long) (random.nextDouble() * nanos / 2)), this::probe);
     }
 
-    private void look() {
-        next = StatusRequest.ask(options, options.connectTimeout(), loop.another(), home)
-                .subscribe(peer -> loop.execute(() -> answered(peer)));
+    private void probe() {
+        next = StatusRequest.query(options, options.connectTimeout(), loop.another(), preferred)
+                .subscribe(peer -> loop.execute(() -> onProbeResult(peer)));
     }
 
-    private void answered(PeerStatus peer) {
+    private void onProbeResult(PeerStatus peer) {
         if (next == null) {
             return; // stopped while the probe was in flight
         }
         boolean serves = peer.status() != null && peer.status().serving();
-        if (serves && traveller.goHome()) {
+        if (serves && migrator.returnToPreferredPeer()) {
             Duration longer = pause.multipliedBy(2);
             pause = longer.compareTo(PAUSE_MAX) > 0 ? PAUSE_MAX : longer;
         } else {
-            lookLater();
+            scheduleProbe();
         }
     }
 }

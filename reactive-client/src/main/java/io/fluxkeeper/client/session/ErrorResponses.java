@@ -18,8 +18,8 @@ import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
 
 /** Converts error responses into exceptions. */
-public final class Refusals {
-    private Refusals() {}
+public final class ErrorResponses {
+    private ErrorResponses() {}
 
     /** @param cxid the cxid of the rejected write; 0 for none */
     public static FluxkeeperException exceptionOf(ServerReply.Refused refused, long cxid) {

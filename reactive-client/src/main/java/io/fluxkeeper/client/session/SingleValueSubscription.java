@@ -12,8 +12,8 @@ import reactor.core.publisher.Operators;
  * A subscriber waiting for one value. {@link #succeed} and {@link #fail} are called on the client's loop,
  * {@link #request} and {@link #cancel} by the subscriber on any thread; {@code phase} coordinates them.
  */
-abstract class Answer<R> implements Subscription {
-    private static final Logger LOG = LoggerFactory.getLogger(Answer.class);
+abstract class SingleValueSubscription<R> implements Subscription {
+    private static final Logger LOG = LoggerFactory.getLogger(SingleValueSubscription.class);
 
     /** Neither the demand nor the value has arrived. */
     private static final int NEW = 0;
@@ -27,14 +27,14 @@ abstract class Answer<R> implements Subscription {
     private static final int CANCELLED = 4;
 
     @SuppressWarnings("rawtypes")
-    private static final AtomicIntegerFieldUpdater<Answer> PHASE =
-            AtomicIntegerFieldUpdater.newUpdater(Answer.class, "phase");
+    private static final AtomicIntegerFieldUpdater<SingleValueSubscription> PHASE =
+            AtomicIntegerFieldUpdater.newUpdater(SingleValueSubscription.class, "phase");
 
     private final CoreSubscriber<? super R> actual;
     private volatile int phase;
     private @Nullable R value;
 
-    Answer(CoreSubscriber<? super R> actual) {
+    SingleValueSubscription(CoreSubscriber<? super R> actual) {
         this.actual = actual;
     }
 
@@ -46,7 +46,7 @@ abstract class Answer<R> implements Subscription {
     }
 
     /** Whether the subscriber gets no more signals. */
-    final boolean isOver() {
+    final boolean isTerminated() {
         return phase >= OVER;
     }
 

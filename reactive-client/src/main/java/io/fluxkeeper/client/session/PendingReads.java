@@ -21,22 +21,22 @@ import reactor.core.Disposable;
  * The pending reads. Reads are idempotent, so they are retried at other peers until they get a response or time out.
  * Confined to the client's event loop.
  */
-final class Reads {
+final class PendingReads {
     private final CallHost host;
-    private final Writes writes;
+    private final WritePipeline writes;
     private final Backoff backoff;
 
     /** Sent, in order of sending. */
-    private final Chain inFlight = new Chain();
+    private final CallList inFlight = new CallList();
     /** Waiting for a connection. */
-    private final Chain waiting = new Chain();
+    private final CallList waiting = new CallList();
     /** Waiting for a retry because the peer was too busy. */
-    private final Chain later = new Chain();
+    private final CallList later = new CallList();
 
     private @Nullable Disposable retry;
     private ReadStamp lastStamp = ReadStamp.NONE;
 
-    Reads(CallHost host, Writes writes) {
+    PendingReads(CallHost host, WritePipeline writes) {
         this.host = host;
         this.writes = writes;
         this.backoff = host.newBackoff();
@@ -46,7 +46,7 @@ final class Reads {
         waiting.drain(operation -> send((Read<?>) operation));
     }
 
-    void forEach(java.util.function.Consumer<Operation<?>> action) {
+    void forEach(java.util.function.Consumer<ClientCall<?>> action) {
         inFlight.forEach(action);
         waiting.forEach(action);
         later.forEach(action);
@@ -62,26 +62,26 @@ final class Reads {
 
     private void send(Read<?> read) {
         Link link = host.link();
-        Chain.remove(read);
+        CallList.remove(read);
         if (link == null) {
             waiting.addLast(read);
         } else {
             inFlight.addLast(read);
             try {
                 read.sendOn(link);
-            } catch (OutOfMemoryError noRoom) {
-                read.lastFailure = noRoom;
+            } catch (OutOfMemoryError outOfMemory) {
+                read.lastFailure = outOfMemory;
                 sendLater(read);
             } catch (RuntimeException notSent) {
-                Chain.remove(read);
-                read.freePlace();
+                CallList.remove(read);
+                read.releaseSlot();
                 read.fail(notSent);
             }
         }
     }
 
     private void sendLater(Read<?> read) {
-        Chain.remove(read);
+        CallList.remove(read);
         later.addLast(read);
         if (retry == null) {
             retry = host.loop().after(backoff.next(), () -> {
@@ -125,7 +125,7 @@ final class Reads {
                 && (seen == null || wanted.zxid().isAfter(seen));
     }
 
-    final class Read<R extends ServerReply> extends Operation<R> {
+    final class Read<R extends ServerReply> extends ClientCall<R> {
         private final Function<ReadStamp, ? extends ClientRequest> request;
         private final Freshness freshness;
 
@@ -150,8 +150,8 @@ final class Reads {
 
         @Override
         public void onReply(R reply, int answered) {
-            Chain.remove(this);
-            freePlace();
+            CallList.remove(this);
+            releaseSlot();
             host.seen(reply.zxid());
             host.progress();
             backoff.reset();
@@ -161,11 +161,11 @@ final class Reads {
         @Override
         public void onRefused(ServerReply.Refused refused, int answered) {
             host.seen(refused.zxid());
-            lastFailure = Refusals.exceptionOf(refused, 0);
+            lastFailure = ErrorResponses.exceptionOf(refused, 0);
             if (refused.code() == ErrorCode.READ_TIMEOUT && isAheadOfUs(freshness)) {
                 end(lastFailure);
             } else if (host.movedOnAfter(refused)) {
-                if (!isOver()) { // session expiry may already have failed this read
+                if (!isTerminated()) { // session expiry may already have failed this read
                     send(this);
                 }
             } else if (refused.code().next() == ErrorCode.Next.RETRY_LATER) {
@@ -189,7 +189,7 @@ final class Reads {
         @Override
         void timedOut() {
             giveUp();
-            fail(notAnswered(host.unreached()));
+            fail(timeoutError(host.connectionFailure()));
         }
 
         void end(Throwable why) {
@@ -198,8 +198,8 @@ final class Reads {
         }
 
         private void giveUp() {
-            Chain.remove(this);
-            freePlace();
+            CallList.remove(this);
+            releaseSlot();
             if (exchange != null) {
                 exchange.cancel();
             }

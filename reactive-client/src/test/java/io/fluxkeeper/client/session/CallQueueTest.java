@@ -11,12 +11,12 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /** Tests how calls are queued for the client's event loop. The tests run the loop's tasks manually. */
-class InboxTest {
+class CallQueueTest {
     private final Queue<Runnable> turns = new ArrayDeque<>();
-    private final List<Operation<?>> received = new ArrayList<>();
+    private final List<ClientCall<?>> received = new ArrayList<>();
     private final PendingCalls pending = new PendingCalls(3);
-    private Consumer<Operation<?>> receiver = received::add;
-    private final Inbox inbox = new Inbox(turns::add, call -> receiver.accept(call));
+    private Consumer<ClientCall<?>> receiver = received::add;
+    private final CallQueue inbox = new CallQueue(turns::add, call -> receiver.accept(call));
 
     private TestCall submit() {
         return new TestCall().submitTo(inbox, pending);
@@ -30,7 +30,7 @@ class InboxTest {
         turns.remove().run();
         assertThat(received).containsExactlyElementsOf(calls);
 
-        received.get(0).freePlace();
+        received.get(0).releaseSlot();
         submit();
         assertThat(turns).as("it is woken again").hasSize(1);
     }
@@ -59,10 +59,10 @@ class InboxTest {
         assertThat(tooMany.failure())
                 .isInstanceOf(TooBusyException.class)
                 .hasMessage("3 calls are pending, which is the limit; slow down and retry");
-        tooMany.freePlace(); // no effect: the rejected call never held a slot
+        tooMany.releaseSlot(); // no effect: the rejected call never held a slot
 
-        first.freePlace();
-        first.freePlace();
+        first.releaseSlot();
+        first.releaseSlot();
         assertThat(submit().failure()).isNull();
         assertThat(submit().failure()).isInstanceOf(TooBusyException.class);
         turns.remove().run();

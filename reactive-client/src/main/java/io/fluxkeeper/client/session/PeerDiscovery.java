@@ -19,21 +19,21 @@ import reactor.core.Disposable;
  * Periodically fetches the members' addresses, so that the client can find the ensemble even after all its configured
  * peers have been replaced. Confined to the client's event loop.
  */
-final class LearnedPeers implements ReplyHandler<ServerReply.Members> {
+final class PeerDiscovery implements ReplyHandler<ServerReply.Members> {
     /** Delay of the first request after connecting, so that short-lived programs never send it. */
-    static final Duration FIRST = Duration.ofSeconds(2);
+    static final Duration INITIAL_DELAY = Duration.ofSeconds(2);
 
-    static final Duration AGAIN = Duration.ofSeconds(10);
+    static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
 
     private final ClientLoop loop;
     private final Addresses addresses;
-    private final boolean asks;
+    private final boolean enabled;
     private @Nullable Link link;
     private @Nullable Disposable next;
 
-    /** @param asks whether peer discovery is enabled */
-    LearnedPeers(ClientLoop loop, Addresses addresses, boolean asks) {
-        this.asks = asks;
+    /** @param enabled whether peer discovery is enabled */
+    PeerDiscovery(ClientLoop loop, Addresses addresses, boolean enabled) {
+        this.enabled = enabled;
         this.loop = loop;
         this.addresses = addresses;
     }
@@ -41,9 +41,9 @@ final class LearnedPeers implements ReplyHandler<ServerReply.Members> {
     void attached(Link attached) {
         stop();
         addresses.reached();
-        if (asks) {
+        if (enabled) {
             link = attached;
-            next = loop.after(FIRST, this::ask);
+            next = loop.after(INITIAL_DELAY, this::poll);
         }
     }
 
@@ -56,25 +56,25 @@ final class LearnedPeers implements ReplyHandler<ServerReply.Members> {
         }
     }
 
-    private void ask() {
+    private void poll() {
         if (link != null) {
             link.request(Routes.ENSEMBLE_MEMBERS, new ClientRequest.ListMembers(), 0, this);
-            next = loop.after(AGAIN, this::ask);
+            next = loop.after(POLL_INTERVAL, this::poll);
         }
     }
 
     @Override
     public void onReply(ServerReply.Members members, int any) {
-        List<Address> told = new ArrayList<>();
+        List<Address> discovered = new ArrayList<>();
         boolean written = members.version() != null; // otherwise the membership has never changed
         for (ServerReply.Member member : members.members()) {
             String place = member.address();
             if (written && place != null && !member.wanted().equals("none")) {
                 int last = place.lastIndexOf(':');
-                told.add(Address.parse(place.substring(0, place.lastIndexOf(':', last - 1)) + place.substring(last)));
+                discovered.add(Address.parse(place.substring(0, place.lastIndexOf(':', last - 1)) + place.substring(last)));
             }
         }
-        addresses.setDiscovered(told);
+        addresses.setDiscovered(discovered);
     }
 
     /** Older servers lack this route. Stop polling and keep the known addresses. */

@@ -30,8 +30,8 @@ import reactor.core.Disposable;
  * first handed to the connection. Until it gets a response, it is resent with the same cxid: after a reconnect, after a
  * gap, or after a peer was too busy. Confined to the client's event loop.
  */
-final class Writes {
-    private static final Logger LOG = LoggerFactory.getLogger(Writes.class);
+final class WritePipeline {
+    private static final Logger LOG = LoggerFactory.getLogger(WritePipeline.class);
 
     /** Slots in the write window reserved for closing the session. */
     private static final int WINDOW_RESERVE = 1;
@@ -39,14 +39,14 @@ final class Writes {
     private static final long NONE = Long.MAX_VALUE;
 
     /** A no-op that every server version supports and every client may execute. */
-    private static final List<io.fluxkeeper.core.protocol.Operation> NOTHING =
+    private static final List<io.fluxkeeper.core.protocol.Operation> NO_OP =
             List.of(new io.fluxkeeper.core.protocol.Operation.Check(ZnodePath.ROOT, -1));
 
     private final CallHost host;
     private final Backoff backoff;
 
     /** Writes without a cxid yet, in call order. Bounded by {@code pendingWritesMax}. */
-    private final Chain waiting = new Chain();
+    private final CallList waiting = new CallList();
 
     /**
      * Writes with a cxid, in order, starting at the oldest one without a response. Completed writes stay until they
@@ -55,7 +55,7 @@ final class Writes {
     private final ArrayDeque<Write<?>> numbered = new ArrayDeque<>();
 
     /** In-flight writes of a client without a session, which have no cxid. Bounded by {@code pendingWritesMax}. */
-    private final Chain unnumbered = new Chain();
+    private final CallList unnumbered = new CallList();
 
     private int windowMax = 1;
     private long lastCxid;
@@ -68,7 +68,7 @@ final class Writes {
 
     private @Nullable Disposable retry;
 
-    Writes(CallHost host) {
+    WritePipeline(CallHost host) {
         this.host = host;
         this.backoff = host.newBackoff();
     }
@@ -101,7 +101,7 @@ final class Writes {
         return unnumbered.first() != null;
     }
 
-    void forEach(Consumer<Operation<?>> action) {
+    void forEach(Consumer<ClientCall<?>> action) {
         waiting.forEach(action);
         unnumbered.forEach(action);
         List.copyOf(numbered).forEach(action);
@@ -127,7 +127,7 @@ final class Writes {
         sent.forEach(write -> write.end(notApplied));
         waiting.forEach(operation -> {
             Write<?> write = (Write<?>) operation;
-            if (write.only != null) {
+            if (write.boundSession != null) {
                 write.end(notApplied);
             }
         });
@@ -138,7 +138,7 @@ final class Writes {
      *
      * @param lastExecuted the session's last cxid according to the service
      */
-    boolean areKnown(long lastExecuted) {
+    boolean serviceHasAckedWrites(long lastExecuted) {
         return lastExecuted >= acked();
     }
 
@@ -146,7 +146,7 @@ final class Writes {
      * Handles a service that was restored from a backup containing this session. The outcome of in-flight writes is
      * unknown, and numbering continues after the restored session's last cxid.
      */
-    void otherHistory(long lastExecuted) {
+    void onHistoryChanged(long lastExecuted) {
         clearRetry();
         List<Write<?>> sent = List.copyOf(numbered);
         numbered.clear();
@@ -155,18 +155,18 @@ final class Writes {
     }
 
     /** Assigns cxids to queued writes and sends them, as far as the window allows. */
-    void pump() {
+    void sendQueued() {
         Link link = host.link();
         if (link == null || resendFrom != NONE) {
             return;
         }
         Write<?> write = (Write<?>) waiting.first();
         while (write != null && hasRoomFor(write)) {
-            Chain.remove(write);
+            CallList.remove(write);
             if (write.isCancelled()) {
-                write.freePlace(); // its cancellation task has not run yet
+                write.releaseSlot(); // its cancellation task has not run yet
             } else {
-                number(write);
+                assignCxid(write);
                 sendFirst(write, link);
             }
             write = (Write<?>) waiting.first();
@@ -177,15 +177,15 @@ final class Writes {
     private void sendFirst(Write<?> write, Link link) {
         try {
             write.sendOn(link);
-        } catch (OutOfMemoryError noRoom) {
-            notSent(write, noRoom);
+        } catch (OutOfMemoryError outOfMemory) {
+            notSent(write, outOfMemory);
         } catch (BadRequestException tooLong) {
             if (write.cxid != 0) {
                 numbered.removeLast();
                 lastCxid--;
             }
-            Chain.remove(write);
-            write.freePlace();
+            CallList.remove(write);
+            write.releaseSlot();
             write.answered = true;
             write.fail(tooLong);
         }
@@ -195,25 +195,25 @@ final class Writes {
      * Handles running out of memory while sending. The write may have been partly sent, so it is resent only if it has
      * a cxid.
      */
-    private void notSent(Write<?> write, OutOfMemoryError noRoom) {
+    private void notSent(Write<?> write, OutOfMemoryError outOfMemory) {
         if (write.cxid == 0) {
-            Chain.remove(write);
-            write.freePlace();
-            write.fail(new OutcomeUnknownException(0, "there was not enough memory to send it", noRoom));
+            CallList.remove(write);
+            write.releaseSlot();
+            write.fail(new OutcomeUnknownException(0, "there was not enough memory to send it", outOfMemory));
         } else {
-            write.lastFailure = noRoom;
+            write.lastFailure = outOfMemory;
             resendLater(write.cxid);
         }
     }
 
     /** Assigns the next cxid, if the client has a session. */
-    private void number(Write<?> write) {
+    private void assignCxid(Write<?> write) {
         if (host.session() == null) {
             unnumbered.addLast(write);
         } else {
             write.cxid = ++lastCxid;
             numbered.addLast(write);
-            write.freePlace();
+            write.releaseSlot();
         }
     }
 
@@ -233,7 +233,7 @@ final class Writes {
                 return;
             }
         }
-        pump();
+        sendQueued();
     }
 
     /** @return false if memory ran out; this write and all later ones are then resent after a delay */
@@ -241,8 +241,8 @@ final class Writes {
         try {
             write.sendOn(link);
             return true;
-        } catch (OutOfMemoryError noRoom) {
-            notSent(write, noRoom);
+        } catch (OutOfMemoryError outOfMemory) {
+            notSent(write, outOfMemory);
             return false;
         }
     }
@@ -280,7 +280,7 @@ final class Writes {
         }
     }
 
-    private void forgetAnswered() {
+    private void removeCompleted() {
         Write<?> first = numbered.peekFirst();
         while (first != null && first.answered) {
             numbered.pollFirst();
@@ -288,11 +288,11 @@ final class Writes {
         }
     }
 
-    final class Write<R extends ServerReply> extends Operation<R> {
+    final class Write<R extends ServerReply> extends ClientCall<R> {
         private final Function<@Nullable WriteStamp, ? extends ClientRequest> request;
 
         /** The session that this write is restricted to; null for any. */
-        private final @Nullable SessionId only;
+        private final @Nullable SessionId boundSession;
 
         /** The sequence number in the session; 0 until assigned. */
         private long cxid;
@@ -303,7 +303,7 @@ final class Writes {
          * Why the write was abandoned: an older peer does not know the route, or the write timed out on a full disk.
          * Its unused cxid would block all later writes, so a no-op is sent with that cxid instead.
          */
-        private @Nullable Throwable givenUp;
+        private @Nullable Throwable abandonReason;
 
         private boolean expired;
 
@@ -315,31 +315,31 @@ final class Writes {
 
         Write(
                 Routes.Route<?, R> route,
-                @Nullable SessionId only,
+                @Nullable SessionId boundSession,
                 Function<@Nullable WriteStamp, ? extends ClientRequest> request,
                 CoreSubscriber<? super R> actual) {
             super(route, actual, host.isObserved());
-            this.only = only;
+            this.boundSession = boundSession;
             this.request = request;
         }
 
         @Override
         void accepted() {
             waiting.addLast(this);
-            if (only == null || only.equals(host.session())) {
-                pump();
+            if (boundSession == null || boundSession.equals(host.session())) {
+                sendQueued();
             } else {
-                end(new SessionExpiredException(only));
+                end(new SessionExpiredException(boundSession));
             }
         }
 
         private void sendOn(Link link) {
             SessionId session = host.session();
             WriteStamp stamp = session == null || cxid == 0 ? null : new WriteStamp(session, cxid, acked());
-            if (givenUp == null) {
+            if (abandonReason == null) {
                 exchange = link.request(route, request.apply(stamp), ++attempt, this);
             } else {
-                link.request(Routes.ZNODE_MULTI, new ClientRequest.Multi(NOTHING, stamp), ++attempt, new InItsPlace());
+                link.request(Routes.ZNODE_MULTI, new ClientRequest.Multi(NO_OP, stamp), ++attempt, new NoOpHandler());
             }
         }
 
@@ -349,7 +349,7 @@ final class Writes {
                 return; // duplicate response to a resend
             }
             host.seen(reply.zxid());
-            settle();
+            complete();
             succeed(reply);
         }
 
@@ -357,34 +357,34 @@ final class Writes {
         public void onRefused(ServerReply.Refused refused, int refusedAttempt) {
             host.seen(refused.zxid());
             ErrorCode code = refused.code();
-            boolean takesItsNumber = isFinal(code);
-            if (answered || !takesItsNumber && refusedAttempt != attempt) {
+            boolean consumesCxid = isFinal(code);
+            if (answered || !consumesCxid && refusedAttempt != attempt) {
                 return; // already completed, or a stale response to an earlier attempt
             }
-            if (takesItsNumber) {
-                settle();
-                fail(givenUp == null ? Refusals.exceptionOf(refused, cxid) : givenUp);
+            if (consumesCxid) {
+                complete();
+                fail(abandonReason == null ? ErrorResponses.exceptionOf(refused, cxid) : abandonReason);
                 return;
             }
-            lastFailure = Refusals.exceptionOf(refused, cxid);
+            lastFailure = ErrorResponses.exceptionOf(refused, cxid);
             Link link = host.link();
             if (code == ErrorCode.UNKNOWN_ROUTE) {
-                givenUp = lastFailure;
+                abandonReason = lastFailure;
                 if (link != null) {
                     sendAgain(this, link);
                 }
                 return;
             }
             if (code == ErrorCode.DISK_FULL && expired && cxid != 0 && !route.equals(Routes.SESSION_CLOSE)) {
-                givenUp = lastFailure; // do not block the deletes that would free space
+                abandonReason = lastFailure; // do not block the deletes that would free space
             }
             if (code == ErrorCode.SESSION_EXPIRED && attempt == 1) {
                 notAppliedFromHereOn(); // the only attempt was rejected, so it was not applied
             }
             if (host.movedOnAfter(refused)) {
-                waitAgainIfUnnumbered();
+                requeueIfUnnumbered();
             } else if (cxid == 0) {
-                waitAgainIfUnnumbered();
+                requeueIfUnnumbered();
                 resendLater(0);
             } else if (code == ErrorCode.GAP) {
                 onGap(this, refused.expected());
@@ -396,13 +396,13 @@ final class Writes {
         /**
          * Handles the response to the no-op sent for an abandoned write, and fails the write with its original error.
          */
-        private final class InItsPlace implements ReplyHandler<ServerReply.MultiDone> {
+        private final class NoOpHandler implements ReplyHandler<ServerReply.MultiDone> {
             @Override
             public void onReply(ServerReply.MultiDone reply, int answeredAttempt) {
-                if (!answered && givenUp != null) {
+                if (!answered && abandonReason != null) {
                     host.seen(reply.zxid());
-                    settle();
-                    fail(givenUp);
+                    complete();
+                    fail(abandonReason);
                 }
             }
 
@@ -431,8 +431,8 @@ final class Writes {
         @Override
         public void onLost(Throwable cause, int lostAttempt) {
             if (cxid == 0 && chain == unnumbered) {
-                Chain.remove(this);
-                freePlace();
+                CallList.remove(this);
+                releaseSlot();
                 fail(new OutcomeUnknownException(0, "the connection was lost before the response arrived", cause));
             }
         }
@@ -449,25 +449,25 @@ final class Writes {
          * Requeues a rejected write that has no cxid. A write that has timed out is dropped instead, because its caller
          * may already have acted on a later read.
          */
-        private void waitAgainIfUnnumbered() {
+        private void requeueIfUnnumbered() {
             if (chain == unnumbered) {
-                Chain.remove(this);
-                if (isOver()) {
-                    freePlace();
+                CallList.remove(this);
+                if (isTerminated()) {
+                    releaseSlot();
                 } else {
                     waiting.addLast(this);
                 }
             }
         }
 
-        private void settle() {
+        private void complete() {
             answered = true;
-            Chain.remove(this);
-            freePlace();
+            CallList.remove(this);
+            releaseSlot();
             host.progress();
             backoff.reset();
-            forgetAnswered();
-            pump();
+            removeCompleted();
+            sendQueued();
         }
 
         /** A queued write is dropped. A write that has been sent continues without its caller. */
@@ -475,8 +475,8 @@ final class Writes {
         void cancelled() {
             host.loop().execute(() -> {
                 if (chain == waiting) {
-                    Chain.remove(this);
-                    freePlace();
+                    CallList.remove(this);
+                    releaseSlot();
                 }
             });
         }
@@ -485,7 +485,7 @@ final class Writes {
         void timedOut() {
             deadlineNanos = Long.MAX_VALUE;
             if (chain == waiting) {
-                end(notAnswered(host.unreached()));
+                end(timeoutError(host.connectionFailure()));
             } else if (!answered) {
                 expired = true;
                 fail(new OutcomeUnknownException(cxid, "no response arrived in time", lastFailure));
@@ -494,8 +494,8 @@ final class Writes {
 
         private void end(Throwable notApplied) {
             boolean unknown = chain != waiting && !certainlyNotApplied;
-            Chain.remove(this);
-            freePlace();
+            CallList.remove(this);
+            releaseSlot();
             if (!answered) {
                 fail(unknown ? new OutcomeUnknownException(cxid, "the session ended before the response arrived", notApplied) : notApplied);
             }

@@ -14,16 +14,16 @@ import reactor.core.CoreSubscriber;
  * Hands calls from any thread to the client's event loop, in order. The loop is woken once per batch of calls.
  * {@link PendingCalls} bounds the queue.
  */
-final class Inbox {
-    private static final Logger LOG = LoggerFactory.getLogger(Inbox.class);
+final class CallQueue {
+    private static final Logger LOG = LoggerFactory.getLogger(CallQueue.class);
 
     private final Executor loop;
-    private final Consumer<Operation<?>> receiver;
-    private final Queue<Operation<?>> arrived = new ConcurrentLinkedQueue<>();
+    private final Consumer<ClientCall<?>> receiver;
+    private final Queue<ClientCall<?>> arrived = new ConcurrentLinkedQueue<>();
     private final AtomicInteger unhandled = new AtomicInteger();
 
     /** @param receiver receives each call on the event loop */
-    Inbox(Executor loop, Consumer<Operation<?>> receiver) {
+    CallQueue(Executor loop, Consumer<ClientCall<?>> receiver) {
         this.loop = loop;
         this.receiver = receiver;
     }
@@ -33,13 +33,13 @@ final class Inbox {
      *
      * @param pending the limit that the call counts against; if it is reached, the call fails immediately
      */
-    void submit(Operation<?> operation, CoreSubscriber<?> actual, PendingCalls pending) {
+    void submit(ClientCall<?> operation, CoreSubscriber<?> actual, PendingCalls pending) {
         actual.onSubscribe(operation);
         if (!pending.add()) {
             operation.fail(new TooBusyException(null, pending.max() + " calls are pending, which is the limit; slow down and retry"));
             return;
         }
-        operation.place = pending;
+        operation.slot = pending;
         arrived.add(operation);
         if (unhandled.getAndIncrement() == 0) {
             loop.execute(this::drain);
@@ -50,7 +50,7 @@ final class Inbox {
         int handled = unhandled.get();
         do {
             for (int i = 0; i < handled; i++) {
-                Operation<?> operation = arrived.poll();
+                ClientCall<?> operation = arrived.poll();
                 if (operation != null) {
                     handle(operation);
                 }
@@ -60,7 +60,7 @@ final class Inbox {
     }
 
     /** Reports an exception to that call's subscriber, so that later calls are still handled. */
-    private void handle(Operation<?> operation) {
+    private void handle(ClientCall<?> operation) {
         try {
             receiver.accept(operation);
         } catch (RuntimeException | Error unexpected) {

@@ -14,7 +14,7 @@ import reactor.core.CoreSubscriber;
  *
  * @param <R> the response type
  */
-abstract class Operation<R> extends Answer<R> implements ReplyHandler<R> {
+abstract class ClientCall<R> extends SingleValueSubscription<R> implements ReplyHandler<R> {
     final Routes.Route<?, R> route;
 
     /** The deadline, by the loop's clock; {@link Long#MAX_VALUE} for none. */
@@ -24,7 +24,7 @@ abstract class Operation<R> extends Answer<R> implements ReplyHandler<R> {
     int attempt;
 
     /** The limit that this call counts against; null once released. Set before the call is handed to the loop. */
-    @Nullable PendingCalls place;
+    @Nullable PendingCalls slot;
 
     /** The current attempt; null before the first. */
     @Nullable Exchange<R> exchange;
@@ -33,22 +33,22 @@ abstract class Operation<R> extends Answer<R> implements ReplyHandler<R> {
     @Nullable Throwable lastFailure;
 
     /** The list that holds this call, and its neighbours there; null if it is in no list. */
-    @Nullable Chain chain;
+    @Nullable CallList chain;
 
-    @Nullable Operation<?> previous;
+    @Nullable ClientCall<?> previous;
 
-    @Nullable Operation<?> next;
+    @Nullable ClientCall<?> next;
 
     private final @Nullable String traceParent;
 
     /** @param observed whether the call may carry a trace context */
-    Operation(Routes.Route<?, R> route, CoreSubscriber<? super R> actual, boolean observed) {
+    ClientCall(Routes.Route<?, R> route, CoreSubscriber<? super R> actual, boolean observed) {
         super(actual);
         this.route = route;
         this.traceParent = observed ? actual.currentContext().getOrDefault(CallObserver.TRACE_PARENT, null) : null;
     }
 
-    Operation(Routes.Route<?, R> route, CoreSubscriber<? super R> actual) {
+    ClientCall(Routes.Route<?, R> route, CoreSubscriber<? super R> actual) {
         this(route, actual, false);
     }
 
@@ -64,10 +64,10 @@ abstract class Operation<R> extends Answer<R> implements ReplyHandler<R> {
     abstract void timedOut();
 
     /** Releases this call's slot in the pending-call limit. */
-    final void freePlace() {
-        if (place != null) {
-            place.remove();
-            place = null;
+    final void releaseSlot() {
+        if (slot != null) {
+            slot.remove();
+            slot = null;
         }
     }
 
@@ -76,7 +76,7 @@ abstract class Operation<R> extends Answer<R> implements ReplyHandler<R> {
      *
      * @param unreached the last connection failure; null if the client is connected
      */
-    final RetryableException notAnswered(@Nullable Throwable unreached) {
+    final RetryableException timeoutError(@Nullable Throwable unreached) {
         if (unreached == null && lastFailure instanceof RetryableException refusal) {
             return refusal;
         }

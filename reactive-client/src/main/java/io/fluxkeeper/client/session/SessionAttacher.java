@@ -25,8 +25,8 @@ import reactor.core.Disposable;
  * peer connects but rejects the session, the next peer is tried immediately. Failed rounds are separated by exponential
  * backoff. The session is never requested from two peers at once. Confined to the client's event loop.
  */
-final class Attaching {
-    private static final Logger LOG = LoggerFactory.getLogger(Attaching.class);
+final class SessionAttacher {
+    private static final Logger LOG = LoggerFactory.getLogger(SessionAttacher.class);
 
     /** Delay before the next peer is tried in parallel. Longer than a healthy peer needs, even on another continent. */
     static final Duration HEAD_START = Duration.ofMillis(500);
@@ -54,7 +54,7 @@ final class Attaching {
          *
          * @return whether to keep retrying anyway
          */
-        boolean onHopeless();
+        boolean onPermanentFailure();
     }
 
     private final ClientLoop loop;
@@ -65,7 +65,7 @@ final class Attaching {
     private final Listener listener;
 
     /** The credentials sent first on every connection. */
-    private final List<ClientRequest.Authenticate> proofs;
+    private final List<ClientRequest.Authenticate> credentials;
 
     private @Nullable Attempt attempt;
     private @Nullable Disposable wait;
@@ -74,11 +74,11 @@ final class Attaching {
     private int failures;
 
     /** Number of consecutive permanent failures, such as an untrusted certificate. */
-    private int hopeless;
+    private int permanentFailures;
 
     private @Nullable Throwable lastFailure;
 
-    Attaching(
+    SessionAttacher(
             ClientLoop loop,
             Connector connector,
             Addresses addresses,
@@ -89,7 +89,7 @@ final class Attaching {
         this.connector = connector;
         this.addresses = addresses;
         this.peerTimeout = options.connectTimeout();
-        this.proofs = options.proofs();
+        this.credentials = options.proofs();
         this.backoff = backoff;
         this.listener = listener;
     }
@@ -108,10 +108,10 @@ final class Attaching {
     private void next(@Nullable Throwable why, int peersLeft) {
         stop();
         if (why != null) {
-            note(why);
+            recordFailure(why);
         }
         failures += peersLeft;
-        if (hopeless >= addresses.size() && !listener.onHopeless()) {
+        if (permanentFailures >= addresses.size() && !listener.onPermanentFailure()) {
             return;
         }
         if (failures == addresses.size()) {
@@ -126,9 +126,9 @@ final class Attaching {
         }
     }
 
-    private void note(Throwable why) {
+    private void recordFailure(Throwable why) {
         lastFailure = why;
-        hopeless = StreamErrors.isPermanent(why) ? hopeless + 1 : 0;
+        permanentFailures = StreamErrors.isPermanent(why) ? permanentFailures + 1 : 0;
     }
 
     void stop() {
@@ -137,15 +137,15 @@ final class Attaching {
             wait = null;
         }
         if (attempt != null) {
-            attempt.giveUp();
+            attempt.abort();
             attempt = null;
         }
     }
 
     /** Resets the failure counts and the backoff after a successful response. */
-    void progress() {
+    void resetBackoff() {
         failures = 0;
-        hopeless = 0;
+        permanentFailures = 0;
         backoff.reset();
     }
 
@@ -178,7 +178,7 @@ final class Attaching {
             if (last) {
                 next(why, search.tried());
             } else {
-                note(why);
+                recordFailure(why);
             }
         }
 
@@ -188,16 +188,16 @@ final class Attaching {
             Duration left = peerTimeout.minusNanos(loop.nanos() - peer.sinceNanos());
             timeout = loop.after(
                     left.isNegative() ? Duration.ZERO : left, () -> refused(connector.timeoutError(peer.address())));
-            prove(found, 0);
+            authenticate(found, 0);
         }
 
         /**
          * Sends the credentials one at a time, starting at index {@code next}, so that all later requests are
          * authenticated.
          */
-        private void prove(Link found, int next) {
-            if (next < proofs.size()) {
-                found.request(Routes.AUTHENTICATE, proofs.get(next), next, new Proved());
+        private void authenticate(Link found, int next) {
+            if (next < credentials.size()) {
+                found.request(Routes.AUTHENTICATE, credentials.get(next), next, new AuthHandler());
             } else {
                 open(found);
             }
@@ -206,7 +206,7 @@ final class Attaching {
         private void open(Link found) {
             ClientRequest.OpenSession open = listener.openRequest();
             if (open == null) {
-                found.request(Routes.ENSEMBLE_STATUS, new ClientRequest.EnsembleStatus(), 0, new SignOfLife());
+                found.request(Routes.ENSEMBLE_STATUS, new ClientRequest.EnsembleStatus(), 0, new LivenessCheck());
                 return;
             }
             sentNanos = loop.nanos();
@@ -223,7 +223,7 @@ final class Attaching {
         @Override
         public void onRefused(ServerReply.Refused refused, int any) {
             if (attempt == this && listener.onOpenRefused(refused)) {
-                refused(Refusals.exceptionOf(refused, 0));
+                refused(ErrorResponses.exceptionOf(refused, 0));
             }
         }
 
@@ -236,7 +236,7 @@ final class Attaching {
          * Confirms that the peer responds, for a client without a session. An accepted connection alone does not prove
          * that.
          */
-        private final class SignOfLife implements ReplyHandler<ServerReply.Status> {
+        private final class LivenessCheck implements ReplyHandler<ServerReply.Status> {
             @Override
             public void onReply(ServerReply.Status status, int any) {
                 if (attempt == Attempt.this) {
@@ -255,12 +255,12 @@ final class Attaching {
             }
         }
 
-        private final class Proved implements ReplyHandler<ServerReply.WhoIs> {
+        private final class AuthHandler implements ReplyHandler<ServerReply.WhoIs> {
             @Override
             public void onReply(ServerReply.WhoIs who, int place) {
                 Link found = link;
                 if (attempt == Attempt.this && found != null) {
-                    prove(found, place + 1);
+                    authenticate(found, place + 1);
                 }
             }
 
@@ -294,7 +294,7 @@ final class Attaching {
             }
         }
 
-        void giveUp() {
+        void abort() {
             if (timeout != null) {
                 timeout.dispose();
             }

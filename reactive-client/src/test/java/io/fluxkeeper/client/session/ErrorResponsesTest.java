@@ -26,12 +26,12 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Each error code maps to an exception type that tells the caller how to react. The exception keeps the peer's code and
  * message.
  */
-class RefusalsTest {
+class ErrorResponsesTest {
     @ParameterizedTest
     @EnumSource(ErrorCode.class)
     void aRefusalBecomesWhatItsCallerMayDoNext(ErrorCode code) {
         FluxkeeperException failure =
-                Refusals.exceptionOf(ServerReply.Refused.at(Zxid.of(1, 2), code, "/a", "as the peer says"), 7);
+                ErrorResponses.exceptionOf(ServerReply.Refused.at(Zxid.of(1, 2), code, "/a", "as the peer says"), 7);
 
         assertThat(failure).isExactlyInstanceOf(type(code));
         switch (code.next()) {

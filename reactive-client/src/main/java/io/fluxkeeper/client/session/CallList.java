@@ -8,16 +8,16 @@ import org.jspecify.annotations.Nullable;
  * most one list. The list itself is unbounded; admission limits the number of operations. Confined to the client's
  * event loop.
  */
-final class Chain {
-    private @Nullable Operation<?> first;
-    private @Nullable Operation<?> last;
+final class CallList {
+    private @Nullable ClientCall<?> first;
+    private @Nullable ClientCall<?> last;
 
     /** Null if the list is empty. */
-    @Nullable Operation<?> first() {
+    @Nullable ClientCall<?> first() {
         return first;
     }
 
-    void addLast(Operation<?> operation) {
+    void addLast(ClientCall<?> operation) {
         operation.chain = this;
         operation.previous = last;
         operation.next = null;
@@ -30,13 +30,13 @@ final class Chain {
     }
 
     /** Removes the operation from its list, if it is in one. */
-    static void remove(Operation<?> operation) {
-        Chain chain = operation.chain;
+    static void remove(ClientCall<?> operation) {
+        CallList chain = operation.chain;
         if (chain == null) {
             return;
         }
-        Operation<?> before = operation.previous;
-        Operation<?> behind = operation.next;
+        ClientCall<?> before = operation.previous;
+        ClientCall<?> behind = operation.next;
         if (before == null) {
             chain.first = behind;
         } else {
@@ -53,8 +53,8 @@ final class Chain {
     }
 
     /** Removes and returns the first operation; null if the list is empty. */
-    @Nullable Operation<?> pollFirst() {
-        Operation<?> operation = first;
+    @Nullable ClientCall<?> pollFirst() {
+        ClientCall<?> operation = first;
         if (operation != null) {
             remove(operation);
         }
@@ -62,9 +62,9 @@ final class Chain {
     }
 
     /** Removes the current operations one by one and passes each to the action, which may add to the list again. */
-    void drain(Consumer<Operation<?>> action) {
-        Operation<?> end = last;
-        Operation<?> operation = null;
+    void drain(Consumer<ClientCall<?>> action) {
+        ClientCall<?> end = last;
+        ClientCall<?> operation = null;
         while (operation != end) {
             operation = pollFirst();
             if (operation == null) {
@@ -75,10 +75,10 @@ final class Chain {
     }
 
     /** Passes each operation to the action, which may remove it. */
-    void forEach(Consumer<Operation<?>> action) {
-        Operation<?> operation = first;
+    void forEach(Consumer<ClientCall<?>> action) {
+        ClientCall<?> operation = first;
         while (operation != null) {
-            Operation<?> following = operation.next;
+            ClientCall<?> following = operation.next;
             action.accept(operation);
             operation = following;
         }
