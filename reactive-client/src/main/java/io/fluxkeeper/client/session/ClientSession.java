@@ -340,7 +340,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
             // history.
             boolean isEarlier = before != null && !opened.zxid().isAfter(before);
             if (isEarlier || !writes.serviceHasAckedWrites(opened.lastCxid())) {
-                otherHistory(opened.zxid());
+                onHistoryChanged(opened.zxid());
                 writes.onHistoryChanged(opened.lastCxid());
             }
             seen(opened.zxid());
@@ -393,7 +393,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
     }
 
     @Override
-    public void moveOn(String why) {
+    public void failOver(String why) {
         if (link != null) {
             detach(why, null);
         }
@@ -554,7 +554,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
     }
 
     @Override
-    public void otherHistory(Zxid zxid) {
+    public void onHistoryChanged(Zxid zxid) {
         Zxid before = atLeast;
         Zxid now = Zxid.max(zxid, seenHere);
         if (before != null && before.isAfter(now)) {
@@ -582,7 +582,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
     }
 
     @Override
-    public void enter(WatchSubscription watch) {
+    public void register(WatchSubscription watch) {
         if (terminated || closing) {
             watch.end(terminationError());
             return;

@@ -104,7 +104,7 @@ final class Heartbeats {
         }
         long now = host.loop().nanos();
         if (now - confirmed.fromNanos >= timeoutNanos / PER_TIMEOUT * 2) {
-            host.moveOn("the peer stopped acknowledging heartbeats");
+            host.failOver("the peer stopped acknowledging heartbeats");
             return;
         }
         schedule();
@@ -140,7 +140,7 @@ final class Heartbeats {
         public void onRefused(ServerReply.Refused refused, int attempt) {
             host.seen(refused.zxid());
             if (sentOn == link) {
-                host.movedOnAfter(refused);
+                host.handleSessionError(refused);
             }
         }
 

@@ -164,7 +164,7 @@ final class PendingReads {
             lastFailure = ErrorResponses.exceptionOf(refused, 0);
             if (refused.code() == ErrorCode.READ_TIMEOUT && isAheadOfUs(freshness)) {
                 end(lastFailure);
-            } else if (host.movedOnAfter(refused)) {
+            } else if (host.handleSessionError(refused)) {
                 if (!isTerminated()) { // session expiry may already have failed this read
                     send(this);
                 }

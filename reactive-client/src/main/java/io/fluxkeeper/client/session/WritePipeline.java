@@ -381,7 +381,7 @@ final class WritePipeline {
             if (code == ErrorCode.SESSION_EXPIRED && attempt == 1) {
                 notAppliedFromHereOn(); // the only attempt was rejected, so it was not applied
             }
-            if (host.movedOnAfter(refused)) {
+            if (host.handleSessionError(refused)) {
                 requeueIfUnnumbered();
             } else if (cxid == 0) {
                 requeueIfUnnumbered();

@@ -33,7 +33,7 @@ final class Credit {
      * @param demand the subscriber's unfulfilled demand
      * @param buffered the number of events waiting for demand
      */
-    int take(long demand, int buffered) {
+    int replenish(long demand, int buffered) {
         long wanted = Math.min(demand, OUTSTANDING_MAX) + HIDDEN_ITEMS - buffered;
         long missing = wanted - outstanding;
         if (missing <= 0 || outstanding > wanted / 2) {

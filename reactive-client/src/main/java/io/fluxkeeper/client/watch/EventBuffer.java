@@ -26,12 +26,12 @@ sealed interface EventBuffer {
      *
      * @param demand the subscriber's unfulfilled demand
      */
-    int ask(Credit credit, long demand);
+    int creditToRequest(Credit credit, long demand);
 
     /**
      * Keeps every event, in order. Bounded by {@link Credit}; a {@code Reset} is added together with the item after it.
      */
-    final class Every implements EventBuffer {
+    final class Unconflated implements EventBuffer {
         private final Queue<TreeEvent> events = new ArrayDeque<>(Credit.HIDDEN_ITEMS);
 
         @Override
@@ -55,8 +55,8 @@ sealed interface EventBuffer {
         }
 
         @Override
-        public int ask(Credit credit, long demand) {
-            return credit.take(demand, events.size());
+        public int creditToRequest(Credit credit, long demand) {
+            return credit.replenish(demand, events.size());
         }
     }
 
@@ -64,7 +64,7 @@ sealed interface EventBuffer {
      * Conflates events: keeps the newest event per path, in the order in which the paths were first added. An emitted
      * event gets a position before all events still buffered, so that a watch resumed there misses no path.
      */
-    final class NewestOfPath implements EventBuffer {
+    final class Conflating implements EventBuffer {
         /** How many paths may wait before no more items are requested from the service. */
         static final int PATHS_MAX = 10_000;
 
@@ -73,20 +73,20 @@ sealed interface EventBuffer {
         /** Keyed by path, or by class for events without a path. */
         private final Map<Object, Waiting> waiting = new LinkedHashMap<>();
 
-        private @Nullable ChangePosition behindAll;
+        private @Nullable ChangePosition endPosition;
 
         /**
          * Whether the subscriber has received a {@code Reset} but not yet its {@code Exact}. In between, changes have
          * no position.
          */
-        private boolean tellingState;
+        private boolean inResync;
 
         @Override
         public void add(TreeEvent event, @Nullable ChangePosition before) {
             if (event instanceof TreeEvent.Reset) {
                 waiting.clear(); // superseded by the full state that follows
             }
-            behindAll = event.position();
+            endPosition = event.position();
             waiting.merge(
                     keyOf(event), new Waiting(event, before), (old, next) -> new Waiting(next.newest, old.before));
         }
@@ -104,9 +104,9 @@ sealed interface EventBuffer {
             TreeEvent event = oldest.next().newest;
             oldest.remove();
             if (event instanceof TreeEvent.Reset || event instanceof TreeEvent.Exact) {
-                tellingState = event instanceof TreeEvent.Reset;
+                inResync = event instanceof TreeEvent.Reset;
             }
-            ChangePosition position = tellingState ? null : oldest.hasNext() ? oldest.next().before : behindAll;
+            ChangePosition position = inResync ? null : oldest.hasNext() ? oldest.next().before : endPosition;
             return event instanceof TreeEvent.Changed changed
                     ? new TreeEvent.Changed(
                             changed.zxid(), position, changed.type(), changed.path(), changed.stat(), changed.data())
@@ -124,10 +124,10 @@ sealed interface EventBuffer {
         }
 
         @Override
-        public int ask(Credit credit, long demand) {
+        public int creditToRequest(Credit credit, long demand) {
             return waiting.size() < PATHS_MAX
-                    ? credit.take(Credit.OUTSTANDING_MAX, 0)
-                    : credit.take(0, Credit.HIDDEN_ITEMS);
+                    ? credit.replenish(Credit.OUTSTANDING_MAX, 0)
+                    : credit.replenish(0, Credit.HIDDEN_ITEMS);
         }
     }
 }

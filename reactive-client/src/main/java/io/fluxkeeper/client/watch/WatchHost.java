@@ -26,10 +26,10 @@ public interface WatchHost {
     void seen(Zxid zxid);
 
     /** Reports that the service is at this zxid in a different history, for example after a restore from backup. */
-    void otherHistory(Zxid zxid);
+    void onHistoryChanged(Zxid zxid);
 
     /** Drops the current connection, if any, and fails over to the next peer. */
-    void moveOn(String why);
+    void failOver(String why);
 
     /** Reports session expiry, which is propagated to all calls and watches. */
     void expired();
@@ -38,7 +38,7 @@ public interface WatchHost {
     Backoff newBackoff();
 
     /** Registers the watch for notifications of connection changes and of the client's termination. */
-    void enter(WatchSubscription watch);
+    void register(WatchSubscription watch);
 
     void leave(WatchSubscription watch);
 
@@ -48,16 +48,16 @@ public interface WatchHost {
      * @return whether the error was handled; the request then waits for the next connection or for the client to
      *     terminate
      */
-    default boolean movedOnAfter(ServerReply.Refused refused) {
+    default boolean handleSessionError(ServerReply.Refused refused) {
         ErrorCode code = refused.code();
         switch (code) {
             case SESSION_EXPIRED -> expired();
-            case SESSION_MOVED, UNKNOWN_SESSION -> moveOn("the session is no longer attached there");
+            case SESSION_MOVED, UNKNOWN_SESSION -> failOver("the session is no longer attached there");
             default -> {
                 if (code.next() != ErrorCode.Next.RETRY_ELSEWHERE) {
                     return false;
                 }
-                moveOn(code + ": " + refused.message());
+                failOver(code + ": " + refused.message());
             }
         }
         return true;

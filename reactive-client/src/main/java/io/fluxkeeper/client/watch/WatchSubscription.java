@@ -35,7 +35,7 @@ public final class WatchSubscription implements Subscription {
      * How long a resumed watch keeps retrying when the peer's watch limit is reached, since the peer may still be
      * counting the watches of the lost connection. A new watch fails immediately.
      */
-    private static final Duration ROOM_PATIENCE = Duration.ofSeconds(30);
+    private static final Duration WATCH_LIMIT_RETRY_TIMEOUT = Duration.ofSeconds(30);
 
     private static final Logger LOG = LoggerFactory.getLogger(WatchSubscription.class);
 
@@ -57,7 +57,7 @@ public final class WatchSubscription implements Subscription {
     private @Nullable ChangePosition position;
 
     /** The last znode received during a full-state transfer; otherwise null. */
-    private @Nullable ZnodePath shown;
+    private @Nullable ZnodePath lastResynced;
 
     /**
      * A reset that is held back until the first item of the state arrives. Until then, the watch can still resume from
@@ -65,7 +65,7 @@ public final class WatchSubscription implements Subscription {
      */
     private WatchItem.@Nullable Reset resetting;
 
-    private boolean showing;
+    private boolean resyncing;
 
     /** The position delivered to the subscriber; null during a full-state transfer. */
     private @Nullable ChangePosition delivered;
@@ -73,10 +73,10 @@ public final class WatchSubscription implements Subscription {
     private @Nullable Incoming incoming;
     private @Nullable Disposable retry;
     private boolean emitting;
-    private boolean over;
+    private boolean terminated;
 
     /** Whether any peer has accepted this watch before. */
-    private boolean taken;
+    private boolean acceptedBefore;
 
     /**
      * When the service first rejected this watch for lack of capacity, which is logged once; null if it is not waiting.
@@ -88,7 +88,7 @@ public final class WatchSubscription implements Subscription {
         this.host = host;
         this.actual = actual;
         this.backoff = host.newBackoff();
-        this.buffer = spec.conflated() ? new EventBuffer.NewestOfPath() : new EventBuffer.Every();
+        this.buffer = spec.conflated() ? new EventBuffer.Conflating() : new EventBuffer.Unconflated();
         this.position = spec.from();
         this.delivered = position;
     }
@@ -105,7 +105,7 @@ public final class WatchSubscription implements Subscription {
     public void cancel() {
         cancelled = true;
         host.loop().execute(() -> {
-            over = true;
+            terminated = true;
             stop();
             buffer.clear();
             host.leave(this);
@@ -116,13 +116,13 @@ public final class WatchSubscription implements Subscription {
 
     void begin() {
         if (!cancelled) {
-            host.enter(this);
+            host.register(this);
         }
     }
 
     /** Opens or resumes the stream on a new connection. */
     public void attached(Link link) {
-        if (over) {
+        if (terminated) {
             return;
         }
         stop();
@@ -133,13 +133,13 @@ public final class WatchSubscription implements Subscription {
         try {
             next.stream = link.stream(
                     spec.route(),
-                    spec.request(position, shown, host.session(), host.atLeast()),
-                    buffer.ask(credit, demand.get()),
+                    spec.request(position, lastResynced, host.session(), host.atLeast()),
+                    buffer.creditToRequest(credit, demand.get()),
                     next);
         } catch (BadRequestException tooLong) {
             end(tooLong);
-        } catch (OutOfMemoryError noRoom) {
-            LOG.warn("{} failed and will be retried: {}", spec.route().name(), noRoom.getMessage());
+        } catch (OutOfMemoryError outOfMemory) {
+            LOG.warn("{} failed and will be retried: {}", spec.route().name(), outOfMemory.getMessage());
             retryLater();
         }
     }
@@ -155,10 +155,10 @@ public final class WatchSubscription implements Subscription {
      * @param why the error to signal; null to complete normally, as when the application closes the client
      */
     public void end(@Nullable Throwable why) {
-        if (over) {
+        if (terminated) {
             return;
         }
-        over = true;
+        terminated = true;
         stop();
         buffer.clear();
         host.leave(this);
@@ -206,22 +206,22 @@ public final class WatchSubscription implements Subscription {
         }
         emitting = true;
         TreeEvent event = null;
-        while (!over && !cancelled && demand.get() > 0 && (event = buffer.poll()) != null) {
+        while (!terminated && !cancelled && demand.get() > 0 && (event = buffer.poll()) != null) {
             if (demand.get() != Long.MAX_VALUE) {
                 demand.decrementAndGet();
             }
             delivered = event.position();
-            give(event);
+            deliver(event);
         }
         emitting = false;
-        askForMore();
+        replenishCredit();
     }
 
     /**
      * A subscriber that throws is treated as cancelled (Reactive Streams rule 2.13). Other subscribers are not
      * affected.
      */
-    private void give(TreeEvent event) {
+    private void deliver(TreeEvent event) {
         try {
             actual.onNext(event);
         } catch (RuntimeException | Error thrown) {
@@ -230,10 +230,10 @@ public final class WatchSubscription implements Subscription {
         }
     }
 
-    private void askForMore() {
+    private void replenishCredit() {
         Incoming current = incoming;
         if (current != null && current.stream != null) {
-            int more = buffer.ask(credit, demand.get());
+            int more = buffer.creditToRequest(credit, demand.get());
             if (more > 0) {
                 current.stream.request(more);
             }
@@ -246,7 +246,7 @@ public final class WatchSubscription implements Subscription {
         if (item instanceof WatchItem.Changed changed) {
             onChanged(changed);
         } else if (item instanceof WatchItem.Bookmark bookmark) {
-            onBookmark(behind(bookmark));
+            onBookmark(positionAfter(bookmark));
         } else if (item instanceof WatchItem.Started started) {
             onStarted(started);
         } else {
@@ -258,7 +258,7 @@ public final class WatchSubscription implements Subscription {
     /** Advances the received position and, if nothing is buffered, the delivered position too. */
     private void onBookmark(ChangePosition quietUpTo) {
         advance(quietUpTo);
-        if (buffer.isEmpty() && !showing) {
+        if (buffer.isEmpty() && !resyncing) {
             delivered = position;
         }
     }
@@ -266,34 +266,34 @@ public final class WatchSubscription implements Subscription {
     /** Records the start position that the peer chose for a watch that starts "now". */
     private void onStarted(WatchItem.Started started) {
         if (position == null) {
-            position = behind(started);
+            position = positionAfter(started);
             delivered = position;
         }
     }
 
-    private static ChangePosition behind(WatchItem item) {
+    private static ChangePosition positionAfter(WatchItem item) {
         return ChangePosition.after(item.zxid(), item.history());
     }
 
     private void onState(WatchItem item) {
         if (item instanceof WatchItem.Reset reset) {
-            host.otherHistory(reset.zxid()); // no effect unless the zxid is older than the last one seen
+            host.onHistoryChanged(reset.zxid()); // no effect unless the zxid is older than the last one seen
             resetting = reset;
             return;
         }
         if (resetting != null) {
-            showing = true;
+            resyncing = true;
             buffer.add(new TreeEvent.Reset(resetting.zxid()), position);
             resetting = null;
         }
         ChangePosition before = position;
-        position = behind(item);
+        position = positionAfter(item);
         if (item instanceof WatchItem.Present present) {
-            shown = present.path();
+            lastResynced = present.path();
             buffer.add(new TreeEvent.Present(present.zxid(), present.path(), present.stat(), present.data()), before);
         } else {
-            showing = false;
-            shown = null;
+            resyncing = false;
+            lastResynced = null;
             buffer.add(new TreeEvent.Exact(item.zxid(), item.history()), before);
         }
     }
@@ -301,13 +301,13 @@ public final class WatchSubscription implements Subscription {
     private void onChanged(WatchItem.Changed changed) {
         Zxid zxid = changed.zxid();
         ChangePosition behind =
-                changed.last() ? behind(changed) : new ChangePosition(zxid, changed.ordinal() + 1, changed.history());
+                changed.last() ? positionAfter(changed) : new ChangePosition(zxid, changed.ordinal() + 1, changed.history());
         ChangePosition before = position;
-        if (!ignoreSeen(changed)) {
+        if (!isDuplicate(changed)) {
             buffer.add(
                     new TreeEvent.Changed(
                             zxid,
-                            showing ? null : behind,
+                            resyncing ? null : behind,
                             changed.type(),
                             changed.path(),
                             changed.stat(),
@@ -318,7 +318,7 @@ public final class WatchSubscription implements Subscription {
     }
 
     /** Whether the change is a duplicate, sent because the peer started before the requested position. */
-    private boolean ignoreSeen(WatchItem.Changed changed) {
+    private boolean isDuplicate(WatchItem.Changed changed) {
         return position != null && position.compareTo(new ChangePosition(changed.zxid(), changed.ordinal())) > 0;
     }
 
@@ -330,7 +330,7 @@ public final class WatchSubscription implements Subscription {
 
     private void onRefused(ServerReply.Refused refused) {
         host.seen(refused.zxid());
-        if (host.movedOnAfter(refused)) {
+        if (host.handleSessionError(refused)) {
             return; // attached() or end() will be called next
         }
         if (refused.code() == ErrorCode.MALFORMED && forgetHistory()) {
@@ -338,11 +338,11 @@ public final class WatchSubscription implements Subscription {
             return;
         }
         if (refused.code() == ErrorCode.OTHER_HISTORY) {
-            host.otherHistory(refused.zxid());
+            host.onHistoryChanged(refused.zxid());
         }
         if (refused.code() == ErrorCode.SUBSCRIBER_STALLED) {
             end(new SubscriberStalledException(delivered, refused.message()));
-        } else if (refused.code().passes() || refused.code() == ErrorCode.LIMIT_REACHED && taken && hasPatience()) {
+        } else if (refused.code().passes() || refused.code() == ErrorCode.LIMIT_REACHED && acceptedBefore && withinRetryTimeout()) {
             if (waitsSinceNanos == null) {
                 waitsSinceNanos = host.loop().nanos();
                 LOG.warn("{} failed and will be retried: {}: {}", spec.route().name(), refused.code(), refused.message());
@@ -362,8 +362,8 @@ public final class WatchSubscription implements Subscription {
         return true;
     }
 
-    private boolean hasPatience() {
-        return waitsSinceNanos == null || host.loop().nanos() - waitsSinceNanos < ROOM_PATIENCE.toNanos();
+    private boolean withinRetryTimeout() {
+        return waitsSinceNanos == null || host.loop().nanos() - waitsSinceNanos < WATCH_LIMIT_RETRY_TIMEOUT.toNanos();
     }
 
     /** Handles the items of one connection. Items from earlier connections are ignored. */
@@ -374,7 +374,7 @@ public final class WatchSubscription implements Subscription {
         public void onItem(WatchItem item) {
             if (incoming == this) {
                 credit.arrived();
-                taken = true;
+                acceptedBefore = true;
                 waitsSinceNanos = null;
                 WatchSubscription.this.onItem(item);
             }

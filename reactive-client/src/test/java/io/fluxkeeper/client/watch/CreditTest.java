@@ -10,18 +10,18 @@ class CreditTest {
     @Test
     void withoutDemandThereIsCreditForTheHiddenItemsOnly() {
         Credit credit = new Credit();
-        assertThat(credit.take(0, 0)).isEqualTo(Credit.HIDDEN_ITEMS);
-        assertThat(credit.take(0, 0)).isZero();
+        assertThat(credit.replenish(0, 0)).isEqualTo(Credit.HIDDEN_ITEMS);
+        assertThat(credit.replenish(0, 0)).isZero();
     }
 
     @Test
     void anEventThatWaitsForDemandTakesTheRoomOfAHiddenItem() {
         Credit credit = new Credit();
-        credit.take(0, 0);
+        credit.replenish(0, 0);
         credit.arrived();
         credit.arrived();
-        assertThat(credit.take(0, Credit.HIDDEN_ITEMS)).isZero();
-        assertThat(credit.take(5, 0)).isEqualTo(5 + Credit.HIDDEN_ITEMS);
+        assertThat(credit.replenish(0, Credit.HIDDEN_ITEMS)).isZero();
+        assertThat(credit.replenish(5, 0)).isEqualTo(5 + Credit.HIDDEN_ITEMS);
     }
 
     /** A peer sends a random mix of hidden items and events, while the subscriber requests items at random times. */
@@ -44,7 +44,7 @@ class CreditTest {
                 long emitted = Math.min(demand, buffered);
                 demand -= emitted;
                 buffered -= (int) emitted;
-                onTheWay += credit.take(demand, buffered);
+                onTheWay += credit.replenish(demand, buffered);
                 assertThat(buffered).isLessThanOrEqualTo(Credit.HIDDEN_ITEMS);
                 assertThat(onTheWay).isLessThanOrEqualTo(Credit.OUTSTANDING_MAX + Credit.HIDDEN_ITEMS);
                 if (demand > 0) {
