@@ -9,11 +9,11 @@ public final class Invariant {
     /**
      * Checks an invariant.
      *
-     * @throws Broken with the formatted message, if {@code holds} is false
+     * @throws Broken with the formatted message, if {@code condition} is false
      */
-    public static void check(boolean holds, String sentence, Object... values) {
-        if (!holds) {
-            throw new Broken(String.format(sentence, values));
+    public static void check(boolean condition, String message, Object... values) {
+        if (!condition) {
+            throw new Broken(String.format(message, values));
         }
     }
 
@@ -22,9 +22,9 @@ public final class Invariant {
      *
      * @throws Broken with the formatted message, if the value is null
      */
-    public static <T> T present(@Nullable T value, String sentence, Object... values) {
+    public static <T> T present(@Nullable T value, String message, Object... values) {
         if (value == null) {
-            throw new Broken(String.format(sentence, values));
+            throw new Broken(String.format(message, values));
         }
         return value;
     }
@@ -33,8 +33,8 @@ public final class Invariant {
     public static final class Broken extends IllegalStateException {
         private static final long serialVersionUID = 1L;
 
-        public Broken(String sentence) {
-            super(sentence);
+        public Broken(String message) {
+            super(message);
         }
     }
 }

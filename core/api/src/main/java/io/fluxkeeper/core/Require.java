@@ -4,10 +4,10 @@ package io.fluxkeeper.core;
 public final class Require {
     private Require() {}
 
-    /** @throws IllegalArgumentException with the formatted message, if {@code holds} is false */
-    public static void that(boolean holds, String sentence, Object... values) {
-        if (!holds) {
-            throw new IllegalArgumentException(String.format(sentence, values));
+    /** @throws IllegalArgumentException with the formatted message, if {@code condition} is false */
+    public static void that(boolean condition, String message, Object... values) {
+        if (!condition) {
+            throw new IllegalArgumentException(String.format(message, values));
         }
     }
 }

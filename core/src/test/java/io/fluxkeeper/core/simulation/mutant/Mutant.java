@@ -34,7 +34,7 @@ public record Mutant(String name, List<String> checkers, List<Edit> edits, long 
         List<String> others = new ArrayList<>(checkers);
         others.remove(REPLICA);
         return new Mutant(name + ", and the replica's own checks off", List.copyOf(others), edits, firstSeed)
-                .and("Invariant", "if (!holds) {", "if (false) {")
+                .and("Invariant", "if (!condition) {", "if (false) {")
                 .and("journal/FileJournal", "if (!follows || !entry.zxid().isAfter(state.last())) {", "if (false) {")
                 .and("session/ReplyTable", MISSING_REPLY, "return new byte[0];");
     }
