@@ -14,7 +14,7 @@ record BackupFile(Path path) implements Restoration.Source {
     private static final int BUFFER_BYTES = 1 << 20;
 
     @Override
-    public StateMeta read(BackupReader.Taker taker) throws IOException {
+    public StateMeta read(BackupReader.ChunkConsumer taker) throws IOException {
         if (Files.exists(path) && !Files.isRegularFile(path)) {
             throw new IOException(path + " must be a regular file: a backup is read twice, first to check it");
         }

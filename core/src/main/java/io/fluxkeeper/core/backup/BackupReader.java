@@ -21,8 +21,8 @@ public final class BackupReader {
 
     /** Receives verified chunks, in order. */
     @FunctionalInterface
-    public interface Taker {
-        void take(StateChunk chunk) throws IOException;
+    public interface ChunkConsumer {
+        void accept(StateChunk chunk) throws IOException;
     }
 
     /** @param in should be buffered */
@@ -37,7 +37,7 @@ public final class BackupReader {
      * @throws DamagedBackupException if the input is not a backup, is damaged or truncated, or is from a newer release;
      *     some chunks may already have been passed on
      */
-    public StateMeta read(Taker taker) throws IOException {
+    public StateMeta read(ChunkConsumer consumer) throws IOException {
         try {
             if (in.readInt() != BackupWriter.MAGIC) {
                 throw new DamagedBackupException("this is not a Fluxkeeper backup");
@@ -48,7 +48,7 @@ public final class BackupReader {
                         "the backup has format " + format + ", which needs a newer version");
             }
             in.readLong(); // the ensemble id, for information only
-            return readState(taker);
+            return readState(consumer);
         } catch (EOFException cut) {
             throw new DamagedBackupException("the backup is truncated: its end is missing");
         } catch (MalformedBytesException malformed) {
@@ -56,7 +56,7 @@ public final class BackupReader {
         }
     }
 
-    private StateMeta readState(Taker taker) throws IOException {
+    private StateMeta readState(ChunkConsumer consumer) throws IOException {
         StateDigest digest = new StateDigest();
         long chunks = 0;
         for (int size = in.readInt(); size != BackupWriter.END; size = in.readInt()) {
@@ -73,7 +73,7 @@ public final class BackupReader {
                         "the backup is damaged: chunk " + (chunks + 1) + " fails its checksum");
             }
             digest.accept(chunk);
-            taker.take(chunk);
+            consumer.accept(chunk);
             chunks++;
         }
         long said = in.readLong();

@@ -82,7 +82,7 @@ public final class Restoration {
     @FunctionalInterface
     public interface Source {
         /** See {@link BackupReader#read}. */
-        StateMeta read(BackupReader.Taker taker) throws IOException;
+        StateMeta read(BackupReader.ChunkConsumer taker) throws IOException;
     }
 
     /**
@@ -110,10 +110,10 @@ public final class Restoration {
                 options.startBits);
         try (PeerRecovery.Recovered peer = PeerRecovery.start(files, stores, alone)) {
             StateReceiver receiver = peer.stores().receive();
-            WithoutMembers rows = new WithoutMembers(state, receiver::accept);
+            MemberListFilter rows = new MemberListFilter(state, receiver::accept);
             StateMeta meta;
             try {
-                meta = rows.describedLike(backup.read(rows));
+                meta = rows.filteredMeta(backup.read(rows));
             } catch (IOException failed) {
                 receiver.abort();
                 throw failed;

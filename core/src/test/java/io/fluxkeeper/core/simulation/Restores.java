@@ -77,7 +77,7 @@ final class Restores {
         return taker -> {
             for (Map.Entry<StateTable, SortedMap<String, byte[]>> table : tables.entrySet()) {
                 SortedMap<String, byte[]> rows = table.getValue();
-                taker.take(StateChunk.of(table.getKey(), List.copyOf(rows.keySet()), List.copyOf(rows.values())));
+                taker.accept(StateChunk.of(table.getKey(), List.copyOf(rows.keySet()), List.copyOf(rows.values())));
             }
             return meta;
         };

@@ -20,17 +20,17 @@ import org.jspecify.annotations.Nullable;
  * Filters the old member list out of a backup's rows. Deleting it in a transaction would be too late: a peer connects
  * to the members in its state before it applies anything.
  */
-final class WithoutMembers implements BackupReader.Taker {
+final class MemberListFilter implements BackupReader.ChunkConsumer {
     private static final String LIST = StateTable.ZNODES.storedKey(MemberList.PATH);
     private static final String PARENT = StateTable.ZNODES.storedKey("/zookeeper");
 
     private final @Nullable Znode list;
     private final NamedValues named = new NamedValues();
-    private final BackupReader.Taker next;
+    private final BackupReader.ChunkConsumer next;
     private final StateDigest digest = new StateDigest();
 
     /** @param state the state loaded from the backup */
-    WithoutMembers(StateMachine state, BackupReader.Taker next) {
+    MemberListFilter(StateMachine state, BackupReader.ChunkConsumer next) {
         this.list = state.semanticsVersion() >= SemanticsVersion.MEMBERS
                 ? state.tree().get(MemberList.PATH)
                 : null;
@@ -38,16 +38,16 @@ final class WithoutMembers implements BackupReader.Taker {
     }
 
     @Override
-    public void take(StateChunk chunk) throws IOException {
+    public void accept(StateChunk chunk) throws IOException {
         StateChunk left = list == null ? chunk : withoutList(chunk, list.valueName());
         if (!left.keys().isEmpty()) {
             digest.accept(left);
-            next.take(left);
+            next.accept(left);
         }
     }
 
     /** The backup's metadata, with the digest of the filtered rows. */
-    StateMeta describedLike(StateMeta backup) {
+    StateMeta filteredMeta(StateMeta backup) {
         return new StateMeta(backup.applied(), backup.chain(), digest.value());
     }
 
