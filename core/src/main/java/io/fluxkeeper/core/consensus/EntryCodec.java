@@ -37,6 +37,6 @@ public final class EntryCodec {
     }
 
     private static Zxid readZxid(BinaryReader in) {
-        return new Zxid(in.readNotNegative("a zxid"));
+        return new Zxid(in.readNonNegative("a zxid"));
     }
 }

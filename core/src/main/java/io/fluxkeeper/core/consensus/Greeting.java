@@ -100,7 +100,7 @@ public record Greeting(
         SortedSet<PeerId> wanted = readPeers(in);
         long promised = in.readLong();
         boolean serves = in.readBoolean();
-        Position position = new Position(in.readLong(), new Zxid(in.readNotNegative("a zxid")));
+        Position position = new Position(in.readLong(), new Zxid(in.readNonNegative("a zxid")));
         Starts starts = new Starts(newest, votesSince, bits);
         return new Greeting(starts, votes, yours, members, wanted, promised, serves, position, in.readBoolean());
     }

@@ -2,7 +2,7 @@ package io.fluxkeeper.core.consensus;
 
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.BinaryWriter;
-import io.fluxkeeper.core.binary.SpareArrays;
+import io.fluxkeeper.core.binary.ByteArrayPool;
 import io.fluxkeeper.core.value.ValueName;
 import io.fluxkeeper.core.value.ValueSource;
 import java.util.ArrayList;
@@ -26,7 +26,7 @@ final class PackedEntries {
         }
     }
 
-    private final SpareArrays spare = new SpareArrays();
+    private final ByteArrayPool spare = new ByteArrayPool();
 
     private final ArrayList<Block> blocks = new ArrayList<>();
     private int count;
@@ -109,7 +109,7 @@ final class PackedEntries {
             size += PackedEntry.bytesOf(entry, isNamed(entry));
             named += isNamed(entry) ? entry.payload().length : 0;
         }
-        BinaryWriter out = new BinaryWriter(full ? spare.take(size) : new byte[size]);
+        BinaryWriter out = new BinaryWriter(full ? spare.acquire(size) : new byte[size]);
         for (Entry entry : entries) {
             PackedEntry.write(entry, isNamed(entry), out);
         }
@@ -176,7 +176,7 @@ final class PackedEntries {
     void removeFirst() {
         Block gone = blocks.remove(0);
         count -= gone.count;
-        spare.giveBack(gone.bytes);
+        spare.release(gone.bytes);
     }
 
     void clear() {

@@ -194,6 +194,6 @@ record BatchBody(@Nullable SegmentStart start, List<DurableRecord> records) {
     }
 
     private static Zxid readZxid(BinaryReader in) {
-        return new Zxid(in.readNotNegative("a zxid"));
+        return new Zxid(in.readNonNegative("a zxid"));
     }
 }

@@ -133,8 +133,8 @@ public final class RepairResponder {
 
     private byte[] readSegment(FileSystemPort journal, BinaryReader in) throws IOException {
         String name = in.readString();
-        Zxid after = new Zxid(in.readNotNegative("a zxid"));
-        Zxid upTo = new Zxid(in.readNotNegative("a zxid"));
+        Zxid after = new Zxid(in.readNonNegative("a zxid"));
+        Zxid upTo = new Zxid(in.readNonNegative("a zxid"));
         if (!JournalScan.segments(journal).contains(name)) {
             throw new IOException("the requested journal segment no longer exists");
         }

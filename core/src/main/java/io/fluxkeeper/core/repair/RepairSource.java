@@ -38,7 +38,7 @@ public final class RepairSource {
         while (in.remaining() > 0) {
             String name = in.readString();
             StateMeta meta = in.readBoolean()
-                    ? new StateMeta(new Zxid(in.readNotNegative("a zxid")), in.readLong(), in.readLong())
+                    ? new StateMeta(new Zxid(in.readNonNegative("a zxid")), in.readLong(), in.readLong())
                     : null;
             states.add(new StateCopy(this, name, meta));
         }

@@ -29,10 +29,10 @@ final class SeenWriters {
         if (length > BYTES_MAX) {
             return readAnew(in);
         }
-        int hash = in.hashOfRest();
+        int hash = in.hashOfRemaining();
         int place = (hash ^ hash >>> 16) & KEPT_MAX - 1;
         Seen seen = places[place];
-        if (seen != null && in.restIs(seen.bytes)) {
+        if (seen != null && in.remainingEquals(seen.bytes)) {
             in.skip(length);
             return seen.who;
         }

@@ -140,7 +140,7 @@ public final class StateMachine {
         Transaction transaction;
         try {
             BinaryReader in = new BinaryReader(payload);
-            transaction = TransactionCodec.decode(values == null ? in : in.telling(values));
+            transaction = TransactionCodec.decode(values == null ? in : in.withArrayListener(values));
             requireKnown(transaction);
         } catch (UnknownFormatException newer) {
             throw new UnknownFormatException("The log entry at " + zxid + " has a format that this version cannot read ("

@@ -339,16 +339,16 @@ public final class Znode {
             throw new UnknownFormatException("znode format " + format + " is unknown");
         }
         try {
-            long czxid = in.readNotNegative("a zxid");
-            long mzxid = in.readNotNegative("a zxid");
-            long pzxid = in.readNotNegative("a zxid");
+            long czxid = in.readNonNegative("a zxid");
+            long mzxid = in.readNonNegative("a zxid");
+            long pzxid = in.readNonNegative("a zxid");
             long ctime = in.readLong();
             long mtime = in.readLong();
             int version = in.readInt();
             int creates = in.readInt();
             int aversion = in.readInt();
             int numChildren = in.readInt();
-            long said = format == CONTAINER_FORMAT ? CONTAINER : in.readNotNegative("an owner");
+            long said = format == CONTAINER_FORMAT ? CONTAINER : in.readNonNegative("an owner");
             long owner = format == TTL_FORMAT ? -said : said;
             List<Acl> acl = AclCodec.readAcl(in);
             ValueName name = ValueName.readIfMarked(in);

@@ -51,7 +51,7 @@ public record ValueName(long zxid, int at, int length, long checksum) implements
 
     /** @throws MalformedBytesException if the bytes are not a valid reference */
     public static ValueName read(BinaryReader in) {
-        ValueName name = new ValueName(in.readNotNegative("a zxid"), in.readInt(), in.readInt(), in.readLong());
+        ValueName name = new ValueName(in.readNonNegative("a zxid"), in.readInt(), in.readInt(), in.readLong());
         if (name.at < 0 || name.length < LENGTH_MIN) {
             throw new MalformedBytesException("invalid blob reference: " + name.length + " bytes at offset " + name.at);
         }

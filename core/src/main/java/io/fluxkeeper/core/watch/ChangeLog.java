@@ -4,7 +4,7 @@ import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.MalformedBytesException;
-import io.fluxkeeper.core.binary.SpareArrays;
+import io.fluxkeeper.core.binary.ByteArrayPool;
 import io.fluxkeeper.core.consensus.Lineage;
 import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.tree.Change;
@@ -55,7 +55,7 @@ public final class ChangeLog {
     private final ArrayDeque<ChangeBlock> inMemory = new ArrayDeque<>();
 
     private final AclHistory acls = new AclHistory();
-    private final SpareArrays spare = new SpareArrays();
+    private final ByteArrayPool spare = new ByteArrayPool();
 
     private final int countMax;
     private final long bytesMax;
@@ -147,7 +147,7 @@ public final class ChangeLog {
         int said = entry == null ? History.UNKNOWN : History.after(historyOfBlock, zxid, entry);
         ChangeBlock block = newest;
         if (block == null || block.isSealed()) {
-            block = new ChangeBlock(zxid, last, historyBeforeNext(Zxid.ZERO), spare.take(roomFor(changes)));
+            block = new ChangeBlock(zxid, last, historyBeforeNext(Zxid.ZERO), spare.acquire(roomFor(changes)));
             put(zxid, block);
             bytes += block.length();
         }
@@ -211,7 +211,7 @@ public final class ChangeLog {
     private void recycle(ChangeBlock stored) {
         byte[] written = forget(stored);
         if (written != null) {
-            spare.giveBack(written);
+            spare.release(written);
         }
     }
 

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.config;
 
-import io.fluxkeeper.core.binary.TypedText;
+import io.fluxkeeper.core.binary.TextFileDecoder;
 import io.fluxkeeper.core.znode.IdentityFormat;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
@@ -24,7 +24,7 @@ public final class ConfigText {
     /** @throws ConfigException if the file is unreadable or empty, or has an unknown key */
     public static ConfigText ofFile(Path file) {
         try {
-            return ofYaml(TypedText.decode(Files.readAllBytes(file)), file.toString(), System.getenv());
+            return ofYaml(TextFileDecoder.decode(Files.readAllBytes(file)), file.toString(), System.getenv());
         } catch (NoSuchFileException missing) {
             throw new ConfigException("config: there is no file " + file);
         } catch (CharacterCodingException binary) {

@@ -8,11 +8,11 @@ public final class ArrayHeap {
     private ArrayHeap() {}
 
     public static long bytes(long length) {
-        return hasRegions(length) ? (length / REGION_BYTES + 1) * REGION_BYTES : length;
+        return isHumongous(length) ? (length / REGION_BYTES + 1) * REGION_BYTES : length;
     }
 
     /** Whether an array of this length is humongous, so that one extra byte can cost a whole region. */
-    static boolean hasRegions(long length) {
+    static boolean isHumongous(long length) {
         return length >= REGION_BYTES / 2;
     }
 }

@@ -33,7 +33,7 @@ public final class BinaryReader {
     }
 
     /** Registers a listener that receives each byte array read from now on, with its offset in the input. */
-    public BinaryReader telling(ObjIntConsumer<byte[]> listener) {
+    public BinaryReader withArrayListener(ObjIntConsumer<byte[]> listener) {
         arrays = listener;
         return this;
     }
@@ -77,7 +77,7 @@ public final class BinaryReader {
     }
 
     /** @param what the name of the value in the error message, such as "a zxid" */
-    public long readNotNegative(String what) {
+    public long readNonNegative(String what) {
         long value = readLong();
         if (value < 0) {
             throw new MalformedBytesException(what + " must not be negative: " + value);
@@ -142,7 +142,7 @@ public final class BinaryReader {
     }
 
     /** Hashes the remaining bytes without consuming them. */
-    public int hashOfRest() {
+    public int hashOfRemaining() {
         int hash = 1;
         for (int i = position; i < end; i++) {
             hash = 31 * hash + bytes[i];
@@ -151,7 +151,7 @@ public final class BinaryReader {
     }
 
     /** Whether the remaining bytes equal {@code expected}. Does not consume them. */
-    public boolean restIs(byte[] expected) {
+    public boolean remainingEquals(byte[] expected) {
         return Arrays.equals(bytes, position, end, expected, 0, expected.length);
     }
 

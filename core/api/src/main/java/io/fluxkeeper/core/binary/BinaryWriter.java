@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /** Appends values to a growing byte array, for {@link BinaryReader} to read. Not thread-safe. */
 public final class BinaryWriter {
     /** The maximum headroom after a large value, so that the few fields that follow it do not double the array. */
-    private static final int ROOM_BYTES_MAX = 4 << 10;
+    private static final int HEADROOM_BYTES_MAX = 4 << 10;
 
     /** A value of at least a quarter of the array grows it only as much as needed, since doubling would waste space. */
     private static final int LARGE_SHARE = 4;
@@ -26,9 +26,9 @@ public final class BinaryWriter {
         this(new byte[Math.max(16, capacity)]);
     }
 
-    /** @param room the initial buffer, which the writer takes over and replaces when it is full */
-    public BinaryWriter(byte[] room) {
-        bytes = room;
+    /** @param buffer the initial buffer, which the writer takes over and replaces when it is full */
+    public BinaryWriter(byte[] buffer) {
+        bytes = buffer;
     }
 
     public BinaryWriter writeByte(int value) {
@@ -133,7 +133,7 @@ public final class BinaryWriter {
 
     private void reserve(int more) {
         if (size + more > bytes.length) {
-            int needed = size + more + Math.min(more / 8, ROOM_BYTES_MAX);
+            int needed = size + more + Math.min(more / 8, HEADROOM_BYTES_MAX);
             boolean large = more >= Math.max(LARGE_BYTES_MIN, bytes.length / LARGE_SHARE);
             bytes = Arrays.copyOf(bytes, large ? needed : Math.max(bytes.length * 2, needed));
         }

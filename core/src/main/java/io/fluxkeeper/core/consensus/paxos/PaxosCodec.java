@@ -118,11 +118,11 @@ public final class PaxosCodec implements PeerMessageCodec {
     }
 
     private static Ballot readBallot(BinaryReader in) {
-        return new Ballot(in.readNotNegative("a ballot"));
+        return new Ballot(in.readNonNegative("a ballot"));
     }
 
     private static Zxid readZxid(BinaryReader in) {
-        return new Zxid(in.readNotNegative("a zxid"));
+        return new Zxid(in.readNonNegative("a zxid"));
     }
 
     private record Writing(BinaryWriter out) implements PaxosMessage.Handler {

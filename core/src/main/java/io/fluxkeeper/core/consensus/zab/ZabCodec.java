@@ -133,7 +133,7 @@ public final class ZabCodec implements PeerMessageCodec {
     }
 
     private static Zxid readZxid(BinaryReader in) {
-        return new Zxid(in.readNotNegative("a zxid"));
+        return new Zxid(in.readNonNegative("a zxid"));
     }
 
     /** A visitor, so that a new message type does not compile until it has an encoding. */

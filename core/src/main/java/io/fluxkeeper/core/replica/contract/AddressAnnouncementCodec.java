@@ -37,7 +37,7 @@ public final class AddressAnnouncementCodec implements PeerMessageCodec {
     @Override
     public PeerMessage read(int tag, BinaryReader in) {
         String address = in.readString();
-        Zxid listZxid = new Zxid(in.readNotNegative("a zxid"));
+        Zxid listZxid = new Zxid(in.readNonNegative("a zxid"));
         byte[] list = in.readBytes();
         if (!ADDRESS.matcher(address).matches()) {
             throw new MalformedBytesException("an announced address must be HOST:PEERPORT:CLIENTPORT");

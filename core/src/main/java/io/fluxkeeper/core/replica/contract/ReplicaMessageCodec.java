@@ -101,7 +101,7 @@ public final class ReplicaMessageCodec implements PeerMessageCodec {
     }
 
     private static SessionId session(BinaryReader in) {
-        return new SessionId(in.readNotNegative("a session id"));
+        return new SessionId(in.readNonNegative("a session id"));
     }
 
     private static Zxid zxid(BinaryReader in) {

@@ -1,6 +1,6 @@
 package io.fluxkeeper.client.cli;
 
-import io.fluxkeeper.core.binary.TypedText;
+import io.fluxkeeper.core.binary.TextFileDecoder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,7 +69,7 @@ record Context(String name, SortedMap<String, String> values) {
             throw error(AUTH + " requires " + PASSWORD_FILE + " or " + PASSWORD_VARIABLE);
         }
         try {
-            String secret = TypedText.decode(Files.readAllBytes(file))
+            String secret = TextFileDecoder.decode(Files.readAllBytes(file))
                     .lines()
                     .findFirst()
                     .orElse("");

@@ -1,6 +1,6 @@
 package io.fluxkeeper.client.cli;
 
-import io.fluxkeeper.core.binary.TypedText;
+import io.fluxkeeper.core.binary.TextFileDecoder;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.FileSystems;
@@ -84,7 +84,7 @@ final class ContextFile {
             if (Files.size(file) > BYTES_MAX) {
                 throw new ContextException(file + " is too large for a contexts file");
             }
-            contexts.parse(TypedText.decode(Files.readAllBytes(file)));
+            contexts.parse(TextFileDecoder.decode(Files.readAllBytes(file)));
         } catch (NoSuchFileException none) {
             return contexts;
         } catch (CharacterCodingException binary) {

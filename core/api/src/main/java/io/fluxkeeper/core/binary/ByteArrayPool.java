@@ -8,22 +8,22 @@ import java.util.ArrayDeque;
  * they are copied repeatedly and fill the old generation. The pool never holds more arrays than were in use at once,
  * and holds them softly, so they are freed under memory pressure. Not thread-safe.
  */
-public final class SpareArrays {
+public final class ByteArrayPool {
     private SoftReference<ArrayDeque<byte[]>> spare = new SoftReference<>(new ArrayDeque<>());
 
     /** Returns an array of at least {@code length} bytes and at most 50% more. Its content is undefined. */
-    public byte[] take(int length) {
+    public byte[] acquire(int length) {
         ArrayDeque<byte[]> arrays = spare.get();
         byte[] last = arrays == null ? null : arrays.pollLast();
         if (last != null && last.length >= length && last.length - length <= length / 2) {
             return last;
         }
-        int room = ArrayHeap.hasRegions(length) ? 0 : length / 8; // headroom makes reuse more likely
+        int room = ArrayHeap.isHumongous(length) ? 0 : length / 8; // headroom makes reuse more likely
         return new byte[length + room];
     }
 
     /** Returns an array to the pool. It must no longer be in use. */
-    public void giveBack(byte[] array) {
+    public void release(byte[] array) {
         ArrayDeque<byte[]> arrays = spare.get();
         if (arrays == null) {
             arrays = new ArrayDeque<>();

@@ -6,10 +6,10 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 
 /** Decodes text files that users write in an editor. */
-public final class TypedText {
+public final class TextFileDecoder {
     private static final char BYTE_ORDER_MARK = '\uFEFF';
 
-    private TypedText() {}
+    private TextFileDecoder() {}
 
     /** Decodes UTF-8, or UTF-16 if there is a byte order mark for it, as some Windows editors write. */
     public static String decode(byte[] bytes) throws CharacterCodingException {
