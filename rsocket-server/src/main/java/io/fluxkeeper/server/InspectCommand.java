@@ -4,8 +4,8 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.TerminalOutput;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.MalformedBytesException;
-import io.fluxkeeper.core.consensus.EnsembleMemory;
-import io.fluxkeeper.core.consensus.Members;
+import io.fluxkeeper.core.consensus.PersistedMembership;
+import io.fluxkeeper.core.consensus.JointConfig;
 import io.fluxkeeper.core.journal.EnsembleFile;
 import io.fluxkeeper.core.journal.FileSystemPort;
 import io.fluxkeeper.core.journal.JournalRecovery;
@@ -105,9 +105,9 @@ final class InspectCommand extends StoppedPeerTool {
 
     private static String members(FileSystemPort files) throws IOException {
         try {
-            EnsembleMemory memory = EnsembleFile.read(files);
-            Members members = memory.members();
-            return members == null ? "not known" : members.inWords();
+            PersistedMembership memory = EnsembleFile.read(files);
+            JointConfig members = memory.members();
+            return members == null ? "not known" : members.describe();
         } catch (EnsembleFile.Damaged damaged) {
             return String.valueOf(damaged.getMessage());
         }

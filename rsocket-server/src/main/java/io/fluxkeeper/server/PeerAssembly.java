@@ -155,7 +155,7 @@ final class PeerAssembly implements PeerParts {
         config.ensemble().forEach((id, address) -> addresses.put(id, address.toString()));
         Ensemble ensemble = new Ensemble(config.id(), config.ensemble().keySet(), addresses);
         requirePeerPort(config, recovered);
-        hasMemberList = recovered.log().memory().written();
+        hasMemberList = recovered.log().memory().hasMemberList();
         if (delaysBootstrap && config.isAlone() && hasPeerPort(config)) {
             ensemble.foreign().delayBootstrap(config.timing().ticksOf(BOOTSTRAP_DELAY));
         }

@@ -4,7 +4,7 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
-import io.fluxkeeper.core.consensus.Members;
+import io.fluxkeeper.core.consensus.JointConfig;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.repair.Repaired;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
@@ -447,8 +447,8 @@ final class RunningPeer implements ReplicaListener {
     }
 
     @Override
-    public void membersChanged(Members members) {
-        LOG.info("peer {}: a quorum now requires a majority of the peers {}", config.id(), members.inWords());
+    public void membersChanged(JointConfig members) {
+        LOG.info("peer {}: a quorum now requires a majority of the peers {}", config.id(), members.describe());
     }
 
     @Override

@@ -7,7 +7,7 @@ import io.fluxkeeper.core.consensus.AcceptedTail;
 import io.fluxkeeper.core.consensus.Algorithm;
 import io.fluxkeeper.core.consensus.ChainHash;
 import io.fluxkeeper.core.consensus.DurableRecord;
-import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
 import io.fluxkeeper.core.journal.DataDirectoryException;
 import io.fluxkeeper.core.journal.FileSystemPort;
 import io.fluxkeeper.core.journal.JournalBatch;
@@ -34,7 +34,7 @@ import java.util.TreeSet;
 
 /**
  * Restores a backup into a peer's data directory. The directory belongs to no ensemble until the peers bootstrap one,
- * as new peers do ({@link io.fluxkeeper.core.consensus.Founding}). The same backup may be restored on several peers:
+ * as new peers do ({@link io.fluxkeeper.core.consensus.Bootstrap}). The same backup may be restored on several peers:
  * the entries written here are uncommitted and depend only on the backup and their epoch, so the first leader can
  * replace or commit them.
  */
@@ -148,7 +148,7 @@ public final class Restoration {
         long chain = ChainHash.extend(backup.chain() ^ backup.digest(), backup.applied(), new byte[0]);
         StateMeta base = new StateMeta(zab ? backup.applied() : paxosBase(epoch, first.size()), chain, backup.digest());
         List<DurableRecord> records = new ArrayList<>();
-        records.add(new DurableRecord.StateInstalled(receiver.finish(base), base.applied(), chain, base.digest()));
+        records.add(new DurableRecord.SnapshotInstalled(receiver.finish(base), base.applied(), chain, base.digest()));
         records.addAll(zab ? zabLog(base, epoch, first) : paxosLog(base, first));
         int format = Math.max(FORMAT_MIN, state.semanticsVersion());
         long batch = peer.lastBatch();
@@ -174,17 +174,17 @@ public final class Restoration {
 
     private static List<DurableRecord> paxosLog(StateMeta meta, List<byte[]> transactions) {
         List<DurableRecord> records = new ArrayList<>(List.of(new DurableRecord.Promised(FIRST_BALLOT)));
-        for (Entry entry : entries(meta, AcceptedTail.next(meta.applied()), transactions)) {
+        for (ReplicatedEntry entry : entries(meta, AcceptedTail.next(meta.applied()), transactions)) {
             records.add(new DurableRecord.Accepted(FIRST_BALLOT, entry.zxid(), entry.payload()));
         }
         return records;
     }
 
-    private static List<Entry> entries(StateMeta meta, Zxid first, List<byte[]> transactions) {
-        Entry last = Entry.after(meta.applied(), meta.chain(), first, transactions.get(0));
-        List<Entry> entries = new ArrayList<>(List.of(last));
+    private static List<ReplicatedEntry> entries(StateMeta meta, Zxid first, List<byte[]> transactions) {
+        ReplicatedEntry last = ReplicatedEntry.after(meta.applied(), meta.chain(), first, transactions.get(0));
+        List<ReplicatedEntry> entries = new ArrayList<>(List.of(last));
         for (byte[] transaction : transactions.subList(1, transactions.size())) {
-            last = Entry.after(last.zxid(), last.chain(), AcceptedTail.next(last.zxid()), transaction);
+            last = ReplicatedEntry.after(last.zxid(), last.chain(), AcceptedTail.next(last.zxid()), transaction);
             entries.add(last);
         }
         return entries;

@@ -73,8 +73,8 @@ public final class AcceptedTail {
      * Converts the values up to {@code last} into entries that continue a log ending at {@code before}. Returns null if
      * a slot is missing.
      */
-    public @Nullable List<Entry> chained(Zxid before, long chain, Zxid last) {
-        List<Entry> entries = new ArrayList<>();
+    public @Nullable List<ReplicatedEntry> chained(Zxid before, long chain, Zxid last) {
+        List<ReplicatedEntry> entries = new ArrayList<>();
         Zxid previous = before;
         long previousChain = chain;
         while (last.isAfter(previous)) {
@@ -82,7 +82,7 @@ public final class AcceptedTail {
             if (accepted == null) {
                 return null;
             }
-            Entry entry = Entry.after(previous, previousChain, accepted.slot(), accepted.payload());
+            ReplicatedEntry entry = ReplicatedEntry.after(previous, previousChain, accepted.slot(), accepted.payload());
             entries.add(entry);
             previous = entry.zxid();
             previousChain = entry.chain();

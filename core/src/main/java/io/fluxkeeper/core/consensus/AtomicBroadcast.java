@@ -23,13 +23,13 @@ public interface AtomicBroadcast {
      * Whether this leader, and enough followers for a quorum, have enough free disk space. If not, the caller should
      * hold back writes that can wait; {@link #propose} does not check this. True unless a disk is known to be low.
      */
-    boolean hasDiskRoom();
+    boolean hasDiskSpace();
 
     /**
-     * Like {@link #hasDiskRoom}, but for deletes, which may use half of the space that other writes must leave free.
+     * Like {@link #hasDiskSpace}, but for deletes, which may use half of the space that other writes must leave free.
      */
     default boolean hasDiskReserve() {
-        return hasDiskRoom();
+        return hasDiskSpace();
     }
 
     /** Reports whether the state store lags so much that the replica is waiting for it. */
@@ -62,14 +62,14 @@ public interface AtomicBroadcast {
     }
 
     /** The voting configuration as this peer knows it; null if it knows none yet. */
-    @Nullable Members members();
+    @Nullable JointConfig members();
 
     /**
      * Explains why a leader transfer cannot happen right now; null if it can.
      *
      * @param to the successor; null for any other peer
      */
-    default @Nullable String whyNotHandOver(@Nullable PeerId to) {
+    default @Nullable String whyNoLeaderTransfer(@Nullable PeerId to) {
         return "this peer is not the leader";
     }
 
@@ -85,7 +85,7 @@ public interface AtomicBroadcast {
     /**
      * The last entry dropped from the in-memory log. No payload up to this zxid will be read from the journal again.
      */
-    default Zxid lastForgotten() {
+    default Zxid lastTrimmed() {
         return lastCommitted();
     }
 

@@ -13,7 +13,7 @@ public interface BroadcastLog {
     /** The last transaction known to be committed. */
     Zxid committed();
 
-    HistoryRetention retention();
+    LogRetention retention();
 
     /** Whether there is room for one more proposal. */
     boolean hasRoom();
@@ -28,7 +28,7 @@ public interface BroadcastLog {
     boolean isDurable(long batch);
 
     /** The last entry that is durable locally: the leader's own acknowledgement in a commit quorum. */
-    Zxid heldDurably();
+    Zxid lastDurable();
 
     /** The highest epoch or ballot that this peer has promised. */
     long promisedNumber();
@@ -38,15 +38,15 @@ public interface BroadcastLog {
      *
      * @return the number of the batch that contains it
      */
-    long remember(EnsembleMemory memory);
+    long persistMembership(PersistedMembership memory);
 
-    /** Delivers entries that are committed and locally durable, within the {@link DeliveryShare}. */
+    /** Delivers entries that are committed and locally durable, within the {@link DeliveryBudget}. */
     void deliver();
 
     boolean hasMoreToDeliver();
 
-    void endOfDrain();
+    void endOfBatch();
 
     /** Reports that the state store has a durable checkpoint at this zxid. */
-    void stateCommitted(Zxid zxid);
+    void checkpointed(Zxid zxid);
 }

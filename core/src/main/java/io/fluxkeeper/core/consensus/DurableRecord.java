@@ -13,7 +13,7 @@ public sealed interface DurableRecord {
     record Epochs(long accepted, long current) implements DurableRecord {}
 
     /** Appends an entry to the log. */
-    record Append(Entry entry) implements DurableRecord {}
+    record Append(ReplicatedEntry entry) implements DurableRecord {}
 
     /** Multi-Paxos's hard state: the highest ballot promised. Proposals with a lower ballot are rejected. */
     record Promised(long ballot) implements DurableRecord {}
@@ -27,7 +27,7 @@ public sealed interface DurableRecord {
     record Accepted(long ballot, Zxid slot, byte[] payload) implements DurableRecord {
         /** The approximate size in bytes, in memory and on the wire. */
         public int size() {
-            return Entry.sizeWith(payload);
+            return ReplicatedEntry.sizeWith(payload);
         }
 
         @Override
@@ -55,10 +55,10 @@ public sealed interface DurableRecord {
      * @param chain the chain hash at that transaction
      * @param digest the snapshot's digest
      */
-    record StateInstalled(String file, Zxid zxid, long chain, long digest) implements DurableRecord {}
+    record SnapshotInstalled(String file, Zxid zxid, long chain, long digest) implements DurableRecord {}
 
     /** This peer's membership state. It goes to a separate file, which is made durable before the batch. */
-    record Remembered(EnsembleMemory memory) implements DurableRecord {}
+    record MembershipUpdate(PersistedMembership memory) implements DurableRecord {}
 
     /** A change of this peer's {@link Membership} status. */
     record MembershipMark(Membership membership, long ensembleId) implements DurableRecord {}

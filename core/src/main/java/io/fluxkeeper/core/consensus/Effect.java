@@ -29,11 +29,11 @@ public sealed interface Effect {
 
         void onReadIndexLost(ReadIndexLost effect);
 
-        void onHandOverDone(HandOverDone effect);
+        void onLeaderTransferDone(LeaderTransferDone effect);
     }
 
     /** A step of a snapshot transfer, which the host performs. */
-    sealed interface Transfer extends Effect {
+    sealed interface SnapshotStep extends Effect {
         /** Like {@link #handledBy(Handler)}, for a handler of snapshot transfers only. */
         void handledBy(TransferHandler handler);
 
@@ -45,15 +45,15 @@ public sealed interface Effect {
 
     /** A visitor for the steps of a snapshot transfer. */
     interface TransferHandler {
-        void onOfferState(OfferState effect);
+        void onPinSnapshot(PinSnapshot effect);
 
-        void onReleaseState(ReleaseState effect);
+        void onReleaseSnapshot(ReleaseSnapshot effect);
 
-        void onFetchState(FetchState effect);
+        void onFetchSnapshot(FetchSnapshot effect);
 
-        void onDiscardState(DiscardState effect);
+        void onDiscardSnapshot(DiscardSnapshot effect);
 
-        void onInstallState(InstallState effect);
+        void onInstallSnapshot(InstallSnapshot effect);
     }
 
     /** Adds the record to the open journal batch ({@link Effects#openBatch}). */
@@ -85,7 +85,7 @@ public sealed interface Effect {
     }
 
     /** Applies an entry that is committed and locally durable. Entries are delivered once each, in zxid order. */
-    record Deliver(Entry entry) implements Effect {
+    record Deliver(ReplicatedEntry entry) implements Effect {
         @Override
         public void handledBy(Handler handler) {
             handler.onDeliver(this);
@@ -108,48 +108,48 @@ public sealed interface Effect {
         }
     }
 
-    /** Pins a snapshot for another peer to fetch. The host responds with {@link Input.StatePinned}. */
-    record OfferState(PeerId to, long link, long transfer) implements Transfer {
+    /** Pins a snapshot for another peer to fetch. The host responds with {@link Input.SnapshotPinned}. */
+    record PinSnapshot(PeerId to, long link, long transfer) implements SnapshotStep {
         @Override
         public void handledBy(TransferHandler handler) {
-            handler.onOfferState(this);
+            handler.onPinSnapshot(this);
         }
     }
 
     /** Releases a pinned snapshot. */
-    record ReleaseState(long transfer) implements Transfer {
+    record ReleaseSnapshot(long transfer) implements SnapshotStep {
         @Override
         public void handledBy(TransferHandler handler) {
-            handler.onReleaseState(this);
+            handler.onReleaseSnapshot(this);
         }
     }
 
-    /** Downloads a pinned snapshot into a new file. The host responds with StateFetched or StateFetchFailed. */
-    record FetchState(PeerId from, long link, long transfer, Zxid zxid, long digest) implements Transfer {
+    /** Downloads a pinned snapshot into a new file. The host responds with SnapshotFetched or SnapshotFetchFailed. */
+    record FetchSnapshot(PeerId from, long link, long transfer, Zxid zxid, long digest) implements SnapshotStep {
         @Override
         public void handledBy(TransferHandler handler) {
-            handler.onFetchState(this);
+            handler.onFetchSnapshot(this);
         }
     }
 
     /** Deletes a downloaded snapshot, because its synchronization was aborted. */
-    record DiscardState(long transfer, String file) implements Transfer {
+    record DiscardSnapshot(long transfer, String file) implements SnapshotStep {
         @Override
         public void handledBy(TransferHandler handler) {
-            handler.onDiscardState(this);
+            handler.onDiscardSnapshot(this);
         }
     }
 
     /**
      * Replaces the in-memory state with a downloaded snapshot, before the next Deliver. The journal already holds the
-     * StateInstalled record for this file.
+     * SnapshotInstalled record for this file.
      *
      * @param keepOld whether to keep the old state file for the operator, because the snapshot is not proven to contain
      *     all of its changes
      */
-    record InstallState(long transfer, String file, Zxid zxid, long digest, boolean keepOld) implements Transfer {
-        public static InstallState of(Input.StateFetched fetched) {
-            return new InstallState(
+    record InstallSnapshot(long transfer, String file, Zxid zxid, long digest, boolean keepOld) implements SnapshotStep {
+        public static InstallSnapshot of(Input.SnapshotFetched fetched) {
+            return new InstallSnapshot(
                     fetched.transfer(),
                     fetched.file(),
                     fetched.zxid(),
@@ -159,7 +159,7 @@ public sealed interface Effect {
 
         @Override
         public void handledBy(TransferHandler handler) {
-            handler.onInstallState(this);
+            handler.onInstallSnapshot(this);
         }
     }
 
@@ -186,7 +186,7 @@ public sealed interface Effect {
     }
 
     /** A membership change started or was committed. Informational only. */
-    record MembersChanged(Members members) implements Effect {
+    record MembersChanged(JointConfig members) implements Effect {
         @Override
         public void handledBy(Handler handler) {
             handler.onMembersChanged(this);
@@ -212,10 +212,10 @@ public sealed interface Effect {
     }
 
     /** The leader transfer is over: this peer has stepped down, was not the leader, or is the only peer. */
-    record HandOverDone() implements Effect {
+    record LeaderTransferDone() implements Effect {
         @Override
         public void handledBy(Handler handler) {
-            handler.onHandOverDone(this);
+            handler.onLeaderTransferDone(this);
         }
     }
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class Ensemble {
     private final PeerId self;
     private final SortedSet<PeerId> startedWith;
-    private final NavigableMap<PeerId, String> startedAt;
+    private final NavigableMap<PeerId, String> startupAddresses;
     private SortedSet<PeerId> peers;
     private Quorum quorum;
     private NavigableMap<PeerId, String> addresses;
@@ -41,23 +41,23 @@ public final class Ensemble {
         this.self = self;
         this.quorum = new Quorum(peers);
         this.startedWith = quorum.voters();
-        this.startedAt = Collections.unmodifiableNavigableMap(new TreeMap<>(addresses));
+        this.startupAddresses = Collections.unmodifiableNavigableMap(new TreeMap<>(addresses));
         this.peers = startedWith;
-        this.addresses = startedAt;
+        this.addresses = startupAddresses;
     }
 
     /**
      * Adopts a new member list, which need not include this peer.
      *
-     * @param everybody the addresses of all members, voters and observers
+     * @param allMembers the addresses of all members, voters and observers
      */
-    void follow(SortedSet<PeerId> voters, SortedMap<PeerId, String> everybody) {
+    void adoptMemberList(SortedSet<PeerId> voters, SortedMap<PeerId, String> allMembers) {
         written = true;
         quorum = new Quorum(voters);
-        SortedSet<PeerId> all = new TreeSet<>(everybody.keySet());
+        SortedSet<PeerId> all = new TreeSet<>(allMembers.keySet());
         all.add(self);
         peers = Collections.unmodifiableSortedSet(all);
-        addresses = Collections.unmodifiableNavigableMap(new TreeMap<>(everybody));
+        addresses = Collections.unmodifiableNavigableMap(new TreeMap<>(allMembers));
     }
 
     /** Records whether this peer runs at its address in the member list. A clone of its data directory does not. */
@@ -78,7 +78,7 @@ public final class Ensemble {
     }
 
     /** Whether there is a member list, which overrides the members in {@code --ensemble}. */
-    public boolean isWritten() {
+    public boolean hasMemberList() {
         return written;
     }
 
@@ -92,22 +92,22 @@ public final class Ensemble {
         if (note == null || addresses.isEmpty() || others().isEmpty()) {
             return note;
         }
-        StringBuilder places = new StringBuilder();
+        StringBuilder addressList = new StringBuilder();
         for (PeerId peer : others()) {
-            String place = (atListedAddress ? addresses : startedAt).get(peer);
-            if (place != null) {
-                places.append(places.isEmpty() ? "" : ", ")
+            String address = (atListedAddress ? addresses : startupAddresses).get(peer);
+            if (address != null) {
+                addressList.append(addressList.isEmpty() ? "" : ", ")
                         .append(peer)
                         .append(" at ")
-                        .append(forPeers(place));
+                        .append(peerAddress(address));
             }
         }
-        return places.isEmpty() ? note : note + " (peers: " + places + ")";
+        return addressList.isEmpty() ? note : note + " (peers: " + addressList + ")";
     }
 
     /** Returns the {@code HOST:PEERPORT} part of {@code HOST:PEERPORT:CLIENTPORT}. */
-    public static String forPeers(String place) {
-        return place.substring(0, place.lastIndexOf(':'));
+    public static String peerAddress(String address) {
+        return address.substring(0, address.lastIndexOf(':'));
     }
 
     /** The peers' addresses, as {@code HOST:PEERPORT:CLIENTPORT}. Peers without a known address are omitted. */
@@ -121,8 +121,8 @@ public final class Ensemble {
     }
 
     /** The addresses in this process's {@code --ensemble}. */
-    public NavigableMap<PeerId, String> startedAt() {
-        return startedAt;
+    public NavigableMap<PeerId, String> startupAddresses() {
+        return startupAddresses;
     }
 
     public PeerId self() {
@@ -146,7 +146,7 @@ public final class Ensemble {
         return quorum.voters();
     }
 
-    /** A quorum of the desired voters. Decisions use {@link Electorate#quorum} instead. */
+    /** A quorum of the desired voters. Decisions use {@link VoterTracker#quorum} instead. */
     public Quorum quorum() {
         return quorum;
     }

@@ -14,23 +14,23 @@ public final class EntryCodec {
 
     private EntryCodec() {}
 
-    public static void write(List<Entry> entries, BinaryWriter out) {
+    public static void write(List<ReplicatedEntry> entries, BinaryWriter out) {
         Zxid previous = entries.isEmpty() ? Zxid.ZERO : entries.get(0).previous();
         out.writeInt(entries.size()).writeLong(previous.value());
-        for (Entry entry : entries) {
+        for (ReplicatedEntry entry : entries) {
             out.writeLong(entry.zxid().value()).writeLong(entry.chain()).writeBytes(entry.payload());
         }
     }
 
     /** @throws MalformedBytesException if the bytes are not valid entries; chain hashes are not verified */
-    public static List<Entry> read(BinaryReader in) {
+    public static List<ReplicatedEntry> read(BinaryReader in) {
         int count = in.readCount(ENTRY_BYTES_MIN);
         Zxid previous = readZxid(in);
-        List<Entry> entries = new ArrayList<>(count);
+        List<ReplicatedEntry> entries = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             Zxid zxid = readZxid(in);
             long chain = in.readLong();
-            entries.add(new Entry(zxid, previous, in.readBytes(), chain));
+            entries.add(new ReplicatedEntry(zxid, previous, in.readBytes(), chain));
             previous = zxid;
         }
         return entries;

@@ -20,31 +20,31 @@ public sealed interface Input {
 
         void onLinkDown(LinkDown down);
 
-        void onRunsTwice(RunsTwice twice);
+        void onDuplicateId(DuplicateId twice);
 
         void onReceived(Received received);
 
         void onPersisted(Persisted persisted);
 
-        void onStateCommitted(StateCommitted state);
+        void onCheckpointed(Checkpointed state);
 
-        void onStatePinned(StatePinned pinned);
+        void onSnapshotPinned(SnapshotPinned pinned);
 
-        void onStateReleased(StateReleased released);
+        void onSnapshotReleased(SnapshotReleased released);
 
-        void onStateFetched(StateFetched fetched);
+        void onSnapshotFetched(SnapshotFetched fetched);
 
-        void onStateFetchFailed(StateFetchFailed failed);
+        void onSnapshotFetchFailed(SnapshotFetchFailed failed);
 
         void onDiskSpace(DiskSpace disk);
 
         void onProcessPaused(ProcessPaused paused);
 
-        void onMembersWritten(MembersWritten written);
+        void onMemberListStored(MemberListStored written);
 
-        void onHandOver(HandOver wish);
+        void onTransferLeadership(TransferLeadership request);
 
-        void onEndOfDrain();
+        void onEndOfBatch();
     }
 
     /** One unit of time has passed. All ticks that a paused host missed count as one. */
@@ -60,15 +60,15 @@ public sealed interface Input {
      *
      * @param link the link's id, higher than that of any earlier link at this peer
      * @param knows the newest semantics version that the other peer supports
-     * @param greets whether the other peer supports {@link Greeting}; early releases do not
+     * @param sendsMembershipState whether the other peer supports {@link MembershipState}; early releases do not
      */
-    record LinkUp(PeerId peer, long link, int knows, boolean greets) implements Input {
+    record LinkUp(PeerId peer, long link, int knows, boolean sendsMembershipState) implements Input {
         /** A link to a peer that reports no semantics version. */
         public LinkUp(PeerId peer, long link) {
             this(peer, link, SemanticsVersion.FOUNDING);
         }
 
-        /** A link to a peer that does not support {@link Greeting}. */
+        /** A link to a peer that does not support {@link MembershipState}. */
         public LinkUp(PeerId peer, long link, int knows) {
             this(peer, link, knows, false);
         }
@@ -92,10 +92,10 @@ public sealed interface Input {
      *
      * @param why that peer's explanation
      */
-    record RunsTwice(PeerId by, String why) implements Input {
+    record DuplicateId(PeerId by, String why) implements Input {
         @Override
         public void handledBy(Handler handler) {
-            handler.onRunsTwice(this);
+            handler.onDuplicateId(this);
         }
     }
 
@@ -116,62 +116,62 @@ public sealed interface Input {
     }
 
     /** The state store has a durable checkpoint at {@code zxid}, so the log can be trimmed up to there. */
-    record StateCommitted(Zxid zxid) implements Input {
+    record Checkpointed(Zxid zxid) implements Input {
         @Override
         public void handledBy(Handler handler) {
-            handler.onStateCommitted(this);
+            handler.onCheckpointed(this);
         }
     }
 
-    /** The response to {@link Effect.OfferState}: a snapshot is pinned and can be fetched with this transfer id. */
-    record StatePinned(long transfer, Zxid zxid, long chain, long digest) implements Input {
+    /** The response to {@link Effect.PinSnapshot}: a snapshot is pinned and can be fetched with this transfer id. */
+    record SnapshotPinned(long transfer, Zxid zxid, long chain, long digest) implements Input {
         @Override
         public void handledBy(Handler handler) {
-            handler.onStatePinned(this);
+            handler.onSnapshotPinned(this);
         }
     }
 
     /** An outgoing snapshot transfer has succeeded or failed, and its snapshot is no longer pinned. */
-    record StateReleased(long transfer) implements Input {
+    record SnapshotReleased(long transfer) implements Input {
         @Override
         public void handledBy(Handler handler) {
-            handler.onStateReleased(this);
+            handler.onSnapshotReleased(this);
         }
     }
 
     /**
-     * The response to {@link Effect.FetchState}: the snapshot is in a verified, fsynced file, but not yet installed.
+     * The response to {@link Effect.FetchSnapshot}: the snapshot is in a verified, fsynced file, but not yet installed.
      *
      * @param lineage whether the snapshot contains all changes of the current state
      */
-    record StateFetched(long transfer, String file, Zxid zxid, long chain, long digest, Lineage lineage)
+    record SnapshotFetched(long transfer, String file, Zxid zxid, long chain, long digest, Lineage lineage)
             implements Input {
         /** A snapshot that contains all changes of the current state. */
-        public StateFetched(long transfer, String file, Zxid zxid, long chain, long digest) {
+        public SnapshotFetched(long transfer, String file, Zxid zxid, long chain, long digest) {
             this(transfer, file, zxid, chain, digest, Lineage.GOES_ON);
         }
 
         /** Returns a copy with the result of the lineage check. */
-        public StateFetched of(Lineage found) {
-            return new StateFetched(transfer, file, zxid, chain, digest, found);
+        public SnapshotFetched of(Lineage found) {
+            return new SnapshotFetched(transfer, file, zxid, chain, digest, found);
         }
 
         @Override
         public void handledBy(Handler handler) {
-            handler.onStateFetched(this);
+            handler.onSnapshotFetched(this);
         }
     }
 
-    /** The response to {@link Effect.FetchState}: the download failed and left no file behind. */
-    record StateFetchFailed(long transfer, String reason) implements Input {
+    /** The response to {@link Effect.FetchSnapshot}: the download failed and left no file behind. */
+    record SnapshotFetchFailed(long transfer, String reason) implements Input {
         @Override
         public void handledBy(Handler handler) {
-            handler.onStateFetchFailed(this);
+            handler.onSnapshotFetchFailed(this);
         }
     }
 
     /** The level of free disk space changed. It is PLENTY until the first report. */
-    record DiskSpace(DiskRoom room) implements Input {
+    record DiskSpace(DiskSpaceLevel room) implements Input {
         @Override
         public void handledBy(Handler handler) {
             handler.onDiskSpace(this);
@@ -198,37 +198,37 @@ public sealed interface Input {
     /**
      * The member list was created or changed. It overrides the members in {@code --ensemble}.
      *
-     * @param everybody the addresses of all voters and observers, as {@code HOST:PEERPORT:CLIENTPORT}
+     * @param allMembers the addresses of all voters and observers, as {@code HOST:PEERPORT:CLIENTPORT}
      */
-    record MembersWritten(SortedSet<PeerId> voters, SortedMap<PeerId, String> everybody) implements Input {
+    record MemberListStored(SortedSet<PeerId> voters, SortedMap<PeerId, String> allMembers) implements Input {
         @Override
         public void handledBy(Handler handler) {
-            handler.onMembersWritten(this);
+            handler.onMemberListStored(this);
         }
     }
 
     /**
-     * Requests a leader transfer, which ends with {@link Effect.HandOverDone}.
+     * Requests a leader transfer, which ends with {@link Effect.LeaderTransferDone}.
      *
      * @param to the preferred successor, or null for any. Another peer is chosen if this one takes too long
      */
-    record HandOver(@Nullable PeerId to) implements Input {
+    record TransferLeadership(@Nullable PeerId to) implements Input {
         /** A leader transfer to any peer. */
-        public HandOver() {
+        public TransferLeadership() {
             this(null);
         }
 
         @Override
         public void handledBy(Handler handler) {
-            handler.onHandOver(this);
+            handler.onTransferLeadership(this);
         }
     }
 
     /** Ends an input batch: all queued inputs have been handled, so accumulated messages should be sent now. */
-    record EndOfDrain() implements Input {
+    record EndOfBatch() implements Input {
         @Override
         public void handledBy(Handler handler) {
-            handler.onEndOfDrain();
+            handler.onEndOfBatch();
         }
     }
 }

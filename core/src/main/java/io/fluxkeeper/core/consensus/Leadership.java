@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 public interface Leadership extends PeerRole {
     AtomicBroadcast.Availability availability();
 
-    boolean hasDiskRoom();
+    boolean hasDiskSpace();
 
     boolean hasDiskReserve();
 
@@ -22,7 +22,7 @@ public interface Leadership extends PeerRole {
     int servingFollowers();
 
     /** Starts a leader transfer to the given peer (null for any), unless one is already in progress. */
-    void handOver(@Nullable PeerId to);
+    void transferLeadership(@Nullable PeerId to);
 
-    @Nullable String whyNotHandOver(@Nullable PeerId to);
+    @Nullable String whyNoLeaderTransfer(@Nullable PeerId to);
 }

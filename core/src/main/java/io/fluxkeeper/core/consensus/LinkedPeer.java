@@ -12,36 +12,36 @@ import org.jspecify.annotations.Nullable;
  * The state that a peer keeps across role changes, common to both algorithms: its ensemble and membership, its links to
  * other peers, and the sink for its effects.
  */
-public abstract class LinkedPeer implements Founding.Port, Electorate.Port {
+public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Callbacks {
     /** Rejects effects that are emitted outside a step. */
     protected static final Effects NO_EFFECTS = new NoEffects();
 
     public final Ensemble ensemble;
-    public final Founding founding;
-    public final Electorate electorate;
+    public final Bootstrap bootstrap;
+    public final VoterTracker voterTracker;
     /** The level of free disk space that the host last reported. */
-    private DiskRoom room = DiskRoom.PLENTY;
+    private DiskSpaceLevel room = DiskSpaceLevel.PLENTY;
 
     private final TreeMap<PeerId, Long> links = new TreeMap<>();
 
-    private final Rescue rescue;
-    private final SecondProcess second;
-    private final int patienceTicks;
+    private final UnsafeRecovery recovery;
+    private final DuplicateIdGuard duplicateIdGuard;
+    private final int recoveryTimeoutTicks;
 
     /** Whether this peer is part of an established quorum, as last reported to the other peers. */
     private boolean serves;
 
-    /** The connected peers that support {@link Greeting}. */
+    /** The connected peers that support {@link MembershipState}. */
     private final TreeSet<PeerId> greeted = new TreeSet<>();
 
     /** The configuration last reported to the host. The one recovered at startup is not reported. */
-    private @Nullable Members toldMembers;
+    private @Nullable JointConfig reportedConfig;
 
     /** Whether the last membership record in the journal says LEARNER. */
     private boolean wasLearner;
 
-    /** The journal batch that holds the latest {@link EnsembleMemory}. */
-    private long memoryBatch = -1;
+    /** The journal batch that holds the latest {@link PersistedMembership}. */
+    private long membershipBatch = -1;
 
     /** Whether this peer, the only voter, has stopped serving because another ensemble claims it. */
     private boolean suspended;
@@ -49,27 +49,27 @@ public abstract class LinkedPeer implements Founding.Port, Electorate.Port {
     private Effects effects = NO_EFFECTS;
     private long now;
 
-    /** @param patienceTicks the ticks without a leader after which {@code --accept-loss} takes effect */
-    protected LinkedPeer(Ensemble ensemble, Founding founding, RecoveredLog recovered, int patienceTicks) {
+    /** @param recoveryTimeoutTicks the ticks without a leader after which {@code --accept-loss} takes effect */
+    protected LinkedPeer(Ensemble ensemble, Bootstrap bootstrap, RecoveredLog recovered, int recoveryTimeoutTicks) {
         this.ensemble = ensemble;
-        this.founding = founding;
-        founding.restoredWith(InitialState.of(recovered));
-        this.electorate = new Electorate(ensemble, recovered.memory());
-        this.toldMembers = recovered.memory().members();
+        this.bootstrap = bootstrap;
+        bootstrap.restoredWith(InitialState.of(recovered));
+        this.voterTracker = new VoterTracker(ensemble, recovered.memory());
+        this.reportedConfig = recovered.memory().members();
         this.wasLearner = recovered.membership() == Membership.LEARNER;
-        this.patienceTicks = patienceTicks;
-        this.second = new SecondProcess(patienceTicks);
-        this.rescue = new Rescue(this, recovered.acceptsLoss(), patienceTicks);
+        this.recoveryTimeoutTicks = recoveryTimeoutTicks;
+        this.duplicateIdGuard = new DuplicateIdGuard(recoveryTimeoutTicks);
+        this.recovery = new UnsafeRecovery(this, recovered.acceptsLoss(), recoveryTimeoutTicks);
     }
 
     /** The end of this peer's log, for comparison with other peers. */
-    public abstract Position position();
+    public abstract LogPosition position();
 
     /** Promises and returns an epoch or ballot far above any that another peer could be using. */
-    protected abstract long leapAhead();
+    protected abstract long promiseFarAhead();
 
     /** Leaves the current role and starts a leader election. */
-    public abstract void look(String note);
+    public abstract void startElection(String note);
 
     /** Writes the membership record to the journal. */
     protected abstract void write(MembershipMark mark);
@@ -93,18 +93,18 @@ public abstract class LinkedPeer implements Founding.Port, Electorate.Port {
         return now;
     }
 
-    public final void room(DiskRoom now) {
+    public final void room(DiskSpaceLevel now) {
         room = now;
     }
 
     /** Whether this peer's free disk space is below the configured minimum. */
     public final boolean isDiskLow() {
-        return room != DiskRoom.PLENTY;
+        return room != DiskSpaceLevel.PLENTY;
     }
 
     /** An error message if the disk is too full to replicate a leader; otherwise null. */
-    public final @Nullable String refusalForWantOfRoom() {
-        return room == DiskRoom.NONE ? "this peer's disk is too full to store data from the leader. Free up disk space" : null;
+    public final @Nullable String diskFullError() {
+        return room == DiskSpaceLevel.NONE ? "this peer's disk is too full to store data from the leader. Free up disk space" : null;
     }
 
     /**
@@ -113,7 +113,7 @@ public abstract class LinkedPeer implements Founding.Port, Electorate.Port {
      *
      * @param theirs a position in the leader's log
      */
-    public final String standsAside(PeerId leader, Zxid theirs) {
+    public final String divergedNote(PeerId leader, Zxid theirs) {
         return "this peer has changes up to " + log().committed() + " that leader " + leader
                 + " lacks (the leader's log is at " + theirs
                 + "). This peer keeps its data and has stopped serving. To keep the other peers' data, empty this"
@@ -143,30 +143,30 @@ public abstract class LinkedPeer implements Founding.Port, Electorate.Port {
     public final void linkUp(Input.LinkUp up) {
         PeerId peer = up.peer();
         links.put(peer, up.link());
-        second.linkedWith(peer);
+        duplicateIdGuard.linkedWith(peer);
         ensemble.foreign().linked(peer);
-        if (up.greets()) {
+        if (up.sendsMembershipState()) {
             greeted.add(peer);
-            greet(peer);
+            sendMembershipState(peer);
         }
-        introduceTo(peer);
+        sendMembershipStatus(peer);
     }
 
     public final void linkDown(PeerId peer) {
         links.remove(peer);
         greeted.remove(peer);
-        electorate.linkDown(peer);
+        voterTracker.linkDown(peer);
     }
 
-    final void runsTwice(Input.RunsTwice twice) {
-        if (second.heard(twice.by(), serves, now)) {
-            look(twice.why() + "; stop one of them. Until then, this process does not vote");
+    final void onDuplicateId(Input.DuplicateId twice) {
+        if (duplicateIdGuard.onReport(twice.by(), serves, now)) {
+            startElection(twice.why() + "; stop one of them. Until then, this process does not vote");
         }
     }
 
     /** Whether this peer takes part in elections. */
     public final boolean mayElect() {
-        return founding.isVoter() && !suspended && !second.isKnown(now) && electorate.counts(self());
+        return bootstrap.isVoter() && !suspended && !duplicateIdGuard.isActive(now) && voterTracker.isVoter(self());
     }
 
     /**
@@ -175,107 +175,107 @@ public abstract class LinkedPeer implements Founding.Port, Electorate.Port {
      * has it or its loss was accepted.
      */
     protected final boolean lacksInitialState() {
-        InitialState initial = InitialState.ofEnsemble(founding.ensembleId());
-        Members members = electorate.members();
+        InitialState initial = InitialState.ofEnsemble(bootstrap.ensembleId());
+        JointConfig members = voterTracker.members();
         return initial != null
                 && position().last().epoch() < initial.epoch()
-                && (members == null || members.settled().leadership() == 0)
-                && !electorate.isSoleVoter();
+                && (members == null || members.committed().leadership() == 0)
+                && !voterTracker.isSoleVoter();
     }
 
     /** Whether the peer is a voter or is about to become one. False for an observer. */
-    public final boolean votesOrWill(PeerId peer) {
-        return electorate.counts(peer) || ensemble.voters().contains(peer);
+    public final boolean isOrWillBeVoter(PeerId peer) {
+        return voterTracker.isVoter(peer) || ensemble.voters().contains(peer);
     }
 
-    final void membersWritten(Input.MembersWritten written) {
-        ensemble.follow(written.voters(), written.everybody());
-        electorate.membersWritten(this);
-        greetAll();
+    final void onMemberListStored(Input.MemberListStored written) {
+        ensemble.adoptMemberList(written.voters(), written.allMembers());
+        voterTracker.onMemberListStored(this);
+        broadcastMembershipState();
     }
 
-    private void greet(PeerId peer) {
+    private void sendMembershipState(PeerId peer) {
         // A restored backup is not part of the receiver's history, so --accept-loss must not select it there.
-        Position position = founding.holdsBackup() ? new Position(0, Zxid.ZERO) : position();
-        Greeting greeting =
-                electorate.greetingTo(peer, founding.isVoter(), promised(), serves, position, rescue.isAccepted());
-        send(peer, greeting, Effect.When.DURABLE);
+        LogPosition position = bootstrap.holdsBackup() ? new LogPosition(0, Zxid.ZERO) : position();
+        MembershipState state =
+                voterTracker.stateFor(peer, bootstrap.isVoter(), promised(), serves, position, recovery.isAccepted());
+        send(peer, state, Effect.When.DURABLE);
     }
 
-    /** Sends this peer's current promise and configuration to all peers that support {@link Greeting}. */
-    final void greetAll() {
-        greeted.forEach(this::greet);
+    /** Sends this peer's current promise and configuration to all peers that support {@link MembershipState}. */
+    final void broadcastMembershipState() {
+        greeted.forEach(this::sendMembershipState);
     }
 
     /** Whether this peer may follow {@code other}; null until {@code other} has sent its configuration. */
     public final @Nullable Boolean mayLead(PeerId other) {
-        return greeted.contains(other) ? electorate.mayLead(other) : Boolean.TRUE;
+        return greeted.contains(other) ? voterTracker.mayLead(other) : Boolean.TRUE;
     }
 
-    /** Whether every connected peer supports {@link Greeting}, which membership changes require. */
-    public final boolean allGreet() {
+    /** Whether every connected peer supports {@link MembershipState}, which membership changes require. */
+    public final boolean allSupportMembershipChange() {
         return greeted.containsAll(linked());
     }
 
-    final void greeted(PeerId from, Greeting greeting) {
-        if (!founding.holdsBackup()) { // a restored peer must not adopt the configuration that it replaces
-            electorate.heard(from, greeting, founding.isVoter(), serves, this);
+    final void greeted(PeerId from, MembershipState state) {
+        if (!bootstrap.holdsBackup()) { // a restored peer must not adopt the configuration that it replaces
+            voterTracker.received(from, state, bootstrap.isVoter(), serves, this);
         }
     }
 
     /** Records that this peer started or stopped serving. */
-    final void servesNow(boolean now) {
+    final void setServing(boolean now) {
         if (serves != now) {
             serves = now;
             if (now) {
-                electorate.serves(rescue.isAccepted(), this);
-                rescue.hasServed();
+                voterTracker.onServing(recovery.isAccepted(), this);
+                recovery.disarm();
             }
-            greetAll(); // also reports the current promise
+            broadcastMembershipState(); // also reports the current promise
         }
     }
 
     /** Checks the timeouts of bootstrap and unsafe recovery. Call at startup and on every tick. */
-    final void rescue() {
-        if (now >= patienceTicks) {
-            founding.hasWaited(this);
+    final void recovery() {
+        if (now >= recoveryTimeoutTicks) {
+            bootstrap.onWaitElapsed(this);
         }
-        heedClaims();
-        rescue.advance(serves);
+        checkClaims();
+        recovery.advance(serves);
     }
 
     /**
      * Retries the bootstrap, and suspends a sole voter while another ensemble claims it. In larger ensembles,
      * majorities prevent a split brain; a sole voter can rely only on claims.
      */
-    private void heedClaims() {
-        if (founding.membership() == Membership.NONE) {
-            founding.start(this);
-            if (founding.isVoter()) {
-                look("");
+    private void checkClaims() {
+        if (bootstrap.membership() == Membership.NONE) {
+            bootstrap.start(this);
+            if (bootstrap.isVoter()) {
+                startElection("");
             }
         }
-        boolean claimed = founding.isVoter() && ensemble.foreign().isClaimed() && electorate.isSoleVoter();
+        boolean claimed = bootstrap.isVoter() && ensemble.foreign().isClaimed() && voterTracker.isSoleVoter();
         if (claimed != suspended) {
             suspended = claimed;
-            look(claimed ? ensemble.foreign().whySuspended() : "");
+            startElection(claimed ? ensemble.foreign().whySuspended() : "");
         }
     }
 
     /** Unsafe recovery ({@code --accept-loss}): makes this peer the only voter, giving up any data that it lacks. */
-    final void goOnAlone() {
-        electorate.goOnAlone(leapAhead(), this);
-        founding.takeVote(this);
-        look("--accept-loss: this peer is now the only voter, with data up to " + position().last());
+    final void forceNewEnsemble() {
+        voterTracker.forceNewEnsemble(promiseFarAhead(), this);
+        bootstrap.forceVote(this);
+        startElection("--accept-loss: this peer is now the only voter, with data up to " + position().last());
     }
 
-    final String whoHasMost() {
-        return rescue.whoHasMost();
+    final String newestPeerNote() {
+        return recovery.newestPeerNote();
     }
 
-    final String rescueNote() {
-        String note = rescue.note();
-        return note.isEmpty() && founding.isVoter() && lacksInitialState()
+    final String recoveryNote() {
+        String note = recovery.note();
+        return note.isEmpty() && bootstrap.isVoter() && lacksInitialState()
                 ? "waiting for a peer that has the restored backup. If none is left, stop all peers, empty their data"
                         + " directories and restore again"
                 : note;
@@ -284,17 +284,17 @@ public abstract class LinkedPeer implements Founding.Port, Electorate.Port {
     // ---- persisted membership state
 
     /** Starts a membership change by entering the joint configuration with {@code next}. Called by the leader. */
-    public final void beginMembers(MemberSet next) {
-        electorate.begin(next, this);
+    public final void enterJointConfig(VoterSet next) {
+        voterTracker.enterJoint(next, this);
     }
 
-    public final void settleMembers(MemberSet next) {
-        electorate.settle(next, this);
+    public final void commitConfig(VoterSet next) {
+        voterTracker.commitConfig(next, this);
     }
 
     /** Whether the latest membership state is durable. */
-    public final boolean isMemoryDurable() {
-        return log().isDurable(memoryBatch);
+    public final boolean isMembershipDurable() {
+        return log().isDurable(membershipBatch);
     }
 
     @Override
@@ -303,28 +303,28 @@ public abstract class LinkedPeer implements Founding.Port, Electorate.Port {
     }
 
     @Override
-    public final void remember(EnsembleMemory memory) {
-        memoryBatch = log().remember(memory);
-        Members members = memory.members();
-        if (members != null && !members.equals(toldMembers)) {
-            toldMembers = members;
+    public final void persistMembership(PersistedMembership memory) {
+        membershipBatch = log().persistMembership(memory);
+        JointConfig members = memory.members();
+        if (members != null && !members.equals(reportedConfig)) {
+            reportedConfig = members;
             emit(new Effect.MembersChanged(members));
         }
-        greetAll();
+        broadcastMembershipState();
     }
 
     @Override
-    public final void gaveWay(PeerId to) {
-        founding.loseVote(this);
-        look("yielding to peer " + to + ": the forced configuration from an unsafe recovery was overruled. Rejoining without a vote");
+    public final void onForcedConfigOverruled(PeerId to) {
+        bootstrap.loseVote(this);
+        startElection("yielding to peer " + to + ": the forced configuration from an unsafe recovery was overruled. Rejoining without a vote");
     }
 
     @Override
-    public final void wasSetBack(PeerId by) {
+    public final void onRollbackDetected(PeerId by) {
         String why =
                 "this data directory is a copy or was rolled back (peer " + by + " has seen a newer run). Rejoining without a vote";
-        founding.loseVote(this);
-        look(why);
+        bootstrap.loseVote(this);
+        startElection(why);
     }
 
     /** Does nothing if the peer is not connected. */
@@ -335,8 +335,8 @@ public abstract class LinkedPeer implements Founding.Port, Electorate.Port {
         }
     }
 
-    private void introduceTo(PeerId peer) {
-        send(peer, founding.introduction(), Effect.When.DURABLE);
+    private void sendMembershipStatus(PeerId peer) {
+        send(peer, bootstrap.status(), Effect.When.DURABLE);
     }
 
     /** Closes the link, so that the two peers start over on a new one. */
@@ -348,23 +348,23 @@ public abstract class LinkedPeer implements Founding.Port, Electorate.Port {
     }
 
     @Override
-    public final void mark(MembershipMark mark) {
+    public final void recordMembership(MembershipMark mark) {
         // A learner may know no configuration, because early releases do not send one.
-        boolean regained = mark.membership() == Membership.FOUNDED && (wasLearner || electorate.members() != null);
+        boolean regained = mark.membership() == Membership.FOUNDED && (wasLearner || voterTracker.members() != null);
         wasLearner = mark.membership() == Membership.LEARNER;
         write(mark);
         if (mark.membership() == Membership.FOUNDED) {
-            electorate.founded(this);
+            voterTracker.onBootstrapped(this);
             if (regained) {
-                electorate.hasNewVote(this);
+                voterTracker.onVoteRegained(this);
             }
         }
-        greetAll();
-        linked().forEach(this::introduceTo);
+        broadcastMembershipState();
+        linked().forEach(this::sendMembershipStatus);
     }
 
     @Override
-    public final void refuse(PeerId peer, String reason) {
+    public final void reject(PeerId peer, String reason) {
         disconnect(peer, reason);
     }
 

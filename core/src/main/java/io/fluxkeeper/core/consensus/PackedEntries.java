@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 final class PackedEntries {
     /**
      * @param bytes usually longer than {@code length}
-     * @param namedBefore the value of {@link #named} before this block was added
+     * @param namedBefore the value of {@link #blobBytes} before this block was added
      */
-    private record Block(Zxid before, History.Place end, int count, byte[] bytes, int length, long namedBefore) {
+    private record Block(Zxid before, InMemoryLog.Cursor end, int count, byte[] bytes, int length, long namedBefore) {
         List<PackedEntry> entries() {
             return PackedEntry.readAll(before, bytes, length);
         }
@@ -37,17 +37,17 @@ final class PackedEntries {
     private @Nullable Zxid keptAfter;
 
     /** The cumulative size of all payloads that were packed as blob references. */
-    private long named;
+    private long blobBytes;
 
-    void leaveLargeOnesIn(ValueSource source, Zxid after) {
+    void keepBlobsIn(ValueSource source, Zxid after) {
         journal = source;
         keptAfter = after;
     }
 
     /** The size of the payloads after {@code position} that are only in the journal, rounded up to whole blocks. */
-    long namedAfter(Zxid position) {
+    long blobBytesAfter(Zxid position) {
         int index = blockAfter(position);
-        return index == blocks.size() ? 0 : named - blocks.get(index).namedBefore;
+        return index == blocks.size() ? 0 : blobBytes - blocks.get(index).namedBefore;
     }
 
     boolean isEmpty() {
@@ -59,20 +59,20 @@ final class PackedEntries {
     }
 
     /** The position of the last entry, or {@code base} if there is none. */
-    History.Place end(History.Place base) {
+    InMemoryLog.Cursor end(InMemoryLog.Cursor base) {
         return blocks.isEmpty() ? base : blocks.get(blocks.size() - 1).end;
     }
 
     /** The last entry at or before {@code position}, or {@code base}. The position must not be before the base. */
-    History.Place at(Zxid position, History.Place base) {
+    InMemoryLog.Cursor at(Zxid position, InMemoryLog.Cursor base) {
         int index = blockAfter(position);
-        History.Place at = index == 0 ? base : blocks.get(index - 1).end;
+        InMemoryLog.Cursor at = index == 0 ? base : blocks.get(index - 1).end;
         if (index < blocks.size()) {
             for (PackedEntry entry : blocks.get(index).entries()) {
                 if (entry.zxid().isAfter(position)) {
                     break;
                 }
-                at = at.after(entry.zxid(), entry.chain(), Entry.sizeWith(entry.length()));
+                at = at.after(entry.zxid(), entry.chain(), ReplicatedEntry.sizeWith(entry.length()));
             }
         }
         return at;
@@ -85,9 +85,9 @@ final class PackedEntries {
      * @param rest whether to pack the remainder into a partial block
      * @return the number of entries packed
      */
-    int add(List<Entry> entries, History.Place before, int blockEntries, long blockBytes, boolean rest) {
-        History.Place start = before;
-        History.Place end = before;
+    int add(List<ReplicatedEntry> entries, InMemoryLog.Cursor before, int blockEntries, long blockBytes, boolean rest) {
+        InMemoryLog.Cursor start = before;
+        InMemoryLog.Cursor end = before;
         int from = 0;
         for (int i = 1; i <= entries.size(); i++) {
             end = end.after(entries.get(i - 1));
@@ -102,22 +102,22 @@ final class PackedEntries {
         return from;
     }
 
-    private void add(List<Entry> entries, History.Place end, boolean full) {
-        long namedBefore = named;
+    private void add(List<ReplicatedEntry> entries, InMemoryLog.Cursor end, boolean full) {
+        long namedBefore = blobBytes;
         int size = 0;
-        for (Entry entry : entries) {
-            size += PackedEntry.bytesOf(entry, isNamed(entry));
-            named += isNamed(entry) ? entry.payload().length : 0;
+        for (ReplicatedEntry entry : entries) {
+            size += PackedEntry.bytesOf(entry, isBlob(entry));
+            blobBytes += isBlob(entry) ? entry.payload().length : 0;
         }
         BinaryWriter out = new BinaryWriter(full ? spare.acquire(size) : new byte[size]);
-        for (Entry entry : entries) {
-            PackedEntry.write(entry, isNamed(entry), out);
+        for (ReplicatedEntry entry : entries) {
+            PackedEntry.write(entry, isBlob(entry), out);
         }
         blocks.add(new Block(entries.get(0).previous(), end, entries.size(), out.array(), out.size(), namedBefore));
         count += entries.size();
     }
 
-    private boolean isNamed(Entry entry) {
+    private boolean isBlob(ReplicatedEntry entry) {
         return entry.payload().length >= ValueName.LENGTH_MIN
                 && keptAfter != null
                 && entry.zxid().isAfter(keptAfter);
@@ -128,10 +128,10 @@ final class PackedEntries {
      *
      * @return whether the predicate returned true for all of them
      */
-    boolean forEachAfter(Zxid position, Predicate<Entry> taken) {
+    boolean forEachAfter(Zxid position, Predicate<ReplicatedEntry> visitor) {
         for (int i = blockAfter(position); i < blocks.size(); i++) {
             for (PackedEntry entry : blocks.get(i).entries()) {
-                if (entry.zxid().isAfter(position) && !taken.test(entry.unpacked(journal))) {
+                if (entry.zxid().isAfter(position) && !visitor.test(entry.unpacked(journal))) {
                     return false;
                 }
             }
@@ -154,9 +154,9 @@ final class PackedEntries {
     }
 
     /** Removes all blocks with entries after {@code position}, and returns the entries up to it that they held. */
-    List<Entry> cutAfter(Zxid position) {
+    List<ReplicatedEntry> cutAfter(Zxid position) {
         int from = blockAfter(position);
-        List<Entry> kept = new ArrayList<>();
+        List<ReplicatedEntry> kept = new ArrayList<>();
         if (from < blocks.size()) {
             blocks.get(from).entries().stream()
                     .filter(entry -> !entry.zxid().isAfter(position))
@@ -169,7 +169,7 @@ final class PackedEntries {
     }
 
     /** The end of the first block, which becomes the log's base when that block is removed. */
-    History.Place firstEnd() {
+    InMemoryLog.Cursor firstEnd() {
         return blocks.get(0).end;
     }
 

@@ -27,11 +27,11 @@ record PackedEntry(
     /** The zxid, the chain hash and the payload length. */
     private static final int HEAD_BYTES = 20;
 
-    static int bytesOf(Entry entry, boolean named) {
+    static int bytesOf(ReplicatedEntry entry, boolean named) {
         return HEAD_BYTES + (named ? ValueName.BYTES : entry.payload().length);
     }
 
-    static void write(Entry entry, boolean named, BinaryWriter out) {
+    static void write(ReplicatedEntry entry, boolean named, BinaryWriter out) {
         out.writeLong(entry.zxid().value()).writeLong(entry.chain());
         if (named) {
             ValueName.of(entry.zxid(), 0, entry.payload()).writeTo(out.writeInt(ValueName.MARK));
@@ -58,8 +58,8 @@ record PackedEntry(
     }
 
     /** Returns the entry with its own copy of the payload. */
-    Entry unpacked(ValueSource journal) {
+    ReplicatedEntry unpacked(ValueSource journal) {
         byte[] payload = name == null ? Arrays.copyOfRange(block, at, at + length) : journal.bytesOf(name);
-        return new Entry(zxid, previous, payload, chain);
+        return new ReplicatedEntry(zxid, previous, payload, chain);
     }
 }

@@ -103,7 +103,7 @@ public final class PeerHealth {
 
     /** Whether this peer's disk has no room for any proposal. */
     public boolean isDiskFull() {
-        return peer.refusalForWantOfRoom() != null;
+        return peer.diskFullError() != null;
     }
 
     /** Starts the cooldown after this peer gives up leadership because it is too slow. */

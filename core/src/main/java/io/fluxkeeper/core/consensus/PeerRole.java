@@ -30,10 +30,10 @@ public interface PeerRole {
     default void persisted() {}
 
     /** Called at the end of an input batch. */
-    default void endOfDrain() {}
+    default void endOfBatch() {}
 
     /** Called when a peer has reported its membership status, which may also have changed this peer's. */
-    default void introduced(PeerId peer) {}
+    default void onMembershipStatus(PeerId peer) {}
 
     default void linkDown(PeerId peer) {}
 }

@@ -27,11 +27,11 @@ public record RecoveredLog(
         long currentEpoch,
         Zxid base,
         long baseChain,
-        List<Entry> entries,
+        List<ReplicatedEntry> entries,
         Zxid applied,
         Zxid committed,
         List<DurableRecord.Accepted> accepted,
-        EnsembleMemory memory,
+        PersistedMembership memory,
         boolean acceptsLoss,
         String note) {
     /** The result for an empty data directory. */
@@ -46,7 +46,7 @@ public record RecoveredLog(
             long currentEpoch,
             Zxid base,
             long baseChain,
-            List<Entry> entries,
+            List<ReplicatedEntry> entries,
             Zxid applied,
             Zxid committed,
             String note) {
@@ -61,7 +61,7 @@ public record RecoveredLog(
                 applied,
                 committed,
                 List.of(),
-                EnsembleMemory.NONE,
+                PersistedMembership.NONE,
                 false,
                 note);
     }

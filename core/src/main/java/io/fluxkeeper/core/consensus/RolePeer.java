@@ -21,7 +21,7 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     /** The reason for the last role change, shown while this peer is not serving; may be empty. */
     private String note;
     /** The last status emitted; null before the first step. */
-    private Effect.@Nullable Status told;
+    private Effect.@Nullable Status lastStatus;
 
     /** @param note the initial reason why this peer is not serving */
     protected RolePeer(LinkedPeer peer, int diskStallTicks, String note) {
@@ -39,15 +39,15 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     /** Called when a link is up and the handshake messages have been sent. */
     protected abstract void linkedUp(PeerId other);
 
-    /** Handles {@link Input.StatePinned}. The next three methods also handle the inputs that they are named after. */
-    protected abstract void statePinned(Input.StatePinned pinned);
+    /** Handles {@link Input.SnapshotPinned}. The next three methods also handle the inputs that they are named after. */
+    protected abstract void snapshotPinned(Input.SnapshotPinned pinned);
 
-    protected abstract void stateReleased(Input.StateReleased released);
+    protected abstract void snapshotReleased(Input.SnapshotReleased released);
 
     /** Returns whether the current role accepts the snapshot. */
-    protected abstract boolean stateFetched(Input.StateFetched fetched);
+    protected abstract boolean snapshotFetched(Input.SnapshotFetched fetched);
 
-    protected abstract void stateFetchFailed(Input.StateFetchFailed failed);
+    protected abstract void snapshotFetchFailed(Input.SnapshotFetchFailed failed);
 
     /** The epoch or ballot to report: that of the current leader, or the latest known if there is no leader. */
     protected abstract long epoch();
@@ -60,7 +60,7 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     protected abstract boolean precedesAnyLoss(long leadership);
 
     /** Called when a peer has sent its configuration. */
-    protected void greeted(PeerId from) {}
+    protected void onMembershipState(PeerId from) {}
 
     /** Called on every tick, before the role's {@code tick}. */
     protected void ticked() {}
@@ -69,7 +69,7 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     protected void unlinked(PeerId other) {}
 
     /** Called at the end of an input batch, after the role is notified. */
-    protected void drained() {}
+    protected void onBatchEnd() {}
 
     // ---- roles
 
@@ -90,7 +90,7 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     protected final void become(R next) {
         current().leave();
         role = next;
-        tellStatus();
+        emitStatus();
         next.enter();
     }
 
@@ -112,29 +112,29 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     public final void handle(Input input, Effects effects) {
         begin(effects);
         input.handledBy(inputs);
-        tellStatus();
+        emitStatus();
     }
 
     private void begin(Effects effects) {
         peer.begin(effects);
         if (!started) {
             started = true;
-            tellStatus();
+            emitStatus();
             // Apply entries known to be committed now; the rest must wait for a leader.
             log.deliver();
-            peer.founding.start(peer);
+            peer.bootstrap.start(peer);
             current().enter();
-            peer.rescue();
+            peer.recovery();
         }
     }
 
     /** Whether the event is from an old link, which is normal after a reconnect. */
-    private boolean ignoreStaleLink(PeerId from, long link) {
+    private boolean isStaleLink(PeerId from, long link) {
         return peer.linkTo(from) != link;
     }
 
     private void linkDown(PeerId other, long link) {
-        if (!ignoreStaleLink(other, link)) {
+        if (!isStaleLink(other, link)) {
             peer.linkDown(other);
             health.linkDown(other);
             unlinked(other);
@@ -143,9 +143,9 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     }
 
     /** Handles a peer's report of its membership status. */
-    protected final void introduced(PeerId from, Introduction introduction) {
-        peer.founding.heard(from, introduction, peer);
-        current().introduced(from);
+    protected final void onMembershipStatus(PeerId from, MembershipStatus introduction) {
+        peer.bootstrap.heard(from, introduction, peer);
+        current().onMembershipStatus(from);
     }
 
     // ---- calls from the replica
@@ -162,9 +162,9 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     }
 
     @Override
-    public final boolean hasDiskRoom() {
+    public final boolean hasDiskSpace() {
         Leadership leading = leadership();
-        return leading == null || leading.hasDiskRoom();
+        return leading == null || leading.hasDiskSpace();
     }
 
     @Override
@@ -191,7 +191,7 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
             return null;
         }
         Zxid zxid = leading.propose(payload);
-        tellStatus();
+        emitStatus();
         return zxid;
     }
 
@@ -216,7 +216,7 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
         boolean serving = present.isServing() && !stalled;
         return new Effect.Status(
                 present.role(),
-                peer.founding.membership(),
+                peer.bootstrap.membership(),
                 epoch(),
                 leader,
                 leader == null ? 0 : peer.linkTo(leader),
@@ -227,27 +227,27 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
 
     private @Nullable String noteOf(R present) {
         return peer.ensemble.withAddresses(
-                peer.founding.note(whyNotServing(present), peer.electorate.quorum(), peer::whoHasMost));
+                peer.bootstrap.note(whyNotServing(present), peer.voterTracker.quorum(), peer::newestPeerNote));
     }
 
     private String whyNotServing(R present) {
-        String gone = peer.electorate.goneNote();
+        String gone = peer.voterTracker.removedNote();
         String known = gone.isEmpty() ? present.whyNotServing() : gone;
-        String rescue = peer.rescueNote();
+        String rescue = peer.recoveryNote();
         String reason = !known.isEmpty() ? known : !rescue.isEmpty() ? rescue : note;
-        return reason.isEmpty() ? peer.electorate.leftOutNote() : reason;
+        return reason.isEmpty() ? peer.voterTracker.missingMembersNote() : reason;
     }
 
     /** Emits the status if it changed. Runs after every step; call it earlier if other effects depend on the change. */
-    protected final void tellStatus() {
+    protected final void emitStatus() {
         Effect.Status status = status();
         if (status.serving()) {
             note = ""; // clear the old reason, so that it is not reported for a later outage
         }
-        if (!status.equals(told)) {
-            told = status;
+        if (!status.equals(lastStatus)) {
+            lastStatus = status;
             peer.emit(new Effect.StatusChanged(status));
-            peer.servesNow(current().isServing()); // a stalled follower still has a leader
+            peer.setServing(current().isServing()); // a stalled follower still has a leader
         }
     }
 
@@ -263,7 +263,7 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
 
     @Override
     public final void leaveLargeEntriesIn(ValueSource journal) {
-        log.retention().history().leaveLargeOnesIn(journal);
+        log.retention().history().keepBlobsIn(journal);
     }
 
     @Override
@@ -272,13 +272,13 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     }
 
     @Override
-    public final Zxid lastForgotten() {
+    public final Zxid lastTrimmed() {
         return log.retention().history().base();
     }
 
     @Override
-    public final @Nullable Members members() {
-        return peer.electorate.members();
+    public final @Nullable JointConfig members() {
+        return peer.voterTracker.members();
     }
 
     @Override
@@ -294,9 +294,9 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     }
 
     @Override
-    public final @Nullable String whyNotHandOver(@Nullable PeerId to) {
+    public final @Nullable String whyNoLeaderTransfer(@Nullable PeerId to) {
         Leadership leading = leadership();
-        return leading == null ? AtomicBroadcast.super.whyNotHandOver(to) : leading.whyNotHandOver(to);
+        return leading == null ? AtomicBroadcast.super.whyNoLeaderTransfer(to) : leading.whyNoLeaderTransfer(to);
     }
 
     private final class Inputs implements Input.Handler {
@@ -307,17 +307,17 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
             health.tick();
             ticked();
             current().tick();
-            peer.rescue();
+            peer.recovery();
         }
 
         @Override
         public void onReceived(Input.Received received) {
-            if (ignoreStaleLink(received.from(), received.link())) {
+            if (isStaleLink(received.from(), received.link())) {
                 return;
             }
-            if (received.message() instanceof Greeting greeting) {
+            if (received.message() instanceof MembershipState greeting) {
                 peer.greeted(received.from(), greeting);
-                greeted(received.from());
+                onMembershipState(received.from());
             } else if (received.message() instanceof HealthReport report) {
                 health.received(received.from(), report);
             } else {
@@ -326,10 +326,10 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
         }
 
         @Override
-        public void onEndOfDrain() {
-            current().endOfDrain();
-            drained();
-            log.endOfDrain();
+        public void onEndOfBatch() {
+            current().endOfBatch();
+            onBatchEnd();
+            log.endOfBatch();
         }
 
         @Override
@@ -356,37 +356,37 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
         }
 
         @Override
-        public void onRunsTwice(Input.RunsTwice twice) {
-            peer.runsTwice(twice);
+        public void onDuplicateId(Input.DuplicateId twice) {
+            peer.onDuplicateId(twice);
         }
 
         @Override
-        public void onStateCommitted(Input.StateCommitted state) {
-            log.stateCommitted(state.zxid());
+        public void onCheckpointed(Input.Checkpointed state) {
+            log.checkpointed(state.zxid());
         }
 
         @Override
-        public void onStatePinned(Input.StatePinned pinned) {
-            statePinned(pinned);
+        public void onSnapshotPinned(Input.SnapshotPinned pinned) {
+            snapshotPinned(pinned);
         }
 
         @Override
-        public void onStateReleased(Input.StateReleased released) {
-            stateReleased(released);
+        public void onSnapshotReleased(Input.SnapshotReleased released) {
+            snapshotReleased(released);
         }
 
         @Override
-        public void onStateFetched(Input.StateFetched fetched) {
+        public void onSnapshotFetched(Input.SnapshotFetched fetched) {
             boolean descends = fetched.lineage() == Lineage.CONSISTENT
-                    && GenerationCheck.isUnbroken(peer, RolePeer.this::precedesAnyLoss);
-            if (!stateFetched(descends ? fetched.of(Lineage.GOES_ON) : fetched)) {
-                peer.emit(new Effect.DiscardState(fetched.transfer(), fetched.file()));
+                    && ContinuityCheck.isUnbroken(peer, RolePeer.this::precedesAnyLoss);
+            if (!snapshotFetched(descends ? fetched.of(Lineage.GOES_ON) : fetched)) {
+                peer.emit(new Effect.DiscardSnapshot(fetched.transfer(), fetched.file()));
             }
         }
 
         @Override
-        public void onStateFetchFailed(Input.StateFetchFailed failed) {
-            stateFetchFailed(failed);
+        public void onSnapshotFetchFailed(Input.SnapshotFetchFailed failed) {
+            snapshotFetchFailed(failed);
         }
 
         @Override
@@ -401,17 +401,17 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
         }
 
         @Override
-        public void onMembersWritten(Input.MembersWritten written) {
-            peer.membersWritten(written);
+        public void onMemberListStored(Input.MemberListStored written) {
+            peer.onMemberListStored(written);
         }
 
         @Override
-        public void onHandOver(Input.HandOver wish) {
+        public void onTransferLeadership(Input.TransferLeadership request) {
             Leadership leading = leadership();
             if (leading == null) {
-                peer.emit(new Effect.HandOverDone());
+                peer.emit(new Effect.LeaderTransferDone());
             } else {
-                leading.handOver(wish.to());
+                leading.transferLeadership(request.to());
             }
         }
     }

@@ -9,13 +9,13 @@
  * <ul>
  * <li>Leader election: {@code zab.Looking}; {@code paxos.Looking} and {@code paxos.Proposer}.
  * <li>Log replication: {@code zab.Broadcast} and {@code zab.Synchronization}; {@code paxos.Replication}.
- * <li>Membership change by joint consensus: {@link io.fluxkeeper.core.consensus.Members} and
- * {@code MembersChange}.
- * <li>Leader transfer: {@code HandingOver}.
- * <li>Snapshot transfer: {@link io.fluxkeeper.core.consensus.Effect.Transfer}, driven by {@code zab.Synchronization}
- * and {@code StateGiving}.
- * <li>Bootstrap: {@link io.fluxkeeper.core.consensus.Founding}.
- * <li>Unsafe recovery: {@code Rescue}.
+ * <li>Membership change by joint consensus: {@link io.fluxkeeper.core.consensus.JointConfig} and
+ * {@code JointConsensus}.
+ * <li>Leader transfer: {@code LeaderTransfer}.
+ * <li>Snapshot transfer: {@link io.fluxkeeper.core.consensus.Effect.SnapshotStep}, driven by {@code zab.Synchronization}
+ * and {@code PaxosSnapshotTransfers}.
+ * <li>Bootstrap: {@link io.fluxkeeper.core.consensus.Bootstrap}.
+ * <li>Unsafe recovery: {@code UnsafeRecovery}.
  * </ul>
  */
 @NullMarked

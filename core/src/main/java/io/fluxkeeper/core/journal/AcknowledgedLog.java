@@ -88,7 +88,7 @@ public final class AcknowledgedLog {
                 highestVote = Zxid.max(highestVote, vote.slot());
             } else if (record instanceof DurableRecord.Decided decided) {
                 votes.dropUpTo(decided.last());
-            } else if (record instanceof DurableRecord.StateInstalled installed) {
+            } else if (record instanceof DurableRecord.SnapshotInstalled installed) {
                 stateFile = installed.file();
                 votes.clear();
             }

@@ -5,7 +5,7 @@ import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.binary.MalformedBytesException;
 import io.fluxkeeper.core.consensus.DurableRecord;
-import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
 import io.fluxkeeper.core.value.ValueName;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +41,7 @@ record BatchBody(@Nullable SegmentStart start, List<DurableRecord> records) {
             return 29L + append.entry().payload().length;
         } else if (record instanceof DurableRecord.Accepted accepted) {
             return 21L + accepted.payload().length;
-        } else if (record instanceof DurableRecord.StateInstalled installed) {
+        } else if (record instanceof DurableRecord.SnapshotInstalled installed) {
             return 29 + 4L * installed.file().length();
         }
         return 17;
@@ -106,7 +106,7 @@ record BatchBody(@Nullable SegmentStart start, List<DurableRecord> records) {
 
     static void writeRecord(BinaryWriter out, DurableRecord record) {
         if (record instanceof DurableRecord.Append append) {
-            Entry entry = append.entry();
+            ReplicatedEntry entry = append.entry();
             out.writeByte(APPEND)
                     .writeLong(entry.zxid().value())
                     .writeLong(entry.previous().value())
@@ -116,7 +116,7 @@ record BatchBody(@Nullable SegmentStart start, List<DurableRecord> records) {
             out.writeByte(EPOCHS).writeLong(epochs.accepted()).writeLong(epochs.current());
         } else if (record instanceof DurableRecord.TruncateAfter truncate) {
             out.writeByte(TRUNCATE_AFTER).writeLong(truncate.last().value());
-        } else if (record instanceof DurableRecord.StateInstalled installed) {
+        } else if (record instanceof DurableRecord.SnapshotInstalled installed) {
             out.writeByte(STATE_INSTALLED)
                     .writeString(installed.file())
                     .writeLong(installed.zxid().value())
@@ -147,11 +147,11 @@ record BatchBody(@Nullable SegmentStart start, List<DurableRecord> records) {
                 Zxid zxid = readZxid(in);
                 Zxid previous = readZxid(in);
                 long chain = in.readLong();
-                yield new DurableRecord.Append(new Entry(zxid, previous, in.readBytes(), chain));
+                yield new DurableRecord.Append(new ReplicatedEntry(zxid, previous, in.readBytes(), chain));
             }
             case TRUNCATE_AFTER -> new DurableRecord.TruncateAfter(readZxid(in));
             case STATE_INSTALLED ->
-                new DurableRecord.StateInstalled(in.readString(), readZxid(in), in.readLong(), in.readLong());
+                new DurableRecord.SnapshotInstalled(in.readString(), readZxid(in), in.readLong(), in.readLong());
             case MEMBERSHIP_MARK ->
                 new DurableRecord.MembershipMark(MembershipCode.membership(in.readByte()), in.readLong());
             case PROMISED -> new DurableRecord.Promised(in.readLong());

@@ -1,6 +1,6 @@
 package io.fluxkeeper.core.journal;
 
-import io.fluxkeeper.core.consensus.EnsembleMemory;
+import io.fluxkeeper.core.consensus.PersistedMembership;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
@@ -61,7 +61,7 @@ public final class DamagedJournal implements FileSystemPort {
     }
 
     /** The peer's membership state when it lost its vote; null unless there is a complete copy. */
-    public @Nullable EnsembleMemory memory() throws IOException {
+    public @Nullable PersistedMembership memory() throws IOException {
         try {
             return list().contains(EnsembleFile.NAME) ? EnsembleFile.read(this) : null;
         } catch (EnsembleFile.Damaged incomplete) {
@@ -75,11 +75,11 @@ public final class DamagedJournal implements FileSystemPort {
      * {@code --accept-loss}.
      */
     public boolean isCurrent() throws IOException {
-        EnsembleMemory then = memory();
+        PersistedMembership then = memory();
         try {
-            EnsembleMemory now = EnsembleFile.read(files);
+            PersistedMembership now = EnsembleFile.read(files);
             return then != null
-                    && now.starts().votesSince() == then.starts().votesSince()
+                    && now.boots().votesSince() == then.boots().votesSince()
                     && Objects.equals(now.members(), then.members());
         } catch (EnsembleFile.Damaged unknown) {
             return false;

@@ -1,11 +1,11 @@
 package io.fluxkeeper.core.journal;
 
 import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.core.consensus.EnsembleMemory;
-import io.fluxkeeper.core.consensus.MemberSet;
-import io.fluxkeeper.core.consensus.Members;
-import io.fluxkeeper.core.consensus.Start;
-import io.fluxkeeper.core.consensus.Starts;
+import io.fluxkeeper.core.consensus.PersistedMembership;
+import io.fluxkeeper.core.consensus.VoterSet;
+import io.fluxkeeper.core.consensus.JointConfig;
+import io.fluxkeeper.core.consensus.Boot;
+import io.fluxkeeper.core.consensus.BootHistory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -20,7 +20,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes {@code peer.ensemble}, the text file with a peer's {@link EnsembleMemory}. The file is replaced
+ * Reads and writes {@code peer.ensemble}, the text file with a peer's {@link PersistedMembership}. The file is replaced
  * atomically. Early releases ignore it. {@code core/docs/storage.md} describes the format.
  */
 public final class EnsembleFile {
@@ -45,10 +45,10 @@ public final class EnsembleFile {
         }
     }
 
-    /** Returns {@link EnsembleMemory#NONE} if the file does not exist. */
-    public static EnsembleMemory read(FileSystemPort files) throws IOException, Damaged {
+    /** Returns {@link PersistedMembership#NONE} if the file does not exist. */
+    public static PersistedMembership read(FileSystemPort files) throws IOException, Damaged {
         if (!files.list().contains(NAME)) {
-            return EnsembleMemory.NONE;
+            return PersistedMembership.NONE;
         }
         try (FileSystemPort.OpenFile file = files.open(NAME)) {
             String text = new String(file.read(0, Math.toIntExact(file.size())), StandardCharsets.UTF_8);
@@ -62,12 +62,12 @@ public final class EnsembleFile {
         }
     }
 
-    /** Returns {@link EnsembleMemory#NONE} if the file is missing or damaged. */
-    public static EnsembleMemory readIfIntact(FileSystemPort files) throws IOException {
+    /** Returns {@link PersistedMembership#NONE} if the file is missing or damaged. */
+    public static PersistedMembership readIfIntact(FileSystemPort files) throws IOException {
         try {
             return read(files);
         } catch (Damaged unknown) {
-            return EnsembleMemory.NONE;
+            return PersistedMembership.NONE;
         }
     }
 
@@ -82,7 +82,7 @@ public final class EnsembleFile {
     }
 
     /** Replaces the file atomically and durably. */
-    public static void write(FileSystemPort files, EnsembleMemory memory) throws IOException {
+    public static void write(FileSystemPort files, PersistedMembership memory) throws IOException {
         String lines = text(memory);
         byte[] text = (lines + crcLine(lines)).getBytes(StandardCharsets.UTF_8);
         files.delete(NEW_NAME); // may be left over from a crash
@@ -100,16 +100,16 @@ public final class EnsembleFile {
         return CRC + " " + HexFormat.of().toHexDigits((int) crc.getValue()) + "\n";
     }
 
-    private static String text(EnsembleMemory memory) {
+    private static String text(PersistedMembership memory) {
         StringBuilder text = new StringBuilder();
-        Members members = memory.members();
+        JointConfig members = memory.members();
         if (members != null) {
-            append(text, SETTLED, members.settled());
-            members.begun().forEach(set -> append(text, BEGUN, set));
+            append(text, SETTLED, members.committed());
+            members.proposed().forEach(set -> append(text, BEGUN, set));
         }
-        Starts starts = memory.starts();
+        BootHistory starts = memory.boots();
         text.append(STARTS).append(' ').append(starts.newest()).append(' ').append(starts.votesSince());
-        starts.bits().forEach(bits -> text.append(' ').append(HexFormat.of().toHexDigits(bits)));
+        starts.nonces().forEach(bits -> text.append(' ').append(HexFormat.of().toHexDigits(bits)));
         text.append('\n');
         memory.met()
                 .forEach((peer, start) -> text.append(MET)
@@ -118,18 +118,18 @@ public final class EnsembleFile {
                         .append(' ')
                         .append(start.number())
                         .append(' ')
-                        .append(HexFormat.of().toHexDigits(start.bits()))
+                        .append(HexFormat.of().toHexDigits(start.nonce()))
                         .append('\n'));
         if (memory.lossAccepted()) {
             text.append(LOSS).append(" accepted\n");
         }
-        if (memory.written()) {
+        if (memory.hasMemberList()) {
             text.append(WRITTEN).append(" members\n");
         }
         return text.toString();
     }
 
-    private static void append(StringBuilder text, String word, MemberSet set) {
+    private static void append(StringBuilder text, String word, VoterSet set) {
         text.append(word)
                 .append(' ')
                 .append(set.leadership())
@@ -142,11 +142,11 @@ public final class EnsembleFile {
     }
 
     /** Ignores unknown lines, which a later release may have added. */
-    private static EnsembleMemory parse(List<String> lines) {
-        MemberSet settled = null;
-        List<MemberSet> begun = new ArrayList<>();
-        Starts starts = Starts.NONE;
-        TreeMap<PeerId, Start> met = new TreeMap<>();
+    private static PersistedMembership parse(List<String> lines) {
+        VoterSet settled = null;
+        List<VoterSet> begun = new ArrayList<>();
+        BootHistory starts = BootHistory.NONE;
+        TreeMap<PeerId, Boot> met = new TreeMap<>();
         boolean lossAccepted = false;
         boolean written = false;
         for (String line : lines) {
@@ -155,35 +155,35 @@ public final class EnsembleFile {
                 case SETTLED -> settled = memberSet(words);
                 case BEGUN -> begun.add(memberSet(words));
                 case STARTS -> starts = starts(words);
-                case MET -> met.put(peer(words[1]), new Start(Long.parseLong(words[2]), bits(words[3])));
+                case MET -> met.put(peer(words[1]), new Boot(Long.parseLong(words[2]), bits(words[3])));
                 case LOSS -> lossAccepted = true;
                 case WRITTEN -> written = true;
                 default -> {}
             }
         }
-        return new EnsembleMemory(members(settled, begun), starts, met, lossAccepted, written);
+        return new PersistedMembership(members(settled, begun), starts, met, lossAccepted, written);
     }
 
-    private static @Nullable Members members(@Nullable MemberSet settled, List<MemberSet> begun) {
-        return settled == null ? null : new Members(settled, begun);
+    private static @Nullable JointConfig members(@Nullable VoterSet settled, List<VoterSet> begun) {
+        return settled == null ? null : new JointConfig(settled, begun);
     }
 
-    private static MemberSet memberSet(String[] words) {
+    private static VoterSet memberSet(String[] words) {
         int dot = words[1].indexOf('.');
         SortedSet<PeerId> peers = new TreeSet<>();
         for (String id : words[2].split(",")) {
             peers.add(peer(id));
         }
-        return new MemberSet(
+        return new VoterSet(
                 Long.parseLong(words[1].substring(0, dot)), Integer.parseInt(words[1].substring(dot + 1)), peers);
     }
 
-    private static Starts starts(String[] words) {
+    private static BootHistory starts(String[] words) {
         Collection<Integer> bits = new ArrayList<>();
         for (int i = 3; i < words.length; i++) {
             bits.add(bits(words[i]));
         }
-        return new Starts(Long.parseLong(words[1]), Long.parseLong(words[2]), List.copyOf(bits));
+        return new BootHistory(Long.parseLong(words[1]), Long.parseLong(words[2]), List.copyOf(bits));
     }
 
     private static PeerId peer(String id) {

@@ -5,8 +5,8 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.DurableRecord;
-import io.fluxkeeper.core.consensus.EnsembleMemory;
-import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.consensus.PersistedMembership;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ public final class FileJournal implements Journal {
     private boolean hardStateChanged;
     private boolean failed;
     /** The content of {@code peer.ensemble}. */
-    private EnsembleMemory memory;
+    private PersistedMembership memory;
 
     private FileJournal(FileSystemPort files, JournalSettings settings, JournalRecovery found, ValueFiles values)
             throws IOException {
@@ -124,10 +124,10 @@ public final class FileJournal implements Journal {
 
     /** Writes the membership state before the batches, which may depend on it. */
     private void remember(List<JournalBatch> batches) throws IOException {
-        EnsembleMemory newest = null;
+        PersistedMembership newest = null;
         for (JournalBatch batch : batches) {
             for (DurableRecord record : batch.records()) {
-                newest = record instanceof DurableRecord.Remembered remembered ? remembered.memory() : newest;
+                newest = record instanceof DurableRecord.MembershipUpdate remembered ? remembered.memory() : newest;
             }
         }
         if (newest != null) {
@@ -198,7 +198,7 @@ public final class FileJournal implements Journal {
         if (missing.contains(Sidecar.NAME)) {
             sidecar.copyTo(files);
         }
-        if (missing.contains(EnsembleFile.NAME) && !memory.equals(EnsembleMemory.NONE)) {
+        if (missing.contains(EnsembleFile.NAME) && !memory.equals(PersistedMembership.NONE)) {
             EnsembleFile.write(files, memory);
         }
     }
@@ -251,7 +251,7 @@ public final class FileJournal implements Journal {
             hardStateChanged |= record instanceof DurableRecord.Epochs
                     || record instanceof DurableRecord.Promised
                     || record instanceof DurableRecord.MembershipMark
-                    || record instanceof DurableRecord.StateInstalled;
+                    || record instanceof DurableRecord.SnapshotInstalled;
             state = state.after(record);
         }
         BatchHeader header = BatchHeader.open(
@@ -262,7 +262,7 @@ public final class FileJournal implements Journal {
 
     private void check(DurableRecord record) {
         if (record instanceof DurableRecord.Append append) {
-            Entry entry = append.entry();
+            ReplicatedEntry entry = append.entry();
             boolean follows = state.chainKnown()
                     ? entry.isChainedTo(state.last(), state.chain())
                     : entry.previous().equals(state.last());

@@ -67,7 +67,7 @@ record HardState(
         if (record instanceof DurableRecord.Decided decided) {
             return at(decided.last(), decided.chain(), true);
         }
-        DurableRecord.StateInstalled installed = (DurableRecord.StateInstalled) record;
+        DurableRecord.SnapshotInstalled installed = (DurableRecord.SnapshotInstalled) record;
         return at(installed.zxid(), installed.chain(), true).withStateFile(installed.file());
     }
 

@@ -21,7 +21,7 @@ public record JournalBatch(long number, int format, Zxid committed, List<Durable
     /** Returns this batch without the records that are stored in separate files. */
     JournalBatch ofJournal() {
         List<DurableRecord> ofJournal = records.stream()
-                .filter(record -> !(record instanceof DurableRecord.Remembered))
+                .filter(record -> !(record instanceof DurableRecord.MembershipUpdate))
                 .toList();
         return ofJournal.size() == records.size() ? this : new JournalBatch(number, format, committed, ofJournal);
     }

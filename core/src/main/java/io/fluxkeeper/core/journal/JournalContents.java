@@ -3,7 +3,7 @@ package io.fluxkeeper.core.journal;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.AcceptedTail;
 import io.fluxkeeper.core.consensus.DurableRecord;
-import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -33,7 +33,7 @@ record JournalContents(
         HardState state,
         Zxid base,
         long baseChain,
-        List<Entry> entries,
+        List<ReplicatedEntry> entries,
         List<DurableRecord.Accepted> accepted,
         AcceptedTail beforeBase,
         TreeMap<Long, Long> runs,

@@ -7,7 +7,7 @@ import io.fluxkeeper.core.binary.MalformedBytesException;
 import io.fluxkeeper.core.consensus.AcceptedTail;
 import io.fluxkeeper.core.consensus.ChainHash;
 import io.fluxkeeper.core.consensus.DurableRecord;
-import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +25,7 @@ final class JournalReader {
     private final int formatMax;
     private final List<Segment> segments = new ArrayList<>();
     private final List<String> voidFiles = new ArrayList<>();
-    private final List<Entry> entries = new ArrayList<>();
+    private final List<ReplicatedEntry> entries = new ArrayList<>();
     private final AcceptedTail accepted = new AcceptedTail();
     /** Values up to the base whose predecessors were trimmed, so that only the checkpoint has their starting hash. */
     private final AcceptedTail beforeBase = new AcceptedTail();
@@ -194,7 +194,7 @@ final class JournalReader {
 
     private void take(DurableRecord record) throws IOException {
         if (record instanceof DurableRecord.Append append) {
-            Entry entry = append.entry();
+            ReplicatedEntry entry = append.entry();
             if (!entry.isChainedTo(lastEntry(), lastChain())) {
                 throw new IOException("entry " + entry.zxid() + " is not chained to " + lastEntry());
             }
@@ -208,7 +208,7 @@ final class JournalReader {
             while (!entries.isEmpty() && lastEntry().isAfter(truncate.last())) {
                 entries.remove(entries.size() - 1);
             }
-        } else if (record instanceof DurableRecord.StateInstalled installed) {
+        } else if (record instanceof DurableRecord.SnapshotInstalled installed) {
             entries.clear();
             accepted.clear();
             beforeBase.clear();
@@ -223,7 +223,7 @@ final class JournalReader {
      * log then starts at {@code last}, and is extended back to the checkpoint once that is known.
      */
     private void decide(Zxid last, long chain) throws IOException {
-        List<Entry> decided = accepted.chained(lastEntry(), lastChain(), last);
+        List<ReplicatedEntry> decided = accepted.chained(lastEntry(), lastChain(), last);
         if (decided == null) {
             beforeBase.clear();
             accepted.upTo(last).forEach(beforeBase::put);

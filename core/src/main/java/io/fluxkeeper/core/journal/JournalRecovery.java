@@ -6,7 +6,7 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.AcceptedTail;
 import io.fluxkeeper.core.consensus.Algorithm;
 import io.fluxkeeper.core.consensus.DurableRecord;
-import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.Membership;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ public final class JournalRecovery {
     private final JournalContents contents;
     private final List<Sidecar.Slot> slots;
     /** The entries read from the journal, plus those that {@link #decideUpTo} adds. */
-    private final List<Entry> entries;
+    private final List<ReplicatedEntry> entries;
 
     private final AcceptedTail accepted = new AcceptedTail();
     private Zxid base;
@@ -199,7 +199,7 @@ public final class JournalRecovery {
 
     /** Extends the log back to a checkpoint before {@link #base}, if the decided values in between are available. */
     public void reachBack(Zxid applied, long chain) {
-        List<Entry> between = contents.beforeBase().chained(applied, chain, base);
+        List<ReplicatedEntry> between = contents.beforeBase().chained(applied, chain, base);
         if (!reset && between != null && leadsTo(baseChain, between)) {
             entries.addAll(0, between);
             base = applied;
@@ -207,7 +207,7 @@ public final class JournalRecovery {
         }
     }
 
-    public List<Entry> entries() {
+    public List<ReplicatedEntry> entries() {
         return reset ? List.of() : List.copyOf(entries);
     }
 
@@ -239,7 +239,7 @@ public final class JournalRecovery {
      * @return false, without changing anything, if values are missing or the chain hash does not match
      */
     public boolean decide(Zxid applied, long chain) {
-        List<Entry> decided = accepted.chained(last(), state.chain(), applied);
+        List<ReplicatedEntry> decided = accepted.chained(last(), state.chain(), applied);
         if (decided == null || !leadsTo(chain, decided)) {
             return false;
         }
@@ -247,11 +247,11 @@ public final class JournalRecovery {
         return true;
     }
 
-    private static boolean leadsTo(long chain, List<Entry> entries) {
+    private static boolean leadsTo(long chain, List<ReplicatedEntry> entries) {
         return !entries.isEmpty() && entries.get(entries.size() - 1).chain() == chain;
     }
 
-    private void takeDecided(Zxid end, @Nullable List<Entry> decided) {
+    private void takeDecided(Zxid end, @Nullable List<ReplicatedEntry> decided) {
         if (decided != null && !decided.isEmpty()) {
             entries.addAll(decided);
             accepted.dropUpTo(end);

@@ -48,7 +48,7 @@ final class Segment {
             highest = Zxid.max(highest, append.entry().zxid());
         } else if (record instanceof DurableRecord.Accepted accepted) {
             highest = Zxid.max(highest, accepted.slot());
-        } else if (record instanceof DurableRecord.StateInstalled installed) {
+        } else if (record instanceof DurableRecord.SnapshotInstalled installed) {
             highest = Zxid.max(highest, installed.zxid());
         } else if (record instanceof DurableRecord.TruncateAfter truncate) {
             truncatedTo = truncatedTo == null ? truncate.last() : Zxid.min(truncatedTo, truncate.last());

@@ -4,7 +4,7 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.AcceptedTail;
 import io.fluxkeeper.core.consensus.Algorithm;
 import io.fluxkeeper.core.consensus.DurableRecord;
-import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
 import io.fluxkeeper.core.journal.AcknowledgedLog;
 import io.fluxkeeper.core.store.StateMeta;
 import java.io.IOException;
@@ -24,7 +24,7 @@ final class LogRebuild {
     private final Algorithm algorithm;
     private final StateMeta checkpoint;
 
-    private final Map<Zxid, Entry> entries = new HashMap<>();
+    private final Map<Zxid, ReplicatedEntry> entries = new HashMap<>();
     /** Multi-Paxos: the highest vote per slot. Once a value is chosen, every higher ballot has that value. */
     private final Map<Zxid, DurableRecord.Accepted> highestVotes = new HashMap<>();
     /**
@@ -49,7 +49,7 @@ final class LogRebuild {
         for (RepairSource source : sources) {
             source.entries(Zxid.min(applied, last), Zxid.max(highestVote, Zxid.max(applied, last)), this::add);
         }
-        List<Entry> history = applied.isAfter(last)
+        List<ReplicatedEntry> history = applied.isAfter(last)
                 ? noEntriesIfDescendant()
                 : chain(applied, checkpoint.chain(), last, acknowledged.chain());
         if (history == null) {
@@ -60,27 +60,27 @@ final class LogRebuild {
     }
 
     /** The unverified entries from the checkpoint up to the first gap. Where histories fork, the later epoch wins. */
-    List<Entry> longestFrom(List<RepairSource> sources) throws IOException {
+    List<ReplicatedEntry> longestFrom(List<RepairSource> sources) throws IOException {
         for (RepairSource source : sources) {
             source.entries(checkpoint.applied(), new Zxid(Long.MAX_VALUE), this::add);
         }
         TreeSet<Zxid> known = new TreeSet<>(entries.keySet());
         known.addAll(highestVotes.keySet());
-        Map<Zxid, Entry> successors = new HashMap<>();
+        Map<Zxid, ReplicatedEntry> successors = new HashMap<>();
         for (Zxid zxid : known) {
-            Entry entry = Objects.requireNonNull(entryAt(zxid));
+            ReplicatedEntry entry = Objects.requireNonNull(entryAt(zxid));
             if (zxid.isAfter(entry.previous())) {
                 successors.put(entry.previous(), entry);
             }
         }
-        List<Entry> longest = new ArrayList<>();
-        for (Entry next = successors.get(checkpoint.applied()); next != null; next = successors.get(next.zxid())) {
+        List<ReplicatedEntry> longest = new ArrayList<>();
+        for (ReplicatedEntry next = successors.get(checkpoint.applied()); next != null; next = successors.get(next.zxid())) {
             longest.add(next);
         }
         return longest;
     }
 
-    static List<DurableRecord> appends(List<Entry> entries) {
+    static List<DurableRecord> appends(List<ReplicatedEntry> entries) {
         return entries.stream().<DurableRecord>map(DurableRecord.Append::new).toList();
     }
 
@@ -99,7 +99,7 @@ final class LogRebuild {
      * A checkpoint beyond the last acknowledged entry needs no log, if it descends from that entry. It must not be from
      * a later epoch or ballot than the peer had joined, since {@code --accept-loss} may have started that one.
      */
-    private @Nullable List<Entry> noEntriesIfDescendant() {
+    private @Nullable List<ReplicatedEntry> noEntriesIfDescendant() {
         Zxid applied = checkpoint.applied();
         Long chain = acknowledged.chain();
         DurableRecord.Accepted vote = highestVotes.get(applied);
@@ -112,27 +112,27 @@ final class LogRebuild {
     }
 
     /** @param endChain null if only the zxid is known; under Zab, the zxid alone identifies a history */
-    private @Nullable List<Entry> chain(Zxid start, long startChain, Zxid end, @Nullable Long endChain) {
-        ArrayDeque<Entry> unchained = new ArrayDeque<>();
+    private @Nullable List<ReplicatedEntry> chain(Zxid start, long startChain, Zxid end, @Nullable Long endChain) {
+        ArrayDeque<ReplicatedEntry> unchained = new ArrayDeque<>();
         Zxid at = end;
         while (at.isAfter(start)) {
-            Entry entry = entryAt(at);
+            ReplicatedEntry entry = entryAt(at);
             if (entry == null || !at.isAfter(entry.previous())) {
                 return null;
             }
             unchained.push(entry);
             at = entry.previous();
         }
-        List<Entry> chained = Entry.rechained(startChain, unchained);
+        List<ReplicatedEntry> chained = ReplicatedEntry.rechained(startChain, unchained);
         long chain =
                 chained.isEmpty() ? startChain : chained.get(chained.size() - 1).chain();
         return at.equals(start) && (endChain == null || endChain == chain) ? chained : null;
     }
 
-    private @Nullable Entry entryAt(Zxid zxid) {
-        Entry entry = entries.get(zxid);
+    private @Nullable ReplicatedEntry entryAt(Zxid zxid) {
+        ReplicatedEntry entry = entries.get(zxid);
         DurableRecord.Accepted vote = highestVotes.get(zxid);
-        return entry != null || vote == null ? entry : new Entry(zxid, AcceptedTail.previous(zxid), vote.payload(), 0);
+        return entry != null || vote == null ? entry : new ReplicatedEntry(zxid, AcceptedTail.previous(zxid), vote.payload(), 0);
     }
 
     /** Multi-Paxos: each slot in which the peer may have voted needs that vote, or one at least as new. */

@@ -3,7 +3,7 @@ package io.fluxkeeper.core.repair;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Algorithm;
-import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
 import io.fluxkeeper.core.journal.AcknowledgedLog;
 import io.fluxkeeper.core.journal.DamagedJournal;
 import io.fluxkeeper.core.journal.FileSystemPort;
@@ -69,12 +69,12 @@ public final class LossyRepair {
                 acknowledged,
                 state.file(),
                 state.meta(),
-                LogRebuild.appends(Entry.rechained(state.meta().chain(), salvaged.entries())),
+                LogRebuild.appends(ReplicatedEntry.rechained(state.meta().chain(), salvaged.entries())),
                 false);
     }
 
     /** A checkpoint, and the entries that follow it. */
-    private record Candidate(StateCopy copy, StateMeta meta, List<Entry> entries) {
+    private record Candidate(StateCopy copy, StateMeta meta, List<ReplicatedEntry> entries) {
         Zxid end() {
             return entries.isEmpty()
                     ? meta.applied()
@@ -82,7 +82,7 @@ public final class LossyRepair {
         }
     }
 
-    private record Salvaged(PartialState.Written state, List<Entry> entries) {}
+    private record Salvaged(PartialState.Written state, List<ReplicatedEntry> entries) {}
 
     /** The candidates that reach furthest; all have the same end. */
     private List<Candidate> longest(List<StateCopy> copies, AcknowledgedLog acknowledged, List<RepairSource> sources)

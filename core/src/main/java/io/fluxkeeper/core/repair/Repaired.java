@@ -109,7 +109,7 @@ public final class Repaired {
         long current = complete ? acknowledged.currentEpoch() : Math.max(found.currentEpoch(), end().epoch());
         long promised = Math.max(found.acceptedEpoch(), acknowledged.promised());
         List<DurableRecord> records = new ArrayList<>();
-        records.add(new DurableRecord.StateInstalled(stateFile, state.applied(), state.chain(), state.digest()));
+        records.add(new DurableRecord.SnapshotInstalled(stateFile, state.applied(), state.chain(), state.digest()));
         records.addAll(log);
         records.add(
                 algorithm == Algorithm.ZAB

@@ -30,7 +30,7 @@ final class AddressBook {
 
     AddressBook(Ensemble ensemble) {
         this.self = ensemble.self();
-        this.configured = ensemble.startedAt();
+        this.configured = ensemble.startupAddresses();
     }
 
     void announced(PeerId peer, AddressAnnouncement announcement) {
@@ -71,7 +71,7 @@ final class AddressBook {
 
     private static boolean isListedAt(MemberList list, PeerId peer, String address) {
         MemberList.Member member = list.peers().get(peer);
-        return member != null && member.forPeers().equalsIgnoreCase(Ensemble.forPeers(address));
+        return member != null && member.forPeers().equalsIgnoreCase(Ensemble.peerAddress(address));
     }
 
     /**

@@ -2,7 +2,7 @@ package io.fluxkeeper.core.replica;
 
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
 import io.fluxkeeper.core.memory.MemoryBudgets;
 import io.fluxkeeper.core.protocol.WriteStamp;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
@@ -37,10 +37,10 @@ final class Deliveries {
     private final Folds folds;
 
     /** Entries committed in the current input batch. */
-    private List<Entry> delivered = new ArrayList<>();
+    private List<ReplicatedEntry> delivered = new ArrayList<>();
 
     /** Entries committed in earlier input batches and not yet applied. */
-    private List<Entry> due = new ArrayList<>();
+    private List<ReplicatedEntry> due = new ArrayList<>();
 
     /** Whether the last slice left entries unapplied. */
     private boolean backlog;
@@ -74,7 +74,7 @@ final class Deliveries {
         this.folds = folds;
     }
 
-    void add(Entry entry) {
+    void add(ReplicatedEntry entry) {
         delivered.add(entry);
     }
 
@@ -127,7 +127,7 @@ final class Deliveries {
         }
         folds.endOfDrain(effects);
         if (due.isEmpty()) {
-            List<Entry> executed = due;
+            List<ReplicatedEntry> executed = due;
             due = delivered;
             delivered = executed;
         } else {
@@ -136,14 +136,14 @@ final class Deliveries {
         }
     }
 
-    private void execute(List<Entry> entries, List<ReplicaEffect> effects) {
-        for (Entry entry : entries) {
+    private void execute(List<ReplicatedEntry> entries, List<ReplicaEffect> effects) {
+        for (ReplicatedEntry entry : entries) {
             execute(entry, effects);
         }
         entries.clear();
     }
 
-    private void execute(Entry entry, List<ReplicaEffect> effects) {
+    private void execute(ReplicatedEntry entry, List<ReplicaEffect> effects) {
         Invariant.check(
                 entry.zxid().isAfter(context.state.applied()),
                 "%s is executed after %s was applied",

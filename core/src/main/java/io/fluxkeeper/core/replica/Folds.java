@@ -2,7 +2,7 @@ package io.fluxkeeper.core.replica;
 
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
 import io.fluxkeeper.core.replica.contract.FoldBounds;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.state.StateMachine;
@@ -48,7 +48,7 @@ final class Folds {
         this.folded = context.state.applied();
     }
 
-    void executed(Entry entry) {
+    void executed(ReplicatedEntry entry) {
         chain = entry.chain();
         loggedBytes += entry.payload().length;
     }

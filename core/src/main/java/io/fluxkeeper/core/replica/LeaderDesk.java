@@ -124,7 +124,7 @@ final class LeaderDesk {
         if (!broadcast.hasTransferRoom() && draft.isWrite()) {
             return TRANSFER;
         }
-        if (!broadcast.hasDiskRoom()) {
+        if (!broadcast.hasDiskSpace()) {
             if (!broadcast.hasDiskReserve()) {
                 return RESERVE_USED_UP;
             }

@@ -6,8 +6,8 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Ensemble;
 import io.fluxkeeper.core.consensus.Input;
-import io.fluxkeeper.core.consensus.MemberSet;
-import io.fluxkeeper.core.consensus.Members;
+import io.fluxkeeper.core.consensus.VoterSet;
+import io.fluxkeeper.core.consensus.JointConfig;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.Role;
 import io.fluxkeeper.core.protocol.Operation;
@@ -92,7 +92,7 @@ final class MembersDesk implements Desk {
 
     private void announce(PeerId to, long link) {
         Ensemble ensemble = context.config.ensemble();
-        String own = ensemble.startedAt().get(ensemble.self());
+        String own = ensemble.startupAddresses().get(ensemble.self());
         if (own != null) {
             context.effects.emit(
                     new Effect.Send(to, link, new AddressAnnouncement(own, read, wanted), Effect.When.NOW));
@@ -181,7 +181,7 @@ final class MembersDesk implements Desk {
             MemberList list = MemberList.of(znode.data()); // validated before it was logged
             wanted = list;
             context.config.ensemble().setAtListedAddress(addresses.isSelfAtListedAddress(list));
-            context.broadcast.handle(new Input.MembersWritten(list.voters(), list.addresses()), context.effects);
+            context.broadcast.handle(new Input.MemberListStored(list.voters(), list.addresses()), context.effects);
             announcing.forEach(this::announce);
             addressesChanged();
         }
@@ -194,7 +194,7 @@ final class MembersDesk implements Desk {
      */
     private record Known(
             @Nullable MemberList list,
-            @Nullable Members members,
+            @Nullable JointConfig members,
             boolean serves,
             @Nullable PeerId followed,
             boolean fallback) {
@@ -226,7 +226,7 @@ final class MembersDesk implements Desk {
         SortedMap<PeerId, String> links = new TreeMap<>();
         for (PeerId peer : peers) {
             String address = addresses.dialAddress(peer, known.list, known.fallback);
-            links.put(peer, address == null ? "" : Ensemble.forPeers(address));
+            links.put(peer, address == null ? "" : Ensemble.peerAddress(address));
         }
         if (known.members != null) {
             known.members.quorum().voters().forEach(voter -> links.putIfAbsent(voter, ""));
@@ -240,7 +240,7 @@ final class MembersDesk implements Desk {
     /** Builds the response to a client's request for the member list. */
     ServerReply.Members toReply() {
         Ensemble ensemble = context.config.ensemble();
-        Members members = context.broadcast.members();
+        JointConfig members = context.broadcast.members();
         TreeSet<PeerId> all = new TreeSet<>(ensemble.addresses().keySet());
         all.addAll(ensemble.voters());
         if (members != null) {
@@ -252,14 +252,14 @@ final class MembersDesk implements Desk {
             String wish = ensemble.voters().contains(peer)
                     ? "voter"
                     : ensemble.addresses().containsKey(peer) ? "observer" : "none";
-            boolean votes = members != null && votes(members.settled(), members.begun(), peer);
+            boolean votes = members != null && votes(members.committed(), members.proposed(), peer);
             listed.add(new ServerReply.Member(peer, place, wish, votes));
         }
         Znode znode = context.state.tree().get(MemberList.PATH);
         return new ServerReply.Members(context.state.applied(), znode == null ? null : znode.version(), listed);
     }
 
-    private static boolean votes(MemberSet settled, List<MemberSet> begun, PeerId peer) {
+    private static boolean votes(VoterSet settled, List<VoterSet> begun, PeerId peer) {
         return settled.peers().contains(peer)
                 || begun.stream().anyMatch(set -> set.peers().contains(peer));
     }

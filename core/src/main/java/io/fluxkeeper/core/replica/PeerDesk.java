@@ -80,7 +80,7 @@ final class PeerDesk {
     private void handOver(ReplyHandle handle, @Nullable PeerId to) {
         PeerId leader = context.status.leader();
         String whyNot = context.isLeading()
-                ? context.broadcast.whyNotHandOver(to)
+                ? context.broadcast.whyNoLeaderTransfer(to)
                 : leader == null ? "there is no leader" : "peer " + leader + " is the leader, not this peer";
         if (whyNot != null) {
             context.output.reply(
@@ -88,7 +88,7 @@ final class PeerDesk {
             return;
         }
         handingOver.add(handle);
-        context.broadcast.handle(new Input.HandOver(to), context.effects);
+        context.broadcast.handle(new Input.TransferLeadership(to), context.effects);
     }
 
     void handedOver() {

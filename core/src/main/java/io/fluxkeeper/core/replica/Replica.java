@@ -181,7 +181,7 @@ public final class Replica {
         this.effects = effects;
         deliveries.executeDue(effects);
         desks.forEach(Desk::endOfDrain);
-        context.broadcast.handle(new Input.EndOfDrain(), context.effects);
+        context.broadcast.handle(new Input.EndOfBatch(), context.effects);
         reads.applied();
         lines.flushEvents();
         watches.catchUp(context.config.bounds().sliceMax());
@@ -330,7 +330,7 @@ public final class Replica {
             gate.linkDown(down.peer(), down.link());
             repair.linkDown(down);
             members.linkDown(down);
-        } else if (input instanceof Input.StateCommitted committed) {
+        } else if (input instanceof Input.Checkpointed committed) {
             trimmable = stored;
             stored = committed.zxid();
             context.state.committed(committed.zxid(), context.config.bounds().changeLogMemoryBytes());
@@ -426,19 +426,19 @@ public final class Replica {
         }
     }
 
-    private void transfer(Effect.Transfer step) {
+    private void transfer(Effect.SnapshotStep step) {
         effects.add(
                 new ReplicaEffect.StateTransfer(step, context.state.changes().last()));
     }
 
-    private void stateFetched(Input.StateFetched input, StateMachine state) {
+    private void stateFetched(Input.SnapshotFetched input, StateMachine state) {
         deliveries.executeAll(effects);
         fetched.put(input.transfer(), state);
         consensus(input.of(state.lineageSince(context.state)));
     }
 
     /** Replaces this peer's state with the fetched snapshot. */
-    private void installState(Effect.InstallState install) {
+    private void installState(Effect.InstallSnapshot install) {
         deliveries.executeAll(effects);
         StateMachine state = Invariant.present(
                 fetched.remove(install.transfer()),
@@ -588,7 +588,7 @@ public final class Replica {
         @Override
         public void onShutDown(ReplicaInput.ShutDown input) {
             context.shuttingDown = true;
-            context.broadcast.handle(new Input.HandOver(), context.effects);
+            context.broadcast.handle(new Input.TransferLeadership(), context.effects);
         }
     }
 
@@ -651,7 +651,7 @@ public final class Replica {
         }
 
         @Override
-        public void onHandOverDone(Effect.HandOverDone done) {
+        public void onLeaderTransferDone(Effect.LeaderTransferDone done) {
             deliveries.executeAll(effects); // answer committed writes before the peer stops
             peer.handedOver();
             if (context.shuttingDown) {
@@ -661,30 +661,30 @@ public final class Replica {
         }
 
         @Override
-        public void onOfferState(Effect.OfferState offer) {
+        public void onPinSnapshot(Effect.PinSnapshot offer) {
             folds.stopWaiting(effects);
             transfer(offer);
         }
 
         @Override
-        public void onReleaseState(Effect.ReleaseState release) {
+        public void onReleaseSnapshot(Effect.ReleaseSnapshot release) {
             transfer(release);
         }
 
         @Override
-        public void onFetchState(Effect.FetchState fetch) {
+        public void onFetchSnapshot(Effect.FetchSnapshot fetch) {
             deliveries.executeAll(effects); // the snapshot must cover every entry known to be committed
             transfer(fetch);
         }
 
         @Override
-        public void onDiscardState(Effect.DiscardState discard) {
+        public void onDiscardSnapshot(Effect.DiscardSnapshot discard) {
             fetched.remove(discard.transfer());
             transfer(discard);
         }
 
         @Override
-        public void onInstallState(Effect.InstallState install) {
+        public void onInstallSnapshot(Effect.InstallSnapshot install) {
             installState(install);
         }
     }

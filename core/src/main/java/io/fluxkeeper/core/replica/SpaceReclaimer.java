@@ -34,7 +34,7 @@ final class SpaceReclaimer implements Desk {
     public void tick() {
         boolean deleted = context.state.znodeCount() < znodes;
         znodes = context.state.znodeCount();
-        if (!context.isLeading() || context.broadcast.hasDiskRoom()) {
+        if (!context.isLeading() || context.broadcast.hasDiskSpace()) {
             pending = 0;
             return;
         }

@@ -72,7 +72,7 @@ final class ValueDesk implements Desk {
         if (forgotten == null) {
             context.broadcast.leaveLargeEntriesIn(forPeers);
         }
-        Zxid now = context.broadcast.lastForgotten();
+        Zxid now = context.broadcast.lastTrimmed();
         if (!now.equals(forgotten)) {
             forgotten = now;
             out.accept(new ReplicaEffect.EntriesForgotten(now));

@@ -3,7 +3,7 @@ package io.fluxkeeper.core.replica;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.consensus.Input;
-import io.fluxkeeper.core.consensus.Members;
+import io.fluxkeeper.core.consensus.JointConfig;
 import io.fluxkeeper.core.consensus.Quorum;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.tree.TreeValues;
@@ -149,7 +149,7 @@ final class ValueRepair implements Desk {
         if (links.keySet().containsAll(context.config.ensemble().others())) {
             return true;
         }
-        Members members = context.broadcast.members();
+        JointConfig members = context.broadcast.members();
         Quorum quorum = members == null ? context.config.ensemble().quorum() : members.quorum();
         PeerId self = context.config.ensemble().self();
         return quorum.isReachedWhere(peer -> peer.equals(self) || links.containsKey(peer))

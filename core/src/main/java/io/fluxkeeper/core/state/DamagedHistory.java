@@ -4,7 +4,7 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.AcceptedTail;
 import io.fluxkeeper.core.consensus.DurableRecord;
-import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
 import io.fluxkeeper.core.journal.AcknowledgedLog;
 import io.fluxkeeper.core.journal.DamagedJournal;
 import io.fluxkeeper.core.journal.FileSystemPort;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param entries the log entries after the state; their chain hashes are not valid
  */
-record DamagedHistory(PartialState.Written state, List<Entry> entries) {
+record DamagedHistory(PartialState.Written state, List<ReplicatedEntry> entries) {
 
     /**
      * @param givenUp the state file that this startup found damaged; empty if there is none, or if the damage was found
@@ -53,16 +53,16 @@ record DamagedHistory(PartialState.Written state, List<Entry> entries) {
     }
 
     /** Includes undecided Multi-Paxos votes, since a peer that continues alone would decide them. */
-    private static List<Entry> entriesAfter(StateMeta state, FileSystemPort files, PeerId self) throws IOException {
+    private static List<ReplicatedEntry> entriesAfter(StateMeta state, FileSystemPort files, PeerId self) throws IOException {
         JournalRecovery journal = JournalRecovery.read(files, self, false, true);
         journal.reachBack(state.applied(), state.chain());
-        List<Entry> logged = new ArrayList<>(journal.entries());
+        List<ReplicatedEntry> logged = new ArrayList<>(journal.entries());
         for (DurableRecord.Accepted vote : journal.accepted()) {
-            logged.add(new Entry(vote.slot(), AcceptedTail.previous(vote.slot()), vote.payload(), 0));
+            logged.add(new ReplicatedEntry(vote.slot(), AcceptedTail.previous(vote.slot()), vote.payload(), 0));
         }
-        List<Entry> following = new ArrayList<>();
+        List<ReplicatedEntry> following = new ArrayList<>();
         Zxid last = state.applied();
-        for (Entry entry : logged) {
+        for (ReplicatedEntry entry : logged) {
             if (entry.previous().equals(last)) {
                 following.add(entry);
                 last = entry.zxid();

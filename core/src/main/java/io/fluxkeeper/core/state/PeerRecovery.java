@@ -5,9 +5,9 @@ import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.UnknownFormatException;
 import io.fluxkeeper.core.consensus.Algorithm;
-import io.fluxkeeper.core.consensus.EnsembleMemory;
-import io.fluxkeeper.core.consensus.Entry;
-import io.fluxkeeper.core.consensus.Members;
+import io.fluxkeeper.core.consensus.PersistedMembership;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
+import io.fluxkeeper.core.consensus.JointConfig;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.RecoveredLog;
 import io.fluxkeeper.core.journal.AlgorithmFile;
@@ -180,29 +180,29 @@ public final class PeerRecovery {
      * Durably records this startup in the persisted membership, and returns that. If no membership is stored, the
      * configured peers become the members.
      */
-    private EnsembleMemory begin(Options options) throws IOException {
+    private PersistedMembership begin(Options options) throws IOException {
         SortedSet<PeerId> configured = options.ensemble();
-        EnsembleMemory memory = remembered();
+        PersistedMembership memory = remembered();
         if (configured == null) {
             return memory;
         }
-        Members members = memory.members();
-        if (members != null && !acceptLoss && !canFind(members, configured, memory.written())) {
+        JointConfig members = memory.members();
+        if (members != null && !acceptLoss && !canFind(members, configured, memory.hasMemberList())) {
             throw new DataDirectoryException(
                     "The data directory " + files.location() + " belongs to an ensemble of the peers "
-                            + members.inWords() + ", and this peer is started with " + inWords(configured)
+                            + members.describe() + ", and this peer is started with " + inWords(configured)
                             + ", which cannot form a majority of them. Start it with all of these peers in --ensemble, and keep the"
                             + " directory. If the others are lost for good, start it once with --accept-loss.");
         }
         if (journal.membership() == Membership.FOUNDED) {
-            memory = memory.belongingTo(configured);
+            memory = memory.withInitialConfig(configured);
         }
         if (options.acceptLoss() && !acceptLoss) {
             journal.note(
                     "This peer has served since it was started with --accept-loss, which applies to one start only: to use it"
                             + " again, start the peer once without it.");
         }
-        memory = memory.with(memory.starts().next(options.startBits()))
+        memory = memory.with(memory.boots().next(options.startBits()))
                 .withLossAccepted(memory.lossAccepted() && options.acceptLoss());
         EnsembleFile.write(files, memory);
         return memory;
@@ -213,7 +213,7 @@ public final class PeerRecovery {
      *
      * @param written whether the state has a member list with addresses
      */
-    private static boolean canFind(Members members, SortedSet<PeerId> configured, boolean written) {
+    private static boolean canFind(JointConfig members, SortedSet<PeerId> configured, boolean written) {
         return written || members.quorum().isReachedBy(configured);
     }
 
@@ -230,13 +230,13 @@ public final class PeerRecovery {
         }
     }
 
-    private EnsembleMemory remembered() throws IOException {
+    private PersistedMembership remembered() throws IOException {
         try {
             return EnsembleFile.read(files);
         } catch (EnsembleFile.Damaged damaged) {
             selection.ruleOutRepair();
             journal.loseVote(String.valueOf(damaged.getMessage()));
-            return EnsembleMemory.NONE;
+            return PersistedMembership.NONE;
         }
     }
 
@@ -249,7 +249,7 @@ public final class PeerRecovery {
     }
 
     private Recovered finish(Options options, Closeable lock) throws IOException {
-        EnsembleMemory memory = begin(options);
+        PersistedMembership memory = begin(options);
 
         ValuedStores valued = new ValuedStores(stores, values);
         StateStore opened = valued.with(selection.select());
@@ -336,8 +336,8 @@ public final class PeerRecovery {
     private Zxid execute(StateStore into, Zxid committed) throws IOException {
         StateMachine state = selection.state();
         Zxid applied = into.meta().applied();
-        Entry last = null;
-        for (Entry entry : journal.entries()) {
+        ReplicatedEntry last = null;
+        for (ReplicatedEntry entry : journal.entries()) {
             if (entry.zxid().isAfter(applied) && !entry.zxid().isAfter(committed)) {
                 state.apply(entry.zxid(), entry.payload());
                 last = entry;
@@ -355,7 +355,7 @@ public final class PeerRecovery {
         return last.zxid();
     }
 
-    private void fold(StateStore into, Entry last) throws IOException {
+    private void fold(StateStore into, ReplicatedEntry last) throws IOException {
         StateMachine state = selection.state();
         into.fold(new StateDelta(last.zxid(), last.chain(), state.digest(), state.takeChanges()));
     }

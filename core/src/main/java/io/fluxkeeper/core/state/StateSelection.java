@@ -4,7 +4,7 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Algorithm;
 import io.fluxkeeper.core.consensus.ChainHash;
-import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.journal.DamagedJournal;
 import io.fluxkeeper.core.journal.DataDirectoryException;
@@ -146,7 +146,7 @@ final class StateSelection {
         state = read(opened);
         checkValues();
         StateMeta meta = opened.meta();
-        for (Entry entry : Entry.rechained(meta.chain(), saved.entries())) {
+        for (ReplicatedEntry entry : ReplicatedEntry.rechained(meta.chain(), saved.entries())) {
             state.apply(entry.zxid(), entry.payload());
             meta = new StateMeta(entry.zxid(), entry.chain(), state.digest());
             opened.fold(new StateDelta(meta.applied(), meta.chain(), meta.digest(), state.takeChanges()));
@@ -228,7 +228,7 @@ final class StateSelection {
         }
         return journal.entries().stream()
                 .filter(entry -> entry.zxid().equals(zxid))
-                .map(Entry::chain)
+                .map(ReplicatedEntry::chain)
                 .findFirst()
                 .orElse(null);
     }

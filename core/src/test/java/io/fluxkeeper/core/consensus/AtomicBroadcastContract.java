@@ -105,7 +105,7 @@ public abstract class AtomicBroadcastContract {
             for (int i = 0; i < 100; i++) {
                 leader.broadcast().propose(BroadcastCluster.bytes("w" + i), leader);
             }
-            leader.handle(new Input.EndOfDrain());
+            leader.handle(new Input.EndOfBatch());
             cluster.settle();
         });
 
@@ -167,7 +167,7 @@ public abstract class AtomicBroadcastContract {
 
         Zxid previous = Zxid.ZERO;
         long chain = ChainHash.EMPTY;
-        for (Entry entry : cluster.canonical()) {
+        for (ReplicatedEntry entry : cluster.canonical()) {
             assertThat(entry.zxid().follows(previous)).isTrue();
             assertThat(entry.isChainedTo(previous, chain)).isTrue();
             previous = entry.zxid();
@@ -205,13 +205,13 @@ public abstract class AtomicBroadcastContract {
 
     @Test
     void aLongHistoryIsDeliveredInSharesSoThatWhatElseComesIsAnsweredInBetween() {
-        assertThat(mostDeliveredAtOnceAfterRestart(3 * DeliveryShare.ENTRIES_MAX + 1, "entry"))
-                .isEqualTo(DeliveryShare.ENTRIES_MAX);
+        assertThat(mostDeliveredAtOnceAfterRestart(3 * DeliveryBudget.ENTRIES_MAX + 1, "entry"))
+                .isEqualTo(DeliveryBudget.ENTRIES_MAX);
     }
 
     @Test
     void largeEntriesAreDeliveredInSharesOfTheirBytes() {
-        assertThat(mostDeliveredAtOnceAfterRestart(5, "x".repeat(DeliveryShare.BYTES_MAX / 2)))
+        assertThat(mostDeliveredAtOnceAfterRestart(5, "x".repeat(DeliveryBudget.BYTES_MAX / 2)))
                 .isEqualTo(2);
     }
 
@@ -383,21 +383,21 @@ public abstract class AtomicBroadcastContract {
         BroadcastHost leader = cluster.leader();
         List<BroadcastHost> followers = cluster.followers();
 
-        followers.get(0).handle(new Input.DiskSpace(DiskRoom.LOW));
+        followers.get(0).handle(new Input.DiskSpace(DiskSpaceLevel.LOW));
         cluster.ticks(2 * PING_TICKS);
-        assertThat(leader.broadcast().hasDiskRoom()).isTrue();
+        assertThat(leader.broadcast().hasDiskSpace()).isTrue();
 
-        followers.get(1).handle(new Input.DiskSpace(DiskRoom.NONE));
+        followers.get(1).handle(new Input.DiskSpace(DiskSpaceLevel.NONE));
         cluster.ticks(2 * PING_TICKS);
-        assertThat(leader.broadcast().hasDiskRoom()).isFalse();
+        assertThat(leader.broadcast().hasDiskSpace()).isFalse();
         assertThat(cluster.allServe()).isTrue();
 
-        followers.get(0).handle(new Input.DiskSpace(DiskRoom.PLENTY));
+        followers.get(0).handle(new Input.DiskSpace(DiskSpaceLevel.PLENTY));
         cluster.ticks(2 * PING_TICKS);
-        assertThat(leader.broadcast().hasDiskRoom()).isTrue();
+        assertThat(leader.broadcast().hasDiskSpace()).isTrue();
 
-        leader.handle(new Input.DiskSpace(DiskRoom.LOW));
-        assertThat(leader.broadcast().hasDiskRoom()).isFalse();
+        leader.handle(new Input.DiskSpace(DiskSpaceLevel.LOW));
+        assertThat(leader.broadcast().hasDiskSpace()).isFalse();
         cluster.commit("what cannot wait");
     }
 
@@ -409,11 +409,11 @@ public abstract class AtomicBroadcastContract {
 
         cluster.crash(followers.get(0));
         cluster.ticks(2 * PING_TICKS);
-        assertThat(leader.broadcast().hasDiskRoom()).isTrue();
-        followers.get(1).handle(new Input.DiskSpace(DiskRoom.LOW));
+        assertThat(leader.broadcast().hasDiskSpace()).isTrue();
+        followers.get(1).handle(new Input.DiskSpace(DiskSpaceLevel.LOW));
         cluster.ticks(2 * PING_TICKS);
 
-        assertThat(leader.broadcast().hasDiskRoom()).isFalse();
+        assertThat(leader.broadcast().hasDiskSpace()).isFalse();
     }
 
     @Test
@@ -422,10 +422,10 @@ public abstract class AtomicBroadcastContract {
         BroadcastHost old = cluster.leader();
         old.propose("a");
 
-        old.handle(new Input.DiskSpace(DiskRoom.LOW));
+        old.handle(new Input.DiskSpace(DiskSpaceLevel.LOW));
         cluster.runUntil("another leads", () -> cluster.allServe() && cluster.leader() != old);
 
-        assertThat(cluster.leader().broadcast().hasDiskRoom()).isTrue();
+        assertThat(cluster.leader().broadcast().hasDiskSpace()).isTrue();
         cluster.commit("b");
         cluster.runUntil("all deliver", cluster::allDelivered);
         assertThat(old.applied()).as("what it had proposed is not lost").hasSize(2);
@@ -436,10 +436,10 @@ public abstract class AtomicBroadcastContract {
         BroadcastCluster cluster = serving(5);
         BroadcastHost old = cluster.leader();
         BroadcastHost full = cluster.followers().get(3);
-        full.handle(new Input.DiskSpace(DiskRoom.LOW));
+        full.handle(new Input.DiskSpace(DiskSpaceLevel.LOW));
         cluster.ticks(2 * PING_TICKS);
 
-        old.handle(new Input.DiskSpace(DiskRoom.LOW));
+        old.handle(new Input.DiskSpace(DiskSpaceLevel.LOW));
         cluster.runUntil("another leads", () -> cluster.allServe() && cluster.leader() != old);
 
         assertThat(cluster.leader()).isNotSameAs(full);
@@ -449,15 +449,15 @@ public abstract class AtomicBroadcastContract {
     void aLeaderWithoutRoomStaysWhereNoQuorumHasSome() {
         BroadcastCluster cluster = serving(3);
         BroadcastHost leader = cluster.leader();
-        cluster.follower().handle(new Input.DiskSpace(DiskRoom.LOW));
+        cluster.follower().handle(new Input.DiskSpace(DiskSpaceLevel.LOW));
         cluster.ticks(2 * PING_TICKS);
 
-        leader.handle(new Input.DiskSpace(DiskRoom.LOW));
+        leader.handle(new Input.DiskSpace(DiskSpaceLevel.LOW));
         cluster.ticks(4 * PING_TICKS);
 
         assertThat(cluster.leader()).isSameAs(leader);
         assertThat(leader.broadcast().availability()).isEqualTo(Availability.READY);
-        assertThat(leader.broadcast().hasDiskRoom()).isFalse();
+        assertThat(leader.broadcast().hasDiskSpace()).isFalse();
     }
 
     /** The follower is then useless to its leader, but a full disk would prevent it from even restarting. */
@@ -466,7 +466,7 @@ public abstract class AtomicBroadcastContract {
         BroadcastCluster cluster = serving(3);
         cluster.commit("a");
         BroadcastHost full = cluster.follower();
-        full.handle(new Input.DiskSpace(DiskRoom.NONE));
+        full.handle(new Input.DiskSpace(DiskSpaceLevel.NONE));
         cluster.ticks(20);
         assertThat(full.isServing()).isTrue();
         Zxid had = full.broadcast().lastLogged();
@@ -486,7 +486,7 @@ public abstract class AtomicBroadcastContract {
                 .allSatisfy(gone -> assertThat(gone.reason())
                         .isEqualTo("this peer's disk is too full to store data from the leader. Free up disk space"));
 
-        full.handle(new Input.DiskSpace(DiskRoom.PLENTY));
+        full.handle(new Input.DiskSpace(DiskSpaceLevel.PLENTY));
         cluster.runUntil("all serve", () -> cluster.allServe() && cluster.allDelivered());
         assertThat(full.applied()).hasSize(3);
     }
@@ -497,20 +497,20 @@ public abstract class AtomicBroadcastContract {
         BroadcastCluster cluster = cluster(3, 2, 1000);
         cluster.serve();
         BroadcastHost away = leftBehindTheHistory(cluster);
-        away.handle(new Input.DiskSpace(DiskRoom.NONE));
+        away.handle(new Input.DiskSpace(DiskSpaceLevel.NONE));
         away.trace.clear();
         cluster.healAll();
 
         cluster.ticks(200);
 
-        assertThat(away.traced(Effect.FetchState.class)).isEmpty();
+        assertThat(away.traced(Effect.FetchSnapshot.class)).isEmpty();
         assertThat(away.traced(Effect.Disconnect.class))
                 .extracting(Effect.Disconnect::reason)
                 .contains("this peer's disk is too full to store data from the leader. Free up disk space");
 
-        away.handle(new Input.DiskSpace(DiskRoom.PLENTY));
+        away.handle(new Input.DiskSpace(DiskSpaceLevel.PLENTY));
         cluster.runUntil("all serve", () -> cluster.allServe() && cluster.allDelivered());
-        assertThat(away.traced(Effect.InstallState.class)).hasSize(1);
+        assertThat(away.traced(Effect.InstallSnapshot.class)).hasSize(1);
         assertThat(away.applied()).hasSize(10);
     }
 
@@ -526,7 +526,7 @@ public abstract class AtomicBroadcastContract {
 
         cluster.ticks(200);
 
-        assertThat(away.traced(Effect.FetchState.class)).hasSizeBetween(2, 200 / (5 * PING_TICKS));
+        assertThat(away.traced(Effect.FetchSnapshot.class)).hasSizeBetween(2, 200 / (5 * PING_TICKS));
         away.fetchesFail = false;
         cluster.runUntil("all serve", () -> cluster.allServe() && cluster.allDelivered());
         assertThat(away.applied()).hasSize(10);
@@ -583,7 +583,7 @@ public abstract class AtomicBroadcastContract {
         voters.remove(observer.id());
         TreeMap<PeerId, String> places = new TreeMap<>();
         cluster.ids.forEach(peer -> places.put(peer, "peer" + peer + ":1:2"));
-        cluster.hosts().forEach(host -> host.handle(new Input.MembersWritten(voters, places)));
+        cluster.hosts().forEach(host -> host.handle(new Input.MemberListStored(voters, places)));
         cluster.runUntil(
                 "two vote", () -> leader.broadcast().members().quorum().voters().equals(voters));
         leftBehindTheHistory(cluster).fetchHeld = true;
@@ -603,7 +603,7 @@ public abstract class AtomicBroadcastContract {
     }
 
     private static int fetches(BroadcastHost host) {
-        return host.traced(Effect.FetchState.class).size();
+        return host.traced(Effect.FetchSnapshot.class).size();
     }
 
     private static boolean wasOutrun(BroadcastHost leader) {
@@ -645,8 +645,8 @@ public abstract class AtomicBroadcastContract {
         cluster.restart(away);
         cluster.runUntil("all serve", cluster::allServe);
 
-        assertThat(away.traced(Effect.InstallState.class))
-                .extracting(Effect.InstallState::keepOld)
+        assertThat(away.traced(Effect.InstallSnapshot.class))
+                .extracting(Effect.InstallSnapshot::keepOld)
                 .containsExactly(kept);
     }
 
@@ -668,12 +668,12 @@ public abstract class AtomicBroadcastContract {
         old.propose("b");
         old.trace.clear();
 
-        old.handle(new Input.HandOver());
+        old.handle(new Input.TransferLeadership());
         assertThat(old.broadcast().availability()).isEqualTo(Availability.HANDING_OVER);
         assertThat(old.propose("refused")).isNull();
         cluster.settle();
 
-        assertThat(old.traced(Effect.HandOverDone.class)).hasSize(1);
+        assertThat(old.traced(Effect.LeaderTransferDone.class)).hasSize(1);
         assertThat(cluster.leader()).isNotSameAs(old);
         cluster.runUntil("all serve", () -> cluster.allServe() && cluster.allDelivered());
         assertThat(old.applied()).hasSize(2);
@@ -687,9 +687,9 @@ public abstract class AtomicBroadcastContract {
             PeerId successor = cluster.follower().id();
             old.propose("a" + turn);
 
-            assertThat(old.broadcast().whyNotHandOver(successor)).isNull();
-            assertThat(old.broadcast().whyNotHandOver(null)).isNull();
-            old.handle(new Input.HandOver(successor));
+            assertThat(old.broadcast().whyNoLeaderTransfer(successor)).isNull();
+            assertThat(old.broadcast().whyNoLeaderTransfer(null)).isNull();
+            old.handle(new Input.TransferLeadership(successor));
             cluster.runUntil("all serve", () -> cluster.allServe() && cluster.allDelivered());
 
             assertThat(cluster.leader().id()).isEqualTo(successor);
@@ -705,7 +705,7 @@ public abstract class AtomicBroadcastContract {
         slow.diskHeld = true;
         old.propose("a");
 
-        old.handle(new Input.HandOver(named));
+        old.handle(new Input.TransferLeadership(named));
         cluster.ticks(HAND_OVER_TICKS_MAX);
         slow.diskHeld = false;
         cluster.runUntil("all serve", () -> cluster.allServe() && cluster.allDelivered());
@@ -720,13 +720,13 @@ public abstract class AtomicBroadcastContract {
         BroadcastHost gone = cluster.follower();
         PeerId id = gone.id();
 
-        assertThat(gone.broadcast().whyNotHandOver(null)).isEqualTo("this peer is not the leader");
-        assertThat(leader.broadcast().whyNotHandOver(leader.id())).isEqualTo("peer " + leader.id() + " leads already");
-        assertThat(leader.broadcast().whyNotHandOver(new PeerId(9))).startsWith("there is no peer 9; the others are ");
-        assertThat(serving(1).leader().broadcast().whyNotHandOver(null)).isEqualTo("there is no other peer");
+        assertThat(gone.broadcast().whyNoLeaderTransfer(null)).isEqualTo("this peer is not the leader");
+        assertThat(leader.broadcast().whyNoLeaderTransfer(leader.id())).isEqualTo("peer " + leader.id() + " leads already");
+        assertThat(leader.broadcast().whyNoLeaderTransfer(new PeerId(9))).startsWith("there is no peer 9; the others are ");
+        assertThat(serving(1).leader().broadcast().whyNoLeaderTransfer(null)).isEqualTo("there is no other peer");
         cluster.crash(gone);
         cluster.settle();
-        assertThat(leader.broadcast().whyNotHandOver(id))
+        assertThat(leader.broadcast().whyNoLeaderTransfer(id))
                 .isEqualTo("peer " + id + " is not connected to the leader, or is not following it");
     }
 
@@ -738,10 +738,10 @@ public abstract class AtomicBroadcastContract {
         old.propose("a");
         old.trace.clear();
 
-        old.handle(new Input.HandOver());
+        old.handle(new Input.TransferLeadership());
         cluster.ticks(HAND_OVER_TICKS_MAX + 1);
 
-        assertThat(old.traced(Effect.HandOverDone.class)).hasSize(1);
+        assertThat(old.traced(Effect.LeaderTransferDone.class)).hasSize(1);
     }
 
     @Test
@@ -749,9 +749,9 @@ public abstract class AtomicBroadcastContract {
         BroadcastHost follower = serving(3).follower();
         follower.trace.clear();
 
-        follower.handle(new Input.HandOver());
+        follower.handle(new Input.TransferLeadership());
 
-        assertThat(follower.trace).containsExactly(new Effect.HandOverDone());
+        assertThat(follower.trace).containsExactly(new Effect.LeaderTransferDone());
     }
 
     @Test
@@ -759,9 +759,9 @@ public abstract class AtomicBroadcastContract {
         BroadcastHost alone = serving(1).leader();
         alone.trace.clear();
 
-        alone.handle(new Input.HandOver());
+        alone.handle(new Input.TransferLeadership());
 
-        assertThat(alone.traced(Effect.HandOverDone.class)).hasSize(1);
+        assertThat(alone.traced(Effect.LeaderTransferDone.class)).hasSize(1);
     }
 
     // ---- read indexes
@@ -841,7 +841,7 @@ public abstract class AtomicBroadcastContract {
         cluster.restart(away);
         cluster.runUntil("all have all", () -> cluster.allServe() && cluster.allDelivered());
 
-        assertThat(away.traced(Effect.FetchState.class)).isEmpty();
+        assertThat(away.traced(Effect.FetchSnapshot.class)).isEmpty();
         assertThat(away.traced(Effect.Synchronized.class))
                 .allSatisfy(how -> assertThat(how.mode()).isEqualTo(Effect.SyncMode.DIFF));
     }
@@ -861,7 +861,7 @@ public abstract class AtomicBroadcastContract {
         cluster.restart(away);
         cluster.runUntil("all have all", () -> cluster.allServe() && cluster.allDelivered());
 
-        assertThat(away.traced(Effect.InstallState.class)).hasSize(1);
+        assertThat(away.traced(Effect.InstallSnapshot.class)).hasSize(1);
         assertThat(away.traced(Effect.Synchronized.class))
                 .anySatisfy(how -> assertThat(how.mode()).isEqualTo(Effect.SyncMode.SNAP));
     }
@@ -877,13 +877,13 @@ public abstract class AtomicBroadcastContract {
         away.fetchHeld = true;
         cluster.restart(away);
         cluster.ticks(3);
-        Effect.FetchState fetch = away.traced(Effect.FetchState.class).get(0);
+        Effect.FetchSnapshot fetch = away.traced(Effect.FetchSnapshot.class).get(0);
 
-        away.handle(new Input.StateFetchFailed(fetch.transfer(), "the other end is gone"));
+        away.handle(new Input.SnapshotFetchFailed(fetch.transfer(), "the other end is gone"));
         away.fetchHeld = false;
         cluster.runUntil("all have all", () -> cluster.allServe() && cluster.allDelivered());
 
-        assertThat(away.traced(Effect.InstallState.class)).hasSize(1);
+        assertThat(away.traced(Effect.InstallSnapshot.class)).hasSize(1);
     }
 
     @Test
@@ -892,9 +892,9 @@ public abstract class AtomicBroadcastContract {
         host.disk().writeFile("state-5", BroadcastDisk.State.EMPTY);
         host.trace.clear();
 
-        host.handle(new Input.StateFetched(5, "state-5", Zxid.ZERO, 0, 0));
+        host.handle(new Input.SnapshotFetched(5, "state-5", Zxid.ZERO, 0, 0));
 
-        assertThat(host.traced(Effect.DiscardState.class)).containsExactly(new Effect.DiscardState(5, "state-5"));
+        assertThat(host.traced(Effect.DiscardSnapshot.class)).containsExactly(new Effect.DiscardSnapshot(5, "state-5"));
     }
 
     @Test
@@ -902,9 +902,9 @@ public abstract class AtomicBroadcastContract {
         BroadcastHost host = serving(3).leader();
         host.trace.clear();
 
-        host.handle(new Input.StatePinned(9, Zxid.ZERO, 0, 0));
+        host.handle(new Input.SnapshotPinned(9, Zxid.ZERO, 0, 0));
 
-        assertThat(host.traced(Effect.ReleaseState.class)).containsExactly(new Effect.ReleaseState(9));
+        assertThat(host.traced(Effect.ReleaseSnapshot.class)).containsExactly(new Effect.ReleaseSnapshot(9));
     }
 
     // ---- bootstrap and data loss

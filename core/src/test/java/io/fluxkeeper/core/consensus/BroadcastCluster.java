@@ -32,7 +32,7 @@ public class BroadcastCluster {
     private final TreeSet<Pair> cuts = new TreeSet<>();
     private final TreeMap<Long, PeerId> establishedLeaders = new TreeMap<>();
     /** All entries delivered on any peer, in order; each peer's deliveries must be a prefix of this list. */
-    private final List<Entry> canonical = new ArrayList<>();
+    private final List<ReplicatedEntry> canonical = new ArrayList<>();
 
     private long linkNumber;
     /** The peers that bootstrap the ensemble; all by default. */
@@ -348,16 +348,16 @@ public class BroadcastCluster {
         return zxid;
     }
 
-    public List<Entry> canonical() {
+    public List<ReplicatedEntry> canonical() {
         return canonical;
     }
 
     /** Checks that the n-th delivery is the same on every peer. */
-    public void delivered(BroadcastHost host, int index, Entry entry) {
+    public void delivered(BroadcastHost host, int index, ReplicatedEntry entry) {
         if (index == canonical.size()) {
             canonical.add(entry);
         }
-        Entry elsewhere = canonical.get(index);
+        ReplicatedEntry elsewhere = canonical.get(index);
         if (elsewhere.chain() != entry.chain()) {
             throw new AssertionError(
                     "delivery " + index + " of peer " + host.id() + " is " + entry + ", elsewhere " + elsewhere);

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 /** A peer's disk: batches of records that become durable one at a time, and state files. */
 public final class BroadcastDisk {
     /** A state: the applied entries in order, and the chain hash of the last one. */
-    public record State(Zxid zxid, long chain, List<Entry> applied) {
+    public record State(Zxid zxid, long chain, List<ReplicatedEntry> applied) {
         public static final State EMPTY = new State(Zxid.ZERO, 0, List.of());
 
         public State {
@@ -36,9 +36,9 @@ public final class BroadcastDisk {
     private Membership membership = Membership.NONE;
     private long ensembleId;
     private DurableRecord.Epochs epochs = new DurableRecord.Epochs(0, 0);
-    private History history = new History(Zxid.ZERO, 0, List.of());
+    private InMemoryLog history = new InMemoryLog(Zxid.ZERO, 0, List.of());
     private final AcceptedTail accepted = new AcceptedTail();
-    private EnsembleMemory memory = EnsembleMemory.NONE;
+    private PersistedMembership memory = PersistedMembership.NONE;
     /** Whether the next start uses --accept-loss. */
     boolean acceptsLoss;
 
@@ -96,9 +96,9 @@ public final class BroadcastDisk {
             accepted.dropUpTo(append.entry().zxid());
         } else if (record instanceof DurableRecord.TruncateAfter truncate) {
             history.truncateAfter(truncate.last());
-        } else if (record instanceof DurableRecord.StateInstalled installed) {
+        } else if (record instanceof DurableRecord.SnapshotInstalled installed) {
             state = files.get(installed.file());
-            history = new History(installed.zxid(), installed.chain(), List.of());
+            history = new InMemoryLog(installed.zxid(), installed.chain(), List.of());
             committed = Zxid.max(committed, installed.zxid());
             accepted.clear();
         } else if (record instanceof DurableRecord.Promised promised) {
@@ -107,13 +107,13 @@ public final class BroadcastDisk {
             accepted.put(vote);
         } else if (record instanceof DurableRecord.Decided decided) {
             decide(decided.last());
-            if (!history.base().isAfter(decided.last()) && !history.holds(decided.last(), decided.chain())) {
+            if (!history.base().isAfter(decided.last()) && !history.contains(decided.last(), decided.chain())) {
                 throw new AssertionError("decided up to " + decided.last() + ", but the votes on disk are others");
             }
         } else if (record instanceof DurableRecord.MembershipMark mark) {
             membership = mark.membership();
             ensembleId = mark.ensembleId();
-        } else if (record instanceof DurableRecord.Remembered remembered) {
+        } else if (record instanceof DurableRecord.MembershipUpdate remembered) {
             memory = remembered.memory();
         }
     }
@@ -121,7 +121,7 @@ public final class BroadcastDisk {
     /** Moves the accepted values up to that zxid into the decided log, as far as they are present. */
     private void decide(Zxid last) {
         Zxid end = Zxid.min(last, accepted.contiguousAfter(history.last()));
-        List<Entry> entries = accepted.chained(history.last(), history.lastChain(), end);
+        List<ReplicatedEntry> entries = accepted.chained(history.last(), history.lastChain(), end);
         if (entries != null) {
             entries.forEach(history::append);
             accepted.dropUpTo(history.last());
@@ -129,20 +129,20 @@ public final class BroadcastDisk {
     }
 
     /** Whether that entry is durable here, whether or not it is decided. */
-    public boolean holds(Entry entry) {
+    public boolean holds(ReplicatedEntry entry) {
         DurableRecord.Accepted vote = accepted.at(entry.zxid());
         return vote == null
-                ? history.holds(entry.zxid(), entry.chain())
+                ? history.contains(entry.zxid(), entry.chain())
                 : Arrays.equals(vote.payload(), entry.payload());
     }
 
     /** Writes a checkpoint and trims the journal up to it. */
     public void commitState(State stored) {
         decide(stored.zxid());
-        if (history.holds(stored.zxid(), stored.chain())) {
-            List<Entry> rest = history.between(stored.zxid(), history.last());
+        if (history.contains(stored.zxid(), stored.chain())) {
+            List<ReplicatedEntry> rest = history.between(stored.zxid(), history.last());
             state = stored;
-            history = new History(stored.zxid(), stored.chain(), rest);
+            history = new InMemoryLog(stored.zxid(), stored.chain(), rest);
         }
     }
 
@@ -170,7 +170,7 @@ public final class BroadcastDisk {
         return epochs;
     }
 
-    public History history() {
+    public InMemoryLog history() {
         return history;
     }
 
@@ -184,17 +184,17 @@ public final class BroadcastDisk {
 
     /** Records the start of a peer that is configured with these peers. */
     void begin(Collection<PeerId> configured, int startBits) {
-        EnsembleMemory known = membership == Membership.FOUNDED ? memory.belongingTo(configured) : memory;
+        PersistedMembership known = membership == Membership.FOUNDED ? memory.withInitialConfig(configured) : memory;
         counts = acceptsLoss && !known.lossAccepted();
-        memory = known.with(known.starts().next(startBits)).withLossAccepted(known.lossAccepted() && acceptsLoss);
+        memory = known.with(known.boots().next(startBits)).withLossAccepted(known.lossAccepted() && acceptsLoss);
     }
 
     /** Removes the configuration, as in data written by the first releases. */
     void forgetMembers() {
-        memory = EnsembleMemory.NONE;
+        memory = PersistedMembership.NONE;
     }
 
-    public EnsembleMemory memory() {
+    public PersistedMembership memory() {
         return memory;
     }
 
@@ -207,7 +207,7 @@ public final class BroadcastDisk {
         copy.membership = membership;
         copy.ensembleId = ensembleId;
         copy.epochs = epochs;
-        copy.history = new History(
+        copy.history = new InMemoryLog(
                 history.base(),
                 history.chainAt(history.base()).getAsLong(),
                 history.between(history.base(), history.last()));
@@ -252,16 +252,16 @@ public final class BroadcastDisk {
     }
 
     /** Fills the disk with a promise, a decided log, and votes for later slots. */
-    public void hold(long ballot, List<Entry> decided, List<DurableRecord.Accepted> votes) {
+    public void hold(long ballot, List<ReplicatedEntry> decided, List<DurableRecord.Accepted> votes) {
         epochs = new DurableRecord.Epochs(ballot, 0);
-        history = new History(Zxid.ZERO, 0, decided);
+        history = new InMemoryLog(Zxid.ZERO, 0, decided);
         votes.forEach(accepted::put);
         committed = history.last();
     }
 
     /** Fills the disk with these epochs and entries, none of which is applied. */
-    public void hold(long acceptedEpoch, long currentEpoch, Entry... entries) {
+    public void hold(long acceptedEpoch, long currentEpoch, ReplicatedEntry... entries) {
         epochs = new DurableRecord.Epochs(acceptedEpoch, currentEpoch);
-        history = new History(Zxid.ZERO, 0, List.of(entries));
+        history = new InMemoryLog(Zxid.ZERO, 0, List.of(entries));
     }
 }

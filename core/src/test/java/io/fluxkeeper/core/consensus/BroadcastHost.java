@@ -22,13 +22,13 @@ public final class BroadcastHost implements Effects {
     private @Nullable AtomicBroadcast broadcast;
     private Effect.@Nullable Status status;
 
-    private List<Entry> applied = new ArrayList<>();
+    private List<ReplicatedEntry> applied = new ArrayList<>();
     private long appliedChain;
     private long durableBatch;
     private final TreeMap<String, ArrayDeque<Held>> held = new TreeMap<>();
     private final TreeMap<Long, BroadcastDisk.State> pins = new TreeMap<>();
     private final ArrayDeque<Input> transfers = new ArrayDeque<>();
-    private final ArrayDeque<Effect.FetchState> fetches = new ArrayDeque<>();
+    private final ArrayDeque<Effect.FetchSnapshot> fetches = new ArrayDeque<>();
     private int files;
 
     /** While set, {@link BroadcastCluster#settle} makes nothing durable. */
@@ -83,12 +83,12 @@ public final class BroadcastHost implements Effects {
         return status().serving();
     }
 
-    public List<Entry> applied() {
+    public List<ReplicatedEntry> applied() {
         return applied;
     }
 
     public List<Zxid> appliedZxids() {
-        return applied.stream().map(Entry::zxid).toList();
+        return applied.stream().map(ReplicatedEntry::zxid).toList();
     }
 
     public <T> List<T> traced(Class<T> kind) {
@@ -134,7 +134,7 @@ public final class BroadcastHost implements Effects {
         appliedChain = disk.state().chain();
         durableBatch = disk.lastEmitted();
         broadcast = cluster.newBroadcast(ensemble, disk.recover(), 1000 + id().value());
-        handle(new Input.EndOfDrain());
+        handle(new Input.EndOfBatch());
     }
 
     public void crash() {
@@ -170,7 +170,7 @@ public final class BroadcastHost implements Effects {
     private void endOfDrain() {
         do {
             deliveredInThisDrain = 0;
-            broadcast().handle(new Input.EndOfDrain(), this);
+            broadcast().handle(new Input.EndOfBatch(), this);
         } while (broadcast().hasMoreToDo());
         disk.close(broadcast().lastCommitted());
     }
@@ -216,7 +216,7 @@ public final class BroadcastHost implements Effects {
     /** Checkpoints the applied state and trims the journal up to it. */
     public void checkpoint() {
         disk.commitState(new BroadcastDisk.State(appliedZxid(), appliedChain, applied));
-        handle(new Input.StateCommitted(disk.state().zxid()));
+        handle(new Input.Checkpointed(disk.state().zxid()));
     }
 
     private Zxid appliedZxid() {
@@ -270,7 +270,7 @@ public final class BroadcastHost implements Effects {
         }
     }
 
-    private void deliver(Entry entry) {
+    private void deliver(ReplicatedEntry entry) {
         if (!disk.holds(entry)) {
             throw new AssertionError("peer " + id() + " delivers " + entry + ", which is not durable there");
         }
@@ -282,18 +282,18 @@ public final class BroadcastHost implements Effects {
     }
 
     private void state(Effect effect) {
-        if (effect instanceof Effect.OfferState offer) {
+        if (effect instanceof Effect.PinSnapshot offer) {
             BroadcastDisk.State pinned = new BroadcastDisk.State(appliedZxid(), appliedChain, applied);
             pins.put(offer.transfer(), pinned);
-            transfers.add(new Input.StatePinned(offer.transfer(), pinned.zxid(), pinned.chain(), pinned.digest()));
-        } else if (effect instanceof Effect.ReleaseState released) {
+            transfers.add(new Input.SnapshotPinned(offer.transfer(), pinned.zxid(), pinned.chain(), pinned.digest()));
+        } else if (effect instanceof Effect.ReleaseSnapshot released) {
             pins.remove(released.transfer());
-        } else if (effect instanceof Effect.FetchState fetch) {
+        } else if (effect instanceof Effect.FetchSnapshot fetch) {
             fetches.add(fetch);
-        } else if (effect instanceof Effect.DiscardState discard) {
+        } else if (effect instanceof Effect.DiscardSnapshot discard) {
             assertThat(disk.hasFile(discard.file())).isTrue();
             disk.deleteFile(discard.file());
-        } else if (effect instanceof Effect.InstallState install) {
+        } else if (effect instanceof Effect.InstallSnapshot install) {
             BroadcastDisk.State content = disk.file(install.file());
             assertThat(disk.state().zxid()).as("installed before it is durable").isEqualTo(install.zxid());
             applied = new ArrayList<>(content.applied());
@@ -318,7 +318,7 @@ public final class BroadcastHost implements Effects {
     }
 
     public boolean fetchOne() {
-        Effect.FetchState fetch = fetches.poll();
+        Effect.FetchSnapshot fetch = fetches.poll();
         if (fetch == null) {
             return false;
         }
@@ -327,11 +327,11 @@ public final class BroadcastHost implements Effects {
                 : null;
         if (offered == null || fetchesFail) {
             String reason = fetchesFail ? "no room" : "the other end is gone";
-            handle(new Input.StateFetchFailed(fetch.transfer(), reason));
+            handle(new Input.SnapshotFetchFailed(fetch.transfer(), reason));
         } else {
             String file = "state-" + ++files;
             disk.writeFile(file, offered);
-            handle(new Input.StateFetched(
+            handle(new Input.SnapshotFetched(
                     fetch.transfer(), file, offered.zxid(), offered.chain(), offered.digest(), lineage));
         }
         return true;

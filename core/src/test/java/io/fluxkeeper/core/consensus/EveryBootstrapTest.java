@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs the real {@link Founding} of three peers for every combination of directories and every order of messages and
+ * Runs the real {@link Bootstrap} of three peers for every combination of directories and every order of messages and
  * restarts. A restored backup never ends up in an ensemble that lacks it, and compatible directories always bootstrap.
  */
 class EveryBootstrapTest {
@@ -67,11 +67,11 @@ class EveryBootstrapTest {
         }
     }
 
-    private static final class Peers implements Founding.Port {
+    private static final class Peers implements Bootstrap.Callbacks {
         private final List<Directory> directories;
         private final List<Step> steps;
-        private final List<Founding> peers = new ArrayList<>();
-        private final List<Map<Integer, Introduction>> heard = new ArrayList<>();
+        private final List<Bootstrap> peers = new ArrayList<>();
+        private final List<Map<Integer, MembershipStatus>> heard = new ArrayList<>();
 
         Peers(List<Directory> directories, List<Step> steps) {
             this.directories = directories;
@@ -84,8 +84,8 @@ class EveryBootstrapTest {
             steps.forEach(this::take);
         }
 
-        private Founding start(int peer, Membership membership, long ensembleId) {
-            Founding founding = new Founding(
+        private Bootstrap start(int peer, Membership membership, long ensembleId) {
+            Bootstrap founding = new Bootstrap(
                     new Ensemble(IDS.get(peer), IDS), new TreeSet<>(IDS), membership, ensembleId, 9 + 2L * peer);
             founding.restoredWith(membership == Membership.NONE ? directories.get(peer).backup : null);
             founding.start(this);
@@ -93,31 +93,31 @@ class EveryBootstrapTest {
         }
 
         private void take(Step step) {
-            Founding peer = peers.get(step.peer);
+            Bootstrap peer = peers.get(step.peer);
             if (step.from == step.peer) {
                 peers.set(step.peer, start(step.peer, peer.membership(), peer.ensembleId()));
                 heard.get(step.peer).clear();
             } else {
-                Introduction introduction = peers.get(step.from).introduction();
+                MembershipStatus introduction = peers.get(step.from).status();
                 peer.heard(IDS.get(step.from), introduction, this);
                 heard.get(step.peer).put(step.from, introduction);
             }
         }
 
         Object state() {
-            return List.of(peers.stream().map(Founding::introduction).toList(), heard);
+            return List.of(peers.stream().map(Bootstrap::status).toList(), heard);
         }
 
         void check() {
             require(
                     peers.stream()
-                                    .map(Founding::ensembleId)
+                                    .map(Bootstrap::ensembleId)
                                     .filter(id -> id != 0)
                                     .distinct()
                                     .count()
                             <= 1,
                     "two ensembles");
-            for (Founding peer : peers) {
+            for (Bootstrap peer : peers) {
                 if (peer.ensembleId() != 0 && peer.ensembleId() != OLD_ENSEMBLE) {
                     checkInitialState(InitialState.ofEnsemble(peer.ensembleId()));
                 }
@@ -151,7 +151,7 @@ class EveryBootstrapTest {
                     .allMatch(known -> known.size() == IDS.size() - 1
                             && known.entrySet().stream()
                                     .allMatch(other -> other.getValue()
-                                            .equals(peers.get(other.getKey()).introduction())));
+                                            .equals(peers.get(other.getKey()).status())));
         }
 
         private void checkOutcome() {
@@ -161,7 +161,7 @@ class EveryBootstrapTest {
                                     .distinct()
                                     .count()
                             <= 1;
-            for (Founding peer : peers) {
+            for (Bootstrap peer : peers) {
                 require(!compatible || peer.isVoter(), "all have met, and one has no vote");
                 require(
                         peer.membership() != Membership.NONE
@@ -178,10 +178,10 @@ class EveryBootstrapTest {
         }
 
         @Override
-        public void mark(DurableRecord.MembershipMark mark) {}
+        public void recordMembership(DurableRecord.MembershipMark mark) {}
 
         @Override
-        public void refuse(PeerId peer, String reason) {
+        public void reject(PeerId peer, String reason) {
             require(false, reason);
         }
     }

@@ -3,8 +3,8 @@ package io.fluxkeeper.core.consensus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.core.consensus.Meetings.Peer;
-import io.fluxkeeper.core.consensus.Meetings.Term;
+import io.fluxkeeper.core.consensus.ForcedConfigModel.Peer;
+import io.fluxkeeper.core.consensus.ForcedConfigModel.Term;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
@@ -28,17 +28,17 @@ class EveryMeetingTest {
     private static final long LEAP = 1_000;
 
     /** The step by which a state was first reached. */
-    private record Way(@Nullable Meetings before, String step) {}
+    private record Way(@Nullable ForcedConfigModel before, String step) {}
 
-    private final Map<Meetings, Way> seen = new HashMap<>();
-    private final ArrayDeque<Meetings> open = new ArrayDeque<>();
+    private final Map<ForcedConfigModel, Way> seen = new HashMap<>();
+    private final ArrayDeque<ForcedConfigModel> open = new ArrayDeque<>();
 
     @ParameterizedTest
     @CsvSource({"3, 0, 2, 1", "3, 1, 1, 1"})
     void oneGenerationGoesOn(int voters, int observers, int aloneMax, int electionsMax) {
-        meet(Meetings.first(voters, observers), null, "");
+        meet(ForcedConfigModel.first(voters, observers), null, "");
         while (!open.isEmpty()) {
-            Meetings state = open.remove();
+            ForcedConfigModel state = open.remove();
             check(state);
             state.all().forEach(self -> {
                 greetings(state, self);
@@ -59,7 +59,7 @@ class EveryMeetingTest {
                 .anyMatch(state -> !state.givenUp().isEmpty());
     }
 
-    private void meet(Meetings state, @Nullable Meetings before, String step) {
+    private void meet(ForcedConfigModel state, @Nullable ForcedConfigModel before, String step) {
         if (seen.putIfAbsent(state, new Way(before, step)) == null) {
             open.add(state);
         }
@@ -67,27 +67,27 @@ class EveryMeetingTest {
 
     // ---- transitions
 
-    private void greetings(Meetings state, int self) {
+    private void greetings(ForcedConfigModel state, int self) {
         state.all()
                 .filter(from -> from != self && !state.hasHeard(self, from))
                 .forEach(from -> meet(state.hears(self, from), state, self + " hears " + from));
     }
 
     /** Forcing a configuration takes 30 s without a leader, long enough for every peer to notice a lost quorum. */
-    private void goOnAlone(Meetings state, int self) {
+    private void goOnAlone(ForcedConfigModel state, int self) {
         Peer peer = state.peer(self);
         boolean allNoticed = state.peers().stream()
                 .allMatch(each ->
                         each.serves() == null || state.decides(each.serves().leader()));
         if (peer.serves() == null && allNoticed && !state.isQuorum(self, id -> id == self)) {
             long epoch = peer.promised() + LEAP;
-            MemberSet alone = MemberSet.alone(new PeerId(self), epoch);
-            Peer next = new Peer(new Members(alone, List.of()), true, epoch, new Term(self, epoch), alone);
+            VoterSet alone = VoterSet.forced(new PeerId(self), epoch);
+            Peer next = new Peer(new JointConfig(alone, List.of()), true, epoch, new Term(self, epoch), alone);
             meet(state.with(self, next).counting(0, 1), state, self + " goes on alone");
         }
     }
 
-    private void elections(Meetings state, int leader) {
+    private void elections(ForcedConfigModel state, int leader) {
         for (int bits = 0; bits < 1 << state.voters(); bits++) {
             int some = bits;
             IntPredicate chosen = each -> (some >> each - 1 & 1) != 0;
@@ -98,7 +98,7 @@ class EveryMeetingTest {
                         .max()
                         .orElseThrow();
                 Term term = new Term(leader, promised + 1);
-                Meetings next = state.counting(1, 0);
+                ForcedConfigModel next = state.counting(1, 0);
                 for (int each : state.all().filter(chosen).toArray()) {
                     require(
                             !state.hasGivenUpWrites(each),
@@ -111,12 +111,12 @@ class EveryMeetingTest {
         }
     }
 
-    private static boolean canElect(Meetings state, int leader, IntPredicate chosen) {
+    private static boolean canElect(ForcedConfigModel state, int leader, IntPredicate chosen) {
         return state.all().filter(chosen).allMatch(each -> mayElect(state, each, leader))
                 && state.isQuorum(leader, chosen);
     }
 
-    private static boolean mayElect(Meetings state, int self, int leader) {
+    private static boolean mayElect(ForcedConfigModel state, int self, int leader) {
         Peer peer = state.peer(self);
         return peer.serves() == null
                 && peer.votes()
@@ -124,7 +124,7 @@ class EveryMeetingTest {
                 && (self == leader || state.mayFollow(self, leader));
     }
 
-    private void serving(Meetings state, int self) {
+    private void serving(ForcedConfigModel state, int self) {
         Term term = state.peer(self).serves();
         if (term != null) {
             meet(state.with(self, state.peer(self).stopped()), state, self + " stops serving");
@@ -139,34 +139,34 @@ class EveryMeetingTest {
     }
 
     /** A peer that forced a configuration makes the other peers voters again. */
-    private void change(Meetings state, int leader, Term term) {
+    private void change(ForcedConfigModel state, int leader, Term term) {
         Peer peer = state.peer(leader);
-        Members members = peer.members();
-        if (!members.begun().isEmpty()) {
-            MemberSet begun = members.begun().get(members.begun().size() - 1);
+        JointConfig members = peer.members();
+        if (!members.proposed().isEmpty()) {
+            VoterSet begun = members.proposed().get(members.proposed().size() - 1);
             if (state.isQuorum(
                     leader,
                     each -> state.follows(each, term)
-                            && state.peer(each).members().begun().contains(begun))) {
+                            && state.peer(each).members().proposed().contains(begun))) {
                 meet(
-                        state.with(leader, peer.knowing(members.settle(begun))),
+                        state.with(leader, peer.knowing(members.commit(begun))),
                         state,
                         leader + " settles all as members");
             }
-        } else if (members.settled().isForced()
+        } else if (members.committed().isForced()
                 && new Quorum(state.wanted()).isReachedWhere(id -> state.follows(id.value(), term))) {
-            MemberSet all = new MemberSet(term.epoch(), 1, state.wanted());
-            meet(state.with(leader, peer.knowing(members.begin(all))), state, leader + " begins with all as members");
+            VoterSet all = new VoterSet(term.epoch(), 1, state.wanted());
+            meet(state.with(leader, peer.knowing(members.enterJoint(all))), state, leader + " begins with all as members");
         }
     }
 
     // ---- invariants
 
-    private void check(Meetings state) {
+    private void check(ForcedConfigModel state) {
         state.all()
                 .filter(state::decides)
                 .forEach(leader -> require(
-                        !state.givenUp().contains(state.peer(leader).members().settled()),
+                        !state.givenUp().contains(state.peer(leader).members().committed()),
                         state,
                         leader + " decides for a generation that has given way"));
         boolean allHaveMet =
@@ -183,11 +183,11 @@ class EveryMeetingTest {
         }
     }
 
-    private static boolean canBeElected(Meetings state, int leader) {
+    private static boolean canBeElected(ForcedConfigModel state, int leader) {
         return mayElect(state, leader, leader) && state.isQuorum(leader, each -> mayElect(state, each, leader));
     }
 
-    private void require(boolean holds, Meetings state, String otherwise) {
+    private void require(boolean holds, ForcedConfigModel state, String otherwise) {
         if (!holds) {
             ArrayDeque<String> steps = new ArrayDeque<>(List.of(otherwise));
             for (Way way = seen.get(state); way.before() != null; way = seen.get(way.before())) {

@@ -116,7 +116,7 @@ public final class RandomRun {
             case 0 -> host.checkpoint();
             case 1 -> host.diskHeld = !host.diskHeld;
             case 2 -> host.fetchHeld = !host.fetchHeld;
-            case 3 -> host.handle(new Input.HandOver());
+            case 3 -> host.handle(new Input.TransferLeadership());
             case 4 -> {
                 if (host.role() == Role.LEADING) {
                     host.requestReadIndex(++reads);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.consensus.DurableRecord;
-import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.Membership;
 import java.util.List;
 import java.util.stream.Stream;
@@ -17,17 +17,17 @@ class BatchBodyTest {
 
     private static final List<DurableRecord> RECORDS = List.of(
             new DurableRecord.Epochs(4, 3),
-            new DurableRecord.Append(new Entry(ZXID.next(), ZXID, new byte[] {1, 2, 3}, 99)),
+            new DurableRecord.Append(new ReplicatedEntry(ZXID.next(), ZXID, new byte[] {1, 2, 3}, 99)),
             new DurableRecord.Promised(7),
             new DurableRecord.Accepted(7, ZXID, new byte[] {4, 5}),
             new DurableRecord.Decided(ZXID, 98),
             new DurableRecord.TruncateAfter(ZXID),
-            new DurableRecord.StateInstalled("state-\u00e4", ZXID, 97, 96),
+            new DurableRecord.SnapshotInstalled("state-\u00e4", ZXID, 97, 96),
             new DurableRecord.MembershipMark(Membership.LEARNER, 5));
 
     @Test
     void everyRecordComesBackAndHasRoom() {
-        assertThat(Stream.concat(RECORDS.stream().map(Object::getClass), Stream.of(DurableRecord.Remembered.class)))
+        assertThat(Stream.concat(RECORDS.stream().map(Object::getClass), Stream.of(DurableRecord.MembershipUpdate.class)))
                 .as("all kinds; what is remembered has a file of its own")
                 .containsExactlyInAnyOrder(DurableRecord.class.getPermittedSubclasses());
         for (DurableRecord record : RECORDS) {

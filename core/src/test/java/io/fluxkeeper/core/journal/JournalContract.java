@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.DurableRecord;
-import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.Membership;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -37,8 +37,8 @@ interface JournalContract {
             journal.append(List.of(new DurableRecord.Epochs(4, 3)));
             journal.appendEntries(3);
             journal.setCommitted(Zxid.of(1, 2));
-            Entry one = journal.next("one of two");
-            Entry two = journal.next("two of two");
+            ReplicatedEntry one = journal.next("one of two");
+            ReplicatedEntry two = journal.next("two of two");
             journal.append(List.of(
                     new DurableRecord.Append(one), new DurableRecord.Append(two), new DurableRecord.Epochs(5, 4)));
             written = texts(journal.history);
@@ -283,7 +283,7 @@ interface JournalContract {
         FileSystemPort files = files();
         try (TestJournal journal = TestJournal.founded(files)) {
             journal.appendEntries(3);
-            Entry stray = Entry.after(Zxid.of(1, 4), 17, Zxid.of(1, 5), TestJournal.payload("stray"));
+            ReplicatedEntry stray = ReplicatedEntry.after(Zxid.of(1, 4), 17, Zxid.of(1, 5), TestJournal.payload("stray"));
             assertThatThrownBy(() -> journal.append(List.of(new DurableRecord.Append(stray))))
                     .isInstanceOf(Invariant.Broken.class)
                     .hasMessage("gap in the journal: entry 1:5 (after 1:4) comes after 1:3");

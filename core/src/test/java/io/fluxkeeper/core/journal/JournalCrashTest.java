@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.DurableRecord;
-import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,11 +91,11 @@ class JournalCrashTest {
 
         private void step(TestJournal journal) throws IOException {
             int dice = random.nextInt(20);
-            List<Entry> undecided = journal.history.stream()
+            List<ReplicatedEntry> undecided = journal.history.stream()
                     .filter(entry -> !trimmed.isAfter(entry.zxid()))
                     .toList();
             if (dice == 0 && !undecided.isEmpty()) {
-                Entry last = undecided.get(random.nextInt(undecided.size()));
+                ReplicatedEntry last = undecided.get(random.nextInt(undecided.size()));
                 possible.add(state(accepted, last.zxid(), last.chain()));
                 journal.truncateAfter(last.zxid());
             } else if (dice == 1) {
@@ -147,7 +147,7 @@ class JournalCrashTest {
         private void check(JournalRecovery found) {
             assertThat(found.note()).as("seed %d", seed).isEmpty();
             if (begun) {
-                List<Entry> entries = found.entries();
+                List<ReplicatedEntry> entries = found.entries();
                 long chain = entries.isEmpty()
                         ? found.baseChain()
                         : entries.get(entries.size() - 1).chain();

@@ -11,7 +11,7 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.DurableRecord;
-import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.Membership;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -66,7 +66,7 @@ class JournalFaultTest {
         files.flipBit(segments(files).get(0), position + 70, 3);
         TestJournal.open(files).close();
         TestJournal journal = TestJournal.open(files);
-        Entry other = journal.appendEntry("in its place");
+        ReplicatedEntry other = journal.appendEntry("in its place");
         journal.close();
         JournalRecovery found = TestJournal.read(files);
         assertThat(found.note()).isEmpty();
@@ -136,7 +136,7 @@ class JournalFaultTest {
             journal.appendEntries(3);
             long position = used(files.bytes(segments(files).get(0)));
             journal.truncateAfter(Zxid.of(1, 1));
-            Entry decided = journal.next(Zxid.of(2, 1), "decided");
+            ReplicatedEntry decided = journal.next(Zxid.of(2, 1), "decided");
             journal.append(List.of(new DurableRecord.Append(decided)));
             journal.journal.idle(decided.zxid());
             files.flipBit(segments(files).get(0), position + 70, 3);

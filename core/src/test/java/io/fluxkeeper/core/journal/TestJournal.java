@@ -4,7 +4,7 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.ChainHash;
 import io.fluxkeeper.core.consensus.DurableRecord;
-import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.Membership;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -19,7 +19,7 @@ public final class TestJournal implements AutoCloseable {
 
     final JournalRecovery found;
     final FileJournal journal;
-    final List<Entry> history = new ArrayList<>();
+    final List<ReplicatedEntry> history = new ArrayList<>();
     private Zxid last;
     private long chain;
     private Zxid committed;
@@ -79,8 +79,8 @@ public final class TestJournal implements AutoCloseable {
     }
 
     /** Appends and syncs a batch that contains the next entry. */
-    Entry appendEntry(String payload) throws IOException {
-        Entry entry = next(payload);
+    ReplicatedEntry appendEntry(String payload) throws IOException {
+        ReplicatedEntry entry = next(payload);
         append(List.of(new DurableRecord.Append(entry)));
         return entry;
     }
@@ -92,12 +92,12 @@ public final class TestJournal implements AutoCloseable {
     }
 
     /** Creates the next entry without appending it. */
-    Entry next(String payload) {
+    ReplicatedEntry next(String payload) {
         return next(last.epoch() == 0 ? Zxid.of(1, 1) : last.next(), payload);
     }
 
-    Entry next(Zxid zxid, String payload) {
-        Entry entry = Entry.after(last, chain, zxid, payload(payload));
+    ReplicatedEntry next(Zxid zxid, String payload) {
+        ReplicatedEntry entry = ReplicatedEntry.after(last, chain, zxid, payload(payload));
         history.add(entry);
         last = zxid;
         chain = entry.chain();
@@ -121,7 +121,7 @@ public final class TestJournal implements AutoCloseable {
         history.clear();
         last = zxid;
         chain = newChain;
-        append(List.of(new DurableRecord.StateInstalled(file, zxid, newChain, 5)));
+        append(List.of(new DurableRecord.SnapshotInstalled(file, zxid, newChain, 5)));
     }
 
     void setCommitted(Zxid zxid) {
@@ -145,7 +145,7 @@ public final class TestJournal implements AutoCloseable {
         return files.list().stream().filter(Segment::isName).toList();
     }
 
-    static List<String> texts(List<Entry> entries) {
+    static List<String> texts(List<ReplicatedEntry> entries) {
         return entries.stream()
                 .map(entry -> entry.zxid() + " " + new String(entry.payload(), StandardCharsets.UTF_8))
                 .toList();

@@ -14,7 +14,7 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.UnknownFormatException;
 import io.fluxkeeper.core.consensus.DurableRecord;
 import io.fluxkeeper.core.consensus.Effect;
-import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
@@ -175,7 +175,7 @@ class ChangeSettingsTest {
         byte[] raise = TransactionCodec.encode(StateHarness.transaction(0, change("semanticsVersion", NEWEST)));
         peer.broadcastEmits(
                 peer.send(),
-                new Effect.Persist(new DurableRecord.Append(Entry.after(Zxid.ZERO, 0, Zxid.of(1, 1), raise))));
+                new Effect.Persist(new DurableRecord.Append(ReplicatedEntry.after(Zxid.ZERO, 0, Zxid.of(1, 1), raise))));
 
         peer.consensus(new Input.Tick());
 

@@ -127,7 +127,7 @@ class DeliveriesTest {
         ReplicaInput[] many = new ReplicaInput[FoldBounds.DEFAULT.fewRows() + 1];
         Arrays.setAll(many, i -> asks("many-" + i));
         assertThat(foldsOf(many)).isZero();
-        peer.broadcastEmits(new Effect.OfferState(ReplicaHarness.OTHER, ReplicaHarness.LINK, 1));
+        peer.broadcastEmits(new Effect.PinSnapshot(ReplicaHarness.OTHER, ReplicaHarness.LINK, 1));
         List<ReplicaEffect> effects = new ArrayList<>();
         peer.replica.handle(tick(), 0, effects);
 
@@ -159,7 +159,7 @@ class DeliveriesTest {
     @Test
     void whatIsDeliveredIsAnsweredBeforeThePeerStops() {
         peer.drain(asks("a"));
-        peer.broadcastEmits(peer.deliverOldest(), new Effect.HandOverDone());
+        peer.broadcastEmits(peer.deliverOldest(), new Effect.LeaderTransferDone());
         List<ReplicaEffect> effects = new ArrayList<>();
         peer.replica.handle(new ReplicaInput.ShutDown(), 0, effects);
 
@@ -170,7 +170,7 @@ class DeliveriesTest {
 
     @Test
     void aPeerThatHandsOverForItsDisksSakeGoesOn() {
-        peer.broadcastEmits(new Effect.HandOverDone());
+        peer.broadcastEmits(new Effect.LeaderTransferDone());
         List<ReplicaEffect> effects = new ArrayList<>();
         peer.replica.handle(tick(), 0, effects);
 
@@ -185,11 +185,11 @@ class DeliveriesTest {
         leaders.open();
         peer.drain(asks("a"));
         peer.broadcastEmits(
-                peer.deliverOldest(), new Effect.InstallState(9, "state", leaders.zxid, leaders.state.digest(), false));
+                peer.deliverOldest(), new Effect.InstallSnapshot(9, "state", leaders.zxid, leaders.state.digest(), false));
         List<ReplicaEffect> effects = new ArrayList<>();
         peer.replica.handle(
                 new ReplicaInput.StateFetched(
-                        new Input.StateFetched(9, "state", leaders.zxid, 0, leaders.state.digest()), leaders.state),
+                        new Input.SnapshotFetched(9, "state", leaders.zxid, 0, leaders.state.digest()), leaders.state),
                 0,
                 effects);
         peer.replica.endOfDrain(effects);

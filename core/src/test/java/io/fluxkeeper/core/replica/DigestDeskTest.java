@@ -100,9 +100,9 @@ class DigestDeskTest {
         Zxid at = execute(DigestDesk.INTERVAL);
         long digest = peer.state().digest();
         StateMachine leaders = new StateMachine(EnsembleSettings.DEFAULT, at.next());
-        peer.broadcastEmits(new Effect.InstallState(9, "state", leaders.applied(), leaders.digest(), false));
+        peer.broadcastEmits(new Effect.InstallSnapshot(9, "state", leaders.applied(), leaders.digest(), false));
         peer.drain(new ReplicaInput.StateFetched(
-                new Input.StateFetched(9, "state", leaders.applied(), 0, leaders.digest()), leaders));
+                new Input.SnapshotFetched(9, "state", leaders.applied(), 0, leaders.digest()), leaders));
 
         peer.drain(peer.from(new DigestRefuted(EPOCH, at, digest + 1)));
 

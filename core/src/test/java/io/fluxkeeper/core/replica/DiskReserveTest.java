@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.SessionId;
-import io.fluxkeeper.core.consensus.DiskRoom;
+import io.fluxkeeper.core.consensus.DiskSpaceLevel;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
@@ -40,7 +40,7 @@ class DiskReserveTest {
 
     private void createAndFill(CreateMode mode, Long ttl) {
         call(new ClientRequest.Multi(List.of(new Operation.Create("/a", null, mode, null, ttl)), null));
-        peer.ticks(1).drain(new ReplicaInput.DiskSpace(DiskRoom.LOW));
+        peer.ticks(1).drain(new ReplicaInput.DiskSpace(DiskSpaceLevel.LOW));
     }
 
     @Test
@@ -78,7 +78,7 @@ class DiskReserveTest {
         peer.ticks(1);
         assertThat(call(futile)).extracting("code").isEqualTo(ErrorCode.NO_NODE);
 
-        peer.drain(new ReplicaInput.DiskSpace(DiskRoom.NONE));
+        peer.drain(new ReplicaInput.DiskSpace(DiskSpaceLevel.NONE));
         assertThat(call(new ClientRequest.Delete(A, -1, null)))
                 .asString()
                 .contains("DISK_FULL", "below half of journal.freeBytesMin");
@@ -101,7 +101,7 @@ class DiskReserveTest {
                         new Operation.Create("/c", null, CreateMode.CONTAINER, null),
                         new Operation.Create("/c/d", null, CreateMode.PERSISTENT, null)),
                 null));
-        peer.drain(new ReplicaInput.DiskSpace(DiskRoom.LOW));
+        peer.drain(new ReplicaInput.DiskSpace(DiskSpaceLevel.LOW));
         call(new ClientRequest.Delete(ZnodePath.of("/c/d"), -1, null));
 
         peer.ticks(60_000 / ReplicaHarness.TICK_MILLIS + 1).deliverAll();

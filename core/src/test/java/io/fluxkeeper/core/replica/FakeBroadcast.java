@@ -3,12 +3,12 @@ package io.fluxkeeper.core.replica;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.AtomicBroadcast;
-import io.fluxkeeper.core.consensus.DiskRoom;
+import io.fluxkeeper.core.consensus.DiskSpaceLevel;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Effects;
-import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.Input;
-import io.fluxkeeper.core.consensus.Members;
+import io.fluxkeeper.core.consensus.JointConfig;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.Role;
 import java.util.ArrayDeque;
@@ -32,7 +32,7 @@ final class FakeBroadcast implements AtomicBroadcast {
     /** While set, no proposal is committed. */
     boolean held;
 
-    private final Deque<Entry> proposed = new ArrayDeque<>();
+    private final Deque<ReplicatedEntry> proposed = new ArrayDeque<>();
     private Effect.Status status = LOOKING;
     private boolean changed;
     private Zxid last = Zxid.ZERO;
@@ -47,20 +47,20 @@ final class FakeBroadcast implements AtomicBroadcast {
 
     @Override
     public void handle(Input input, Effects effects) {
-        if (input instanceof Input.HandOver) {
-            effects.emit(new Effect.HandOverDone());
-        } else if (input instanceof Input.StateFetched fetched) {
-            effects.emit(Effect.InstallState.of(fetched));
+        if (input instanceof Input.TransferLeadership) {
+            effects.emit(new Effect.LeaderTransferDone());
+        } else if (input instanceof Input.SnapshotFetched fetched) {
+            effects.emit(Effect.InstallSnapshot.of(fetched));
         } else if (input instanceof Input.DiskSpace disk) {
-            diskRoom = disk.room() == DiskRoom.PLENTY;
-            diskReserve = disk.room() != DiskRoom.NONE;
-        } else if (input instanceof Input.EndOfDrain) {
+            diskRoom = disk.room() == DiskSpaceLevel.PLENTY;
+            diskReserve = disk.room() != DiskSpaceLevel.NONE;
+        } else if (input instanceof Input.EndOfBatch) {
             if (changed) {
                 changed = false;
                 effects.emit(new Effect.StatusChanged(status));
             }
             while (!held && !proposed.isEmpty()) {
-                Entry entry = proposed.remove();
+                ReplicatedEntry entry = proposed.remove();
                 delivered = entry.zxid();
                 effects.emit(new Effect.Deliver(entry));
             }
@@ -78,12 +78,12 @@ final class FakeBroadcast implements AtomicBroadcast {
     }
 
     @Override
-    public @Nullable Members members() {
+    public @Nullable JointConfig members() {
         return null;
     }
 
     @Override
-    public boolean hasDiskRoom() {
+    public boolean hasDiskSpace() {
         return diskRoom;
     }
 
@@ -103,7 +103,7 @@ final class FakeBroadcast implements AtomicBroadcast {
             return null;
         }
         Zxid zxid = last.equals(Zxid.ZERO) ? Zxid.of(1, 1) : last.next();
-        Entry entry = Entry.after(last, chain, zxid, payload);
+        ReplicatedEntry entry = ReplicatedEntry.after(last, chain, zxid, payload);
         last = zxid;
         chain = entry.chain();
         proposed.add(entry);

@@ -13,11 +13,11 @@ class JournalTrimTest {
 
     @Test
     void theJournalLeadsOnFromTheVersionBeforeTheNewest() {
-        harness.consensus(new Input.StateCommitted(Zxid.of(1, 10)));
+        harness.consensus(new Input.Checkpointed(Zxid.of(1, 10)));
         assertThat(harness.asked(ReplicaEffect.TrimJournal.class)).isEmpty();
 
-        harness.consensus(new Input.StateCommitted(Zxid.of(1, 20)));
-        harness.consensus(new Input.StateCommitted(Zxid.of(1, 30)));
+        harness.consensus(new Input.Checkpointed(Zxid.of(1, 20)));
+        harness.consensus(new Input.Checkpointed(Zxid.of(1, 30)));
         assertThat(harness.asked(ReplicaEffect.TrimJournal.class))
                 .containsExactly(
                         new ReplicaEffect.TrimJournal(Zxid.of(1, 10)), new ReplicaEffect.TrimJournal(Zxid.of(1, 20)));

@@ -190,7 +190,7 @@ final class LoneDisk {
             take(new ReplicaInput.Consensus(new Input.Tick()));
             recovered.store().commit();
             take(new ReplicaInput.Consensus(
-                    new Input.StateCommitted(recovered.store().meta().applied())));
+                    new Input.Checkpointed(recovered.store().meta().applied())));
         }
     }
 

@@ -6,13 +6,13 @@ import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.AtomicBroadcast;
 import io.fluxkeeper.core.consensus.ChainHash;
-import io.fluxkeeper.core.consensus.DiskRoom;
+import io.fluxkeeper.core.consensus.DiskSpaceLevel;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Effects;
 import io.fluxkeeper.core.consensus.Ensemble;
-import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.Input;
-import io.fluxkeeper.core.consensus.Members;
+import io.fluxkeeper.core.consensus.JointConfig;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.Role;
 import io.fluxkeeper.core.protocol.ClientRequest;
@@ -195,7 +195,7 @@ final class ReplicaHarness {
         return zxid;
     }
 
-    private void deliver(Entry entry) {
+    private void deliver(ReplicatedEntry entry) {
         emitted(new Effect.Deliver(entry));
     }
 
@@ -215,7 +215,7 @@ final class ReplicaHarness {
 
     /** Delivers the oldest entry and then handles one more input, in the same batch. */
     ReplicaHarness deliverThen(ReplicaInput input) {
-        Entry entry = broadcast.proposed.poll();
+        ReplicatedEntry entry = broadcast.proposed.poll();
         broadcast.next = to -> to.emit(new Effect.Deliver(entry));
         return drain(new ReplicaInput.Consensus(new Input.Persisted(++broadcast.batches)), input);
     }
@@ -304,7 +304,7 @@ final class ReplicaHarness {
     }
 
     private static final class Broadcast implements AtomicBroadcast {
-        final ArrayDeque<Entry> proposed = new ArrayDeque<>();
+        final ArrayDeque<ReplicatedEntry> proposed = new ArrayDeque<>();
         final Map<Long, Zxid> readIndexes = new HashMap<>();
         Effect.Status status = new Effect.Status(Role.LOOKING, Membership.FOUNDED, EPOCH, null, 0, false, null);
         Consumer<Effects> next = to -> {};
@@ -321,8 +321,8 @@ final class ReplicaHarness {
             return Zxid.of(EPOCH, ++counter);
         }
 
-        Entry entry(Zxid zxid, byte[] payload) {
-            Entry entry = Entry.after(previous, chain, zxid, payload);
+        ReplicatedEntry entry(Zxid zxid, byte[] payload) {
+            ReplicatedEntry entry = ReplicatedEntry.after(previous, chain, zxid, payload);
             previous = zxid;
             chain = entry.chain();
             return entry;
@@ -331,8 +331,8 @@ final class ReplicaHarness {
         @Override
         public void handle(Input input, Effects effects) {
             if (input instanceof Input.DiskSpace disk) {
-                diskRoom = disk.room() == DiskRoom.PLENTY;
-                diskReserve = disk.room() != DiskRoom.NONE;
+                diskRoom = disk.room() == DiskSpaceLevel.PLENTY;
+                diskReserve = disk.room() != DiskSpaceLevel.NONE;
             }
             Consumer<Effects> now = next;
             next = to -> {};
@@ -356,7 +356,7 @@ final class ReplicaHarness {
         }
 
         @Override
-        public boolean hasDiskRoom() {
+        public boolean hasDiskSpace() {
             return diskRoom;
         }
 
@@ -401,7 +401,7 @@ final class ReplicaHarness {
         }
 
         @Override
-        public @Nullable Members members() {
+        public @Nullable JointConfig members() {
             return null;
         }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.AtomicBroadcast.Availability;
-import io.fluxkeeper.core.consensus.DiskRoom;
+import io.fluxkeeper.core.consensus.DiskSpaceLevel;
 import io.fluxkeeper.core.consensus.Ensemble;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.protocol.ClientRequest;
@@ -200,7 +200,7 @@ class ReplicaTest {
     void aLeaderWithoutDiskRoomTakesNoWritesUntilThereIsSome() {
         lead();
         SessionId session = open();
-        input(new ReplicaInput.DiskSpace(DiskRoom.LOW));
+        input(new ReplicaInput.DiskSpace(DiskSpaceLevel.LOW));
         String full =
                 "Free disk space is below journal.freeBytesMin on the leader or on too many followers. Delete znodes or free disk"
                         + " space, and try again";
@@ -211,7 +211,7 @@ class ReplicaTest {
                 .extracting("code")
                 .isEqualTo(ErrorCode.BAD_ARGUMENTS);
         assertThat(ask(get("/", ReadStamp.NONE))).isInstanceOf(ServerReply.Data.class);
-        input(new ReplicaInput.DiskSpace(DiskRoom.PLENTY));
+        input(new ReplicaInput.DiskSpace(DiskSpaceLevel.PLENTY));
         assertThat(ask(create("/a", null))).isInstanceOf(ServerReply.Created.class);
     }
 
@@ -235,7 +235,7 @@ class ReplicaTest {
     void aLeaderWithAFullDiskRefusesWhatFollowersForward() {
         input(new ReplicaInput.Consensus(new Input.LinkUp(FakeBroadcast.OTHER, FakeBroadcast.LINK)));
         lead();
-        input(new ReplicaInput.DiskSpace(DiskRoom.LOW));
+        input(new ReplicaInput.DiskSpace(DiskSpaceLevel.LOW));
 
         input(received(new ReplicaMessage.ForwardedRequest(1, 4, SessionId.NONE, 0, 0, new byte[0])));
 
@@ -291,7 +291,7 @@ class ReplicaTest {
         input(new ReplicaInput.Consensus(new Input.LinkUp(FakeBroadcast.OTHER, FakeBroadcast.LINK)));
         broadcast.stand(FakeBroadcast.FOLLOWING);
         input(tick());
-        input(new ReplicaInput.DiskSpace(DiskRoom.LOW));
+        input(new ReplicaInput.DiskSpace(DiskSpaceLevel.LOW));
 
         assertThat(ask(create("/a", null))).isNull();
         assertThat(sent())
@@ -448,7 +448,7 @@ class ReplicaTest {
         ServerReply executed =
                 leaders.write(session, 1, 0, StateHarness.create("/a")).reply();
         input(new ReplicaInput.StateFetched(
-                new Input.StateFetched(9, "state", leaders.zxid, 0, leaders.state.digest()), leaders.state));
+                new Input.SnapshotFetched(9, "state", leaders.zxid, 0, leaders.state.digest()), leaders.state));
 
         broadcast.stand(FakeBroadcast.FOLLOWING);
         assertThat(input(tick())).isEqualTo(executed);

@@ -147,7 +147,7 @@ class UnnumberedWritesTest {
         follower.looks();
         follower.drain(asks("a"));
 
-        follower.broadcastEmits(new Effect.HandOverDone());
+        follower.broadcastEmits(new Effect.LeaderTransferDone());
         follower.drain(new ReplicaInput.ShutDown());
 
         assertRefused("a", ErrorCode.SHUTTING_DOWN, "this peer is shutting down; try another peer");

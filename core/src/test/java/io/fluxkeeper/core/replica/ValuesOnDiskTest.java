@@ -243,7 +243,7 @@ class ValuesOnDiskTest {
                         meta.applied(),
                         List.of(
                                 new DurableRecord.Epochs(9, 9),
-                                new DurableRecord.StateInstalled(file, meta.applied(), meta.chain(), meta.digest())))));
+                                new DurableRecord.SnapshotInstalled(file, meta.applied(), meta.chain(), meta.digest())))));
         other.files.crash(new SplittableRandom(1));
         return new LoneDisk(other.files, false);
     }

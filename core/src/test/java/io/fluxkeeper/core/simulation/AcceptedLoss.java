@@ -2,8 +2,8 @@ package io.fluxkeeper.core.simulation;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.consensus.Effect;
-import io.fluxkeeper.core.consensus.Entry;
-import io.fluxkeeper.core.consensus.Members;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
+import io.fluxkeeper.core.consensus.JointConfig;
 import io.fluxkeeper.core.consensus.Role;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ServerReply;
@@ -68,8 +68,8 @@ final class AcceptedLoss {
         return parted;
     }
 
-    void knows(PeerId peer, Members members) {
-        if (!atWork || parted || members.settled().number() >= 0) {
+    void knows(PeerId peer, JointConfig members) {
+        if (!atWork || parted || members.committed().number() >= 0) {
             return;
         }
         if (leftEverywhere
@@ -197,7 +197,7 @@ final class AcceptedLoss {
                     .map(meta -> new Place(meta.applied(), meta.chain()))
                     .forEach(place -> kept.addAll(histories.upTo(place)));
         }
-        List<Entry> lost = histories.without(kept).stream()
+        List<ReplicatedEntry> lost = histories.without(kept).stream()
                 .filter(entry -> simulation.peers().stream()
                         .noneMatch(peer -> peer.disk().hasInJournal(entry)))
                 .toList();

@@ -4,8 +4,8 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.DurableRecord;
 import io.fluxkeeper.core.consensus.Effect;
-import io.fluxkeeper.core.consensus.Entry;
-import io.fluxkeeper.core.consensus.Members;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
+import io.fluxkeeper.core.consensus.JointConfig;
 import io.fluxkeeper.core.consensus.PeerMessage;
 import io.fluxkeeper.core.consensus.RecoveredLog;
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
@@ -41,7 +41,7 @@ final class Checkers implements Checker {
     }
 
     @Override
-    public void knows(PeerId peer, Members members) {
+    public void knows(PeerId peer, JointConfig members) {
         tell(checker -> checker.knows(peer, members));
     }
 
@@ -51,7 +51,7 @@ final class Checkers implements Checker {
     }
 
     @Override
-    public void delivered(PeerId peer, Entry entry) {
+    public void delivered(PeerId peer, ReplicatedEntry entry) {
         tell(checker -> checker.delivered(peer, entry));
     }
 

@@ -1,9 +1,9 @@
 package io.fluxkeeper.core.simulation;
 
 import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.core.consensus.DiskRoom;
+import io.fluxkeeper.core.consensus.DiskSpaceLevel;
 import io.fluxkeeper.core.consensus.Membership;
-import io.fluxkeeper.core.consensus.Starts;
+import io.fluxkeeper.core.consensus.BootHistory;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -243,14 +243,14 @@ final class Faults {
         } else if (peer.isUp()) {
             int free = random.nextInt(3_000);
             peer.disk().files().setFreeBytes(free);
-            peer.take(new ReplicaInput.DiskSpace(free < 1_500 ? DiskRoom.NONE : DiskRoom.LOW));
+            peer.take(new ReplicaInput.DiskSpace(free < 1_500 ? DiskSpaceLevel.NONE : DiskSpaceLevel.LOW));
             peer.later(Simulation.TICK * (5L + random.nextInt(60)), () -> haveRoom(peer));
         }
     }
 
     private static void haveRoom(SimulatedPeer peer) {
         peer.disk().files().setFreeBytes(Long.MAX_VALUE);
-        peer.take(new ReplicaInput.DiskSpace(DiskRoom.PLENTY));
+        peer.take(new ReplicaInput.DiskSpace(DiskSpaceLevel.PLENTY));
     }
 
     private void pause(SimulatedPeer peer) {
@@ -421,11 +421,11 @@ final class Faults {
      * boots.
      */
     private boolean isTakenForACopy(SimulatedPeer peer) {
-        Starts known = peer.disk().memory().starts();
+        BootHistory known = peer.disk().memory().boots();
         return !peer.isDamaged()
                 && simulation.peers().stream()
                         .map(other -> other.disk().memory().met().get(peer.id))
-                        .anyMatch(met -> met != null && known.lack(met));
+                        .anyMatch(met -> met != null && known.isMissing(met));
     }
 
     private SimulatedPeer anyPeer() {

@@ -1,10 +1,10 @@
 package io.fluxkeeper.core.simulation;
 
 import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.core.consensus.MemberSet;
-import io.fluxkeeper.core.consensus.Members;
+import io.fluxkeeper.core.consensus.VoterSet;
+import io.fluxkeeper.core.consensus.JointConfig;
 import io.fluxkeeper.core.consensus.Membership;
-import io.fluxkeeper.core.consensus.Start;
+import io.fluxkeeper.core.consensus.Boot;
 import io.fluxkeeper.core.journal.DataDirectoryException;
 import io.fluxkeeper.core.simulation.check.Majorities;
 import java.io.IOException;
@@ -43,8 +43,8 @@ final class Mistakes {
     /** The peers that the operator currently wants in the ensemble; empty means all. */
     private SortedSet<PeerId> wanted = new TreeSet<>();
 
-    private final Set<MemberSet> settled = new HashSet<>();
-    private final Set<MemberSet> begun = new HashSet<>();
+    private final Set<VoterSet> settled = new HashSet<>();
+    private final Set<VoterSet> begun = new HashSet<>();
     private int restored;
     private boolean founded;
 
@@ -72,10 +72,10 @@ final class Mistakes {
      * Called when a peer adopts a configuration. A membership change normally takes milliseconds, so this often crashes
      * the peer at that point, just after other peers have fallen behind.
      */
-    void knows(PeerId peer, Members members) {
-        settled.add(members.settled());
+    void knows(PeerId peer, JointConfig members) {
+        settled.add(members.committed());
         boolean changes =
-                !members.begun().isEmpty() && begun.add(members.begun().get(0));
+                !members.proposed().isEmpty() && begun.add(members.proposed().get(0));
         if (changes && !simulation.isHealing() && random.nextBoolean()) {
             simulation.faults().loseDuringChange(peer, random);
         }
@@ -195,9 +195,9 @@ final class Mistakes {
             return false;
         }
         for (SimulatedPeer other : simulation.peers()) {
-            Start met = other.disk().memory().met().get(peer.id);
+            Boot met = other.disk().memory().met().get(peer.id);
             if (other != peer
-                    && (met == null || met.number() <= backup.memory().starts().newest())) {
+                    && (met == null || met.number() <= backup.memory().boots().newest())) {
                 return false;
             }
         }
@@ -225,10 +225,10 @@ final class Mistakes {
         }
         List<PeerId> others = new ArrayList<>(simulation.ids());
         others.remove(peer);
-        Stream<MemberSet> known = simulation.peers().stream()
+        Stream<VoterSet> known = simulation.peers().stream()
                 .flatMap(each -> each.disk().members().stream())
                 .flatMap(members -> Majorities.demanded(List.of(members)).stream());
-        Stream<MemberSet> lines = simulation.ids().stream().map(id -> MemberSet.first(lineOf(id)));
+        Stream<VoterSet> lines = simulation.ids().stream().map(id -> VoterSet.initial(lineOf(id)));
         return Majorities.areReached(Stream.concat(known, lines).toList(), others);
     }
 }

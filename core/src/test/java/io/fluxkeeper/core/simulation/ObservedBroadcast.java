@@ -5,9 +5,9 @@ import io.fluxkeeper.core.consensus.AtomicBroadcast;
 import io.fluxkeeper.core.consensus.DurableRecord;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Effects;
-import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.Input;
-import io.fluxkeeper.core.consensus.Members;
+import io.fluxkeeper.core.consensus.JointConfig;
 import io.fluxkeeper.core.value.ValueSource;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 /** Wraps a broadcast so that an observer sees delivered entries and snapshots before the replica does. */
 final class ObservedBroadcast implements AtomicBroadcast {
     private final AtomicBroadcast observed;
-    private final Consumer<Entry> deliveries;
+    private final Consumer<ReplicatedEntry> deliveries;
     private final Consumer<Zxid> installations;
-    private final Consumer<Members> members;
+    private final Consumer<JointConfig> members;
 
     /**
      * @param installations receives the last zxid of each installed snapshot
@@ -25,9 +25,9 @@ final class ObservedBroadcast implements AtomicBroadcast {
      */
     ObservedBroadcast(
             AtomicBroadcast observed,
-            Consumer<Entry> deliveries,
+            Consumer<ReplicatedEntry> deliveries,
             Consumer<Zxid> installations,
-            Consumer<Members> members) {
+            Consumer<JointConfig> members) {
         this.observed = observed;
         this.deliveries = deliveries;
         this.installations = installations;
@@ -60,8 +60,8 @@ final class ObservedBroadcast implements AtomicBroadcast {
     }
 
     @Override
-    public boolean hasDiskRoom() {
-        return observed.hasDiskRoom();
+    public boolean hasDiskSpace() {
+        return observed.hasDiskSpace();
     }
 
     @Override
@@ -105,12 +105,12 @@ final class ObservedBroadcast implements AtomicBroadcast {
     }
 
     @Override
-    public Zxid lastForgotten() {
-        return observed.lastForgotten();
+    public Zxid lastTrimmed() {
+        return observed.lastTrimmed();
     }
 
     @Override
-    public @Nullable Members members() {
+    public @Nullable JointConfig members() {
         return observed.members();
     }
 
@@ -130,10 +130,10 @@ final class ObservedBroadcast implements AtomicBroadcast {
         public void emit(Effect effect) {
             if (effect instanceof Effect.Deliver deliver) {
                 deliveries.accept(deliver.entry());
-            } else if (effect instanceof Effect.InstallState install) {
+            } else if (effect instanceof Effect.InstallSnapshot install) {
                 installations.accept(install.zxid());
             } else if (effect instanceof Effect.Persist persist
-                    && persist.record() instanceof DurableRecord.Remembered remembered
+                    && persist.record() instanceof DurableRecord.MembershipUpdate remembered
                     && remembered.memory().members() != null) {
                 members.accept(remembered.memory().members());
             }

@@ -97,7 +97,7 @@ final class Relocations {
     void started(Ensemble flags) {
         started.put(flags.self(), flags);
         Map<PeerId, String> addresses = new TreeMap<>();
-        flags.startedAt().forEach((peer, address) -> addresses.put(peer, Ensemble.forPeers(address)));
+        flags.startupAddresses().forEach((peer, address) -> addresses.put(peer, Ensemble.peerAddress(address)));
         dials.put(flags.self(), addresses);
     }
 
@@ -111,7 +111,7 @@ final class Relocations {
     }
 
     private String addressOf(PeerId peer) {
-        return Ensemble.forPeers(started.get(peer).startedAt().get(peer));
+        return Ensemble.peerAddress(started.get(peer).startupAddresses().get(peer));
     }
 
     /** Whether the first peer dials the address where the second one runs. */
@@ -185,7 +185,7 @@ final class Relocations {
         SimulatedPeer first = simulation.peer(FIRST);
         if (shortFlags.remove(FIRST) != null) {
             restart(FIRST);
-        } else if (!first.isDamaged() && first.disk().memory().written()) {
+        } else if (!first.isDamaged() && first.disk().memory().hasMemberList()) {
             shortFlags.put(FIRST, Set.of(FIRST));
             restart(FIRST);
         }

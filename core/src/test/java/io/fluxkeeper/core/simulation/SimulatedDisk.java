@@ -5,9 +5,9 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.backup.Restoration;
 import io.fluxkeeper.core.consensus.Algorithm;
 import io.fluxkeeper.core.consensus.DurableRecord;
-import io.fluxkeeper.core.consensus.EnsembleMemory;
-import io.fluxkeeper.core.consensus.Entry;
-import io.fluxkeeper.core.consensus.Members;
+import io.fluxkeeper.core.consensus.PersistedMembership;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
+import io.fluxkeeper.core.consensus.JointConfig;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.RecoveredLog;
 import io.fluxkeeper.core.journal.FaultyFiles;
@@ -76,9 +76,9 @@ final class SimulatedDisk implements Disk {
     private long acceptedEpoch;
     private long currentEpoch;
     private Membership membership = Membership.NONE;
-    private EnsembleMemory memory = EnsembleMemory.NONE;
+    private PersistedMembership memory = PersistedMembership.NONE;
     /** The configuration on disk when this peer lost its vote. */
-    private @Nullable Members lostMembers;
+    private @Nullable JointConfig lostMembers;
     /** Whether the disk was rolled back and the loss of the vote is not yet recorded. */
     private boolean setBack;
 
@@ -93,7 +93,7 @@ final class SimulatedDisk implements Disk {
             Zxid base,
             long acceptedEpoch,
             long currentEpoch,
-            EnsembleMemory memory) {}
+            PersistedMembership memory) {}
 
     SimulatedDisk(
             PeerId self,
@@ -207,8 +207,8 @@ final class SimulatedDisk implements Disk {
                     acceptedEpoch,
                     currentEpoch);
         }
-        Members before = memory.members();
-        Members now = log.memory().members();
+        JointConfig before = memory.members();
+        JointConfig now = log.memory().members();
         if (before != null && (now == null || !Majorities.isKept(before, now))) {
             throw new Violation("durable is kept", "%s votes on with members %s after %s", self, now, before);
         }
@@ -334,7 +334,7 @@ final class SimulatedDisk implements Disk {
     }
 
     private static boolean isRewriting(DurableRecord record) {
-        return record instanceof DurableRecord.TruncateAfter || record instanceof DurableRecord.StateInstalled;
+        return record instanceof DurableRecord.TruncateAfter || record instanceof DurableRecord.SnapshotInstalled;
     }
 
     /**
@@ -407,7 +407,7 @@ final class SimulatedDisk implements Disk {
     }
 
     private void durable(List<DurableRecord> batch) {
-        boolean installs = batch.stream().anyMatch(DurableRecord.StateInstalled.class::isInstance);
+        boolean installs = batch.stream().anyMatch(DurableRecord.SnapshotInstalled.class::isInstance);
         TreeMap<Zxid, DurableRecord.Accepted> before = installs ? new TreeMap<>(votes) : new TreeMap<>();
         for (DurableRecord record : batch) {
             if (record instanceof DurableRecord.Accepted vote && isWrittenAgain(vote, before)) {
@@ -427,7 +427,7 @@ final class SimulatedDisk implements Disk {
             append(append.entry());
         } else if (record instanceof DurableRecord.TruncateAfter truncate) {
             chains.tailMap(truncate.last(), false).clear();
-        } else if (record instanceof DurableRecord.StateInstalled installed) {
+        } else if (record instanceof DurableRecord.SnapshotInstalled installed) {
             chains.clear();
             votes.clear();
             base = installed.zxid();
@@ -439,7 +439,7 @@ final class SimulatedDisk implements Disk {
         } else if (record instanceof DurableRecord.MembershipMark mark) {
             membership = mark.membership();
             setBack &= membership == Membership.FOUNDED;
-        } else if (record instanceof DurableRecord.Remembered remembered) {
+        } else if (record instanceof DurableRecord.MembershipUpdate remembered) {
             memory = remembered.memory();
         }
     }
@@ -450,7 +450,7 @@ final class SimulatedDisk implements Disk {
         return held != null && held.ballot() == vote.ballot() && Arrays.equals(held.payload(), vote.payload());
     }
 
-    private void append(Entry entry) {
+    private void append(ReplicatedEntry entry) {
         chains.put(entry.zxid(), entry.chain());
         everDurable.add(entry.zxid());
     }
@@ -461,7 +461,7 @@ final class SimulatedDisk implements Disk {
     }
 
     @Override
-    public boolean holds(Entry entry) {
+    public boolean holds(ReplicatedEntry entry) {
         Zxid zxid = entry.zxid();
         DurableRecord.Accepted vote = votes.get(zxid);
         if (chains.containsKey(zxid)) {
@@ -471,7 +471,7 @@ final class SimulatedDisk implements Disk {
     }
 
     /** Whether the journal has this entry with the same predecessors; under Multi-Paxos, it need not be decided. */
-    boolean hasInJournal(Entry entry) {
+    boolean hasInJournal(ReplicatedEntry entry) {
         Zxid zxid = entry.zxid();
         return chains.containsKey(zxid)
                 ? chains.get(zxid) == entry.chain()
@@ -479,7 +479,7 @@ final class SimulatedDisk implements Disk {
     }
 
     @Override
-    public boolean lost(Entry entry) {
+    public boolean lost(ReplicatedEntry entry) {
         DurableRecord.Accepted vote = lostVotes.get(entry.zxid());
         return Objects.equals(lostChains.get(entry.zxid()), entry.chain())
                 || vote != null && Arrays.equals(vote.payload(), entry.payload());
@@ -512,13 +512,13 @@ final class SimulatedDisk implements Disk {
     }
 
     @Override
-    public Collection<Members> members() {
+    public Collection<JointConfig> members() {
         return Stream.of(memory.members(), membership() == Membership.FOUNDED ? null : lostMembers)
                 .filter(Objects::nonNull)
                 .toList();
     }
 
-    EnsembleMemory memory() {
+    PersistedMembership memory() {
         return memory;
     }
 }

@@ -314,7 +314,7 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
     void setBackDisk(SimulatedDisk.Copy copy) {
         disk.setBackTo(copy);
         damaged = true;
-        event(10, () -> "'s disk is set back to start " + copy.memory().starts().newest());
+        event(10, () -> "'s disk is set back to start " + copy.memory().boots().newest());
     }
 
     /** Wipes the data directory; the peer must be down. */
@@ -529,7 +529,7 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         } else if (effect instanceof ReplicaEffect.VersionNeeded needed) {
             event(needed.semanticsVersion(), needed::toString);
         } else if (effect instanceof ReplicaEffect.StateTransfer transfer) {
-            if (transfer.step() instanceof Effect.InstallState) {
+            if (transfer.step() instanceof Effect.InstallSnapshot) {
                 simulation.stateReplaced(this);
             }
             transfers.perform(transfer);

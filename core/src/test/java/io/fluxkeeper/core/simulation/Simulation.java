@@ -6,8 +6,8 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Algorithm;
 import io.fluxkeeper.core.consensus.AtomicBroadcast;
 import io.fluxkeeper.core.consensus.Ensemble;
-import io.fluxkeeper.core.consensus.Entry;
-import io.fluxkeeper.core.consensus.Members;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
+import io.fluxkeeper.core.consensus.JointConfig;
 import io.fluxkeeper.core.consensus.RecoveredLog;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
@@ -410,7 +410,7 @@ final class Simulation {
         }
     }
 
-    private void executed(Entry entry) {
+    private void executed(ReplicatedEntry entry) {
         if (entry.payload().length == 0) {
             model.noOp(entry.zxid());
             trace.event("log", entry.chain(), () -> entry + " no-op");
@@ -470,7 +470,7 @@ final class Simulation {
     }
 
     /** Called when a peer adopts a configuration. */
-    void knows(PeerId peer, Members members) {
+    void knows(PeerId peer, JointConfig members) {
         mistakes.knows(peer, members);
         writtenMembers.knows(peer, members);
         acceptedLoss.knows(peer, members);

@@ -136,7 +136,7 @@ final class StateTransfers {
         peer.later(1 + random.nextInt(10), () -> {
             committing = false;
             peer.disk().states().synced();
-            peer.input(new Input.StateCommitted(meta.applied()));
+            peer.input(new Input.Checkpointed(meta.applied()));
             if (simulation.hasLargeValues() && !cleaning) {
                 clean();
             }
@@ -155,19 +155,19 @@ final class StateTransfers {
 
     void perform(ReplicaEffect.StateTransfer transfer) throws IOException {
         Effect effect = transfer.step();
-        if (effect instanceof Effect.OfferState offer) {
+        if (effect instanceof Effect.PinSnapshot offer) {
             peer.later(random.nextInt(20), () -> offer(offer));
-        } else if (effect instanceof Effect.ReleaseState release) {
+        } else if (effect instanceof Effect.ReleaseSnapshot release) {
             StateStore.Pin pin = pins.remove(release.transfer());
             if (pin != null) {
                 pin.close();
             }
-            peer.input(new Input.StateReleased(release.transfer()));
-        } else if (effect instanceof Effect.FetchState fetch) {
+            peer.input(new Input.SnapshotReleased(release.transfer()));
+        } else if (effect instanceof Effect.FetchSnapshot fetch) {
             peer.later(1 + random.nextInt(100), () -> fetch(fetch, transfer.lastChange()));
-        } else if (effect instanceof Effect.DiscardState discard) {
+        } else if (effect instanceof Effect.DiscardSnapshot discard) {
             peer.disk().states().delete(discard.file());
-        } else if (effect instanceof Effect.InstallState install) {
+        } else if (effect instanceof Effect.InstallSnapshot install) {
             String old = store.fileName();
             if (install.keepOld()) {
                 store.commit();
@@ -185,20 +185,20 @@ final class StateTransfers {
         }
     }
 
-    private void offer(Effect.OfferState offer) throws IOException {
+    private void offer(Effect.PinSnapshot offer) throws IOException {
         store.commit();
         peer.disk().states().synced();
         pins.put(offer.transfer(), store.pin());
         StateMeta meta = store.meta();
-        peer.input(new Input.StatePinned(offer.transfer(), meta.applied(), meta.chain(), meta.digest()));
+        peer.input(new Input.SnapshotPinned(offer.transfer(), meta.applied(), meta.chain(), meta.digest()));
     }
 
-    private void fetch(Effect.FetchState fetch, Zxid lastChange) throws IOException {
+    private void fetch(Effect.FetchSnapshot fetch, Zxid lastChange) throws IOException {
         StateTransfers from = simulation.peer(fetch.from()).transfers();
         StateStore.Pin pin = from == null ? null : from.pins.get(fetch.transfer());
         boolean linked = simulation.network().isUp(peer.id, fetch.from(), fetch.link());
         if (pin == null || !linked || random.nextInt(20) == 0) {
-            peer.input(new Input.StateFetchFailed(fetch.transfer(), "the leader is gone"));
+            peer.input(new Input.SnapshotFetchFailed(fetch.transfer(), "the leader is gone"));
             return;
         }
         StateStores.StateReceiver receiver = stores.receive();
@@ -208,7 +208,7 @@ final class StateTransfers {
             }
         } catch (UncheckedIOException atTheSender) {
             receiver.abort();
-            peer.input(new Input.StateFetchFailed(fetch.transfer(), atTheSender.getMessage()));
+            peer.input(new Input.SnapshotFetchFailed(fetch.transfer(), atTheSender.getMessage()));
             return;
         }
         StateMeta meta = pin.meta();
@@ -220,6 +220,6 @@ final class StateTransfers {
             state = loader.finish(meta);
         }
         peer.take(new ReplicaInput.StateFetched(
-                new Input.StateFetched(fetch.transfer(), file, meta.applied(), meta.chain(), meta.digest()), state));
+                new Input.SnapshotFetched(fetch.transfer(), file, meta.applied(), meta.chain(), meta.digest()), state));
     }
 }

@@ -2,8 +2,8 @@ package io.fluxkeeper.core.simulation;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.MemberSet;
-import io.fluxkeeper.core.consensus.Members;
+import io.fluxkeeper.core.consensus.VoterSet;
+import io.fluxkeeper.core.consensus.JointConfig;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ServerReply;
@@ -48,16 +48,16 @@ final class WrittenMembers {
     private @Nullable MemberList wanted;
 
     /** The configuration that each peer uses, even if it is not yet on disk. */
-    private final TreeMap<PeerId, Members> told = new TreeMap<>();
+    private final TreeMap<PeerId, JointConfig> told = new TreeMap<>();
 
     /** The voter sets of recently written lists, to which a leader may start changing at any time. */
-    private final ArrayDeque<MemberSet> comeUp = new ArrayDeque<>();
+    private final ArrayDeque<VoterSet> comeUp = new ArrayDeque<>();
 
     /** The highest epoch that each peer has promised, on any of its disks. */
     private final TreeMap<PeerId, Long> promised = new TreeMap<>();
 
     /** The voter sets to which a change was started. */
-    private final Set<MemberSet> seen = new HashSet<>();
+    private final Set<VoterSet> seen = new HashSet<>();
 
     /** The unanswered writes. */
     private final List<Asked> underWay = new ArrayList<>();
@@ -85,18 +85,18 @@ final class WrittenMembers {
     }
 
     /** Called when a peer adopts a configuration; often crashes the peer at that point. */
-    void knows(PeerId peer, Members members) {
+    void knows(PeerId peer, JointConfig members) {
         told.put(peer, members);
         if (atWork) {
-            members.begun().stream().filter(seen::add).forEach(begun -> requireNear(begun, members.settled()));
+            members.proposed().stream().filter(seen::add).forEach(begun -> requireNear(begun, members.committed()));
         }
-        if (atWork && !members.begun().isEmpty() && !simulation.isHealing() && random.nextInt(4) == 0) {
+        if (atWork && !members.proposed().isEmpty() && !simulation.isHealing() && random.nextInt(4) == 0) {
             simulation.faults().loseDuringChange(peer, random);
         }
     }
 
     /** A new voter that counts before it follows the leader would raise the quorum size without contributing to it. */
-    private void requireNear(MemberSet begun, MemberSet settled) {
+    private void requireNear(VoterSet begun, VoterSet settled) {
         notePromises();
         for (PeerId peer : begun.peers()) {
             if (!settled.peers().contains(peer) && promised.get(peer) < begun.leadership()) {
@@ -160,8 +160,8 @@ final class WrittenMembers {
                                                 .equals(peer.places().get(member.getKey()))))
                         && simulation.peersUp().stream()
                                 .flatMap(peer -> peer.disk().members().stream())
-                                .allMatch(members -> members.begun().isEmpty()
-                                        && members.settled().peers().equals(new TreeSet<>(simulation.ids())));
+                                .allMatch(members -> members.proposed().isEmpty()
+                                        && members.committed().peers().equals(new TreeSet<>(simulation.ids())));
     }
 
     private void changeMind() {
@@ -196,7 +196,7 @@ final class WrittenMembers {
         ClientRequest request = random.nextBoolean()
                 ? new ClientRequest.SetData(PATH, list.toBytes(), -1, null)
                 : new ClientRequest.Create(MemberList.PATH, list.toBytes(), CreateMode.PERSISTENT, null, null);
-        comeUp.add(MemberSet.first(list.voters()));
+        comeUp.add(VoterSet.initial(list.voters()));
         if (comeUp.size() > COME_UP_MAX) {
             comeUp.remove();
         }
@@ -220,12 +220,12 @@ final class WrittenMembers {
         }
         List<PeerId> others = new ArrayList<>(simulation.ids());
         others.remove(peer);
-        Stream<MemberSet> known = Stream.concat(
+        Stream<VoterSet> known = Stream.concat(
                         told.values().stream(),
                         simulation.peers().stream().flatMap(each -> each.disk().members().stream()))
                 .flatMap(members -> Majorities.demanded(List.of(members)).stream());
         return Majorities.areReached(
-                Stream.of(known, comeUp.stream(), Stream.of(MemberSet.first(simulation.ids())))
+                Stream.of(known, comeUp.stream(), Stream.of(VoterSet.initial(simulation.ids())))
                         .flatMap(sets -> sets)
                         .toList(),
                 others);

@@ -6,7 +6,7 @@ import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.BroadcastCluster;
 import io.fluxkeeper.core.consensus.BroadcastHost;
-import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.paxos.MultiPaxos;
 import io.fluxkeeper.core.consensus.paxos.PaxosLimits;
 import io.fluxkeeper.core.consensus.paxos.PaxosTiming;
@@ -150,14 +150,14 @@ class AlgorithmsAgreeTest {
             byte[] payload = TransactionCodec.encode(StateHarness.transaction(timeMillis, body));
             assertThat(cluster.leader().propose(payload)).isNotNull();
             cluster.settle();
-            for (Entry entry :
+            for (ReplicatedEntry entry :
                     cluster.canonical().subList(applied, cluster.canonical().size())) {
                 apply(entry);
             }
             applied = cluster.canonical().size();
         }
 
-        private void apply(Entry entry) {
+        private void apply(ReplicatedEntry entry) {
             if (entry.payload().length > 0) {
                 numbers.put(entry.zxid().value(), numbers.size());
             }

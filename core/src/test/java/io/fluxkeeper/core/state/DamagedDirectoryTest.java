@@ -7,8 +7,8 @@ import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Algorithm;
 import io.fluxkeeper.core.consensus.DurableRecord;
-import io.fluxkeeper.core.consensus.EnsembleMemory;
-import io.fluxkeeper.core.consensus.Members;
+import io.fluxkeeper.core.consensus.PersistedMembership;
+import io.fluxkeeper.core.consensus.JointConfig;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.journal.FaultyFiles;
 import io.fluxkeeper.core.journal.JournalScan;
@@ -118,12 +118,12 @@ class DamagedDirectoryTest {
 
     @Test
     void aPeerThatHasVotedAgainIsNotRepairedToItsOldPosition() throws IOException {
-        assertNotInstalledAfter(memory -> memory.with(memory.starts().withNewVote(0)));
+        assertNotInstalledAfter(memory -> memory.with(memory.boots().withNewVote(0)));
     }
 
     @Test
     void norIsOneThatHasAdoptedOtherMembers() throws IOException {
-        assertNotInstalledAfter(memory -> memory.with(Members.first(List.of(intact.id))));
+        assertNotInstalledAfter(memory -> memory.with(JointConfig.initial(List.of(intact.id))));
     }
 
     @Test
@@ -226,9 +226,9 @@ class DamagedDirectoryTest {
         void run(StartedPeer peer) throws IOException;
     }
 
-    private void assertNotInstalledAfter(UnaryOperator<EnsembleMemory> change) throws IOException {
+    private void assertNotInstalledAfter(UnaryOperator<PersistedMembership> change) throws IOException {
         Repaired repaired = Objects.requireNonNull(repairedWhile(peer ->
-                peer.append(new DurableRecord.Remembered(change.apply(peer.log().memory())))));
+                peer.append(new DurableRecord.MembershipUpdate(change.apply(peer.log().memory())))));
 
         assertThat(repaired.install(TestJournal.SMALL)).isFalse();
 

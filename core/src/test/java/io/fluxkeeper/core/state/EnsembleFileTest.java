@@ -7,11 +7,11 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.consensus.Algorithm;
 import io.fluxkeeper.core.consensus.DurableRecord;
-import io.fluxkeeper.core.consensus.EnsembleMemory;
-import io.fluxkeeper.core.consensus.MemberSet;
-import io.fluxkeeper.core.consensus.Members;
+import io.fluxkeeper.core.consensus.PersistedMembership;
+import io.fluxkeeper.core.consensus.VoterSet;
+import io.fluxkeeper.core.consensus.JointConfig;
 import io.fluxkeeper.core.consensus.Membership;
-import io.fluxkeeper.core.consensus.Start;
+import io.fluxkeeper.core.consensus.Boot;
 import io.fluxkeeper.core.journal.DataDirectoryException;
 import io.fluxkeeper.core.journal.FaultyFiles;
 import io.fluxkeeper.core.journal.JournalSettings;
@@ -51,7 +51,7 @@ class EnsembleFileTest {
 
     private static List<PeerId> members(StartedPeer peer) {
         return List.copyOf(
-                Objects.requireNonNull(peer.log().memory().members()).settled().peers());
+                Objects.requireNonNull(peer.log().memory().members()).committed().peers());
     }
 
     @Test
@@ -89,13 +89,13 @@ class EnsembleFileTest {
     void whereMembersAreWrittenAnyFlagIsEnough() throws IOException {
         try (StartedPeer peer = start(false, 1, 2, 3)) {
             peer.found();
-            Members members = new Members(new MemberSet(7, 1, peers(1, 4, 5)), List.of());
-            peer.append(new DurableRecord.Remembered(
-                    peer.log().memory().with(members).withWritten()));
+            JointConfig members = new JointConfig(new VoterSet(7, 1, peers(1, 4, 5)), List.of());
+            peer.append(new DurableRecord.MembershipUpdate(
+                    peer.log().memory().with(members).withMemberList()));
         }
         try (StartedPeer peer = start(false, 1, 2, 3)) {
             assertThat(members(peer)).containsExactlyElementsOf(peers(1, 4, 5));
-            assertThat(peer.log().memory().written()).isTrue();
+            assertThat(peer.log().memory().hasMemberList()).isTrue();
         }
         try (StartedPeer peer = start(false, 1)) {
             assertThat(members(peer)).containsExactlyElementsOf(peers(1, 4, 5));
@@ -104,24 +104,24 @@ class EnsembleFileTest {
 
     @Test
     void everythingComesBackAndEachStartIsAnother() throws IOException {
-        EnsembleMemory written;
+        PersistedMembership written;
         try (StartedPeer peer = start(false, 1, 2, 3)) {
             peer.found();
-            Members members = Members.first(peers(1, 2, 3)).begin(new MemberSet(7, 1, peers(1, 2, 3, 4)));
+            JointConfig members = JointConfig.initial(peers(1, 2, 3)).enterJoint(new VoterSet(7, 1, peers(1, 2, 3, 4)));
             written = peer.log()
                     .memory()
                     .with(members)
-                    .met(new PeerId(2), new Start(977, -5))
+                    .met(new PeerId(2), new Boot(977, -5))
                     .withLossAccepted(true);
-            peer.append(new DurableRecord.Remembered(written));
+            peer.append(new DurableRecord.MembershipUpdate(written));
         }
         try (StartedPeer peer = start(true, 1, 2, 3)) {
-            EnsembleMemory read = peer.log().memory();
+            PersistedMembership read = peer.log().memory();
             assertThat(read.members()).isEqualTo(written.members());
             assertThat(read.met()).isEqualTo(written.met());
             assertThat(read.lossAccepted()).isTrue();
-            assertThat(read.starts().newest()).isEqualTo(2);
-            assertThat(read.starts().bits()).containsExactly(2, 1);
+            assertThat(read.boots().newest()).isEqualTo(2);
+            assertThat(read.boots().nonces()).containsExactly(2, 1);
             assertThat(peer.log().acceptsLoss()).as("it counted before").isFalse();
             assertThat(peer.log().note()).contains("applies to one start only");
         }

@@ -9,7 +9,7 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.consensus.Algorithm;
 import io.fluxkeeper.core.consensus.DurableRecord;
-import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
 import io.fluxkeeper.core.journal.DataDirectoryException;
 import io.fluxkeeper.core.journal.DiskFiles;
 import io.fluxkeeper.core.journal.TestJournal;
@@ -74,7 +74,7 @@ class OtherVersionsTest {
         payload[Long.BYTES + 1] = 99;
         try (StartedPeer peer = start()) {
             peer.found();
-            peer.append(new DurableRecord.Append(Entry.after(Zxid.ZERO, 0, Zxid.of(1, 1), payload)));
+            peer.append(new DurableRecord.Append(ReplicatedEntry.after(Zxid.ZERO, 0, Zxid.of(1, 1), payload)));
             peer.recovered.journal().idle(Zxid.of(1, 1));
         }
 

@@ -7,7 +7,7 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Algorithm;
 import io.fluxkeeper.core.consensus.ChainHash;
 import io.fluxkeeper.core.consensus.DurableRecord;
-import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.RecoveredLog;
 import io.fluxkeeper.core.journal.FaultyFiles;
@@ -155,13 +155,13 @@ class PaxosRecoveryTest {
 
     @Test
     void aLearntEntryTakesThePlaceOfAVote() throws IOException {
-        Entry learnt = Entry.after(Zxid.ZERO, ChainHash.EMPTY, slot(1), payload(7));
+        ReplicatedEntry learnt = ReplicatedEntry.after(Zxid.ZERO, ChainHash.EMPTY, slot(1), payload(7));
         try (Peer peer = start()) {
             peer.append(accepted(LOW, 1), accepted(LOW, 2));
             peer.append(new DurableRecord.Append(learnt));
         }
         try (Peer peer = start()) {
-            assertThat(peer.log().entries()).extracting(Entry::chain).containsExactly(learnt.chain());
+            assertThat(peer.log().entries()).extracting(ReplicatedEntry::chain).containsExactly(learnt.chain());
             assertThat(peer.log().accepted()).hasSize(1);
         }
     }
@@ -171,7 +171,7 @@ class PaxosRecoveryTest {
         try (Peer peer = start()) {
             peer.vote(1, 9);
             String file = stores.receive().finish(peer.metaAt(5));
-            peer.append(new DurableRecord.StateInstalled(file, slot(5), peer.chains.get(4), 0), accepted(LOW, 7));
+            peer.append(new DurableRecord.SnapshotInstalled(file, slot(5), peer.chains.get(4), 0), accepted(LOW, 7));
         }
         try (Peer peer = start()) {
             assertThat(peer.log().accepted())

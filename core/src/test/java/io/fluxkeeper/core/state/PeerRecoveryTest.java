@@ -229,7 +229,7 @@ class PeerRecoveryTest {
             peer.found();
             peer.openSessions(2);
             file = stores.receive().finish(new StateMeta(Zxid.ZERO, 0, 0));
-            peer.append(new DurableRecord.StateInstalled(file, Zxid.ZERO, 0, 0));
+            peer.append(new DurableRecord.SnapshotInstalled(file, Zxid.ZERO, 0, 0));
             peer.append(new DurableRecord.Epochs(4, 4));
         }
         try (StartedPeer peer = start()) {

@@ -2,7 +2,7 @@ package io.fluxkeeper.core.state;
 
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.DurableRecord;
-import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.RecoveredLog;
 import io.fluxkeeper.core.journal.FileSystemPort;
@@ -16,7 +16,7 @@ import java.util.List;
 /** A started peer with a minimal host that writes its log. */
 final class StartedPeer implements AutoCloseable {
     final PeerRecovery.Recovered recovered;
-    private final List<Entry> entries = new ArrayList<>();
+    private final List<ReplicatedEntry> entries = new ArrayList<>();
     private long batch;
     private Zxid last;
     private long chain;
@@ -50,7 +50,7 @@ final class StartedPeer implements AutoCloseable {
 
     void log(Transaction.Body body) throws IOException {
         Zxid next = last.epoch() == 0 ? Zxid.of(1, 1) : last.next();
-        Entry entry = Entry.after(last, chain, next, TransactionCodec.encode(StateHarness.transaction(1_000, body)));
+        ReplicatedEntry entry = ReplicatedEntry.after(last, chain, next, TransactionCodec.encode(StateHarness.transaction(1_000, body)));
         append(new DurableRecord.Append(entry));
         last = next;
         chain = entry.chain();
@@ -59,7 +59,7 @@ final class StartedPeer implements AutoCloseable {
 
     /** Applies entries up to that zxid and writes a checkpoint, as the store thread would. */
     void commitState(Zxid to) throws IOException {
-        for (Entry entry : entries) {
+        for (ReplicatedEntry entry : entries) {
             boolean executed = !entry.zxid().isAfter(recovered.state().applied());
             if (!executed && !entry.zxid().isAfter(to)) {
                 recovered.state().apply(entry.zxid(), entry.payload());

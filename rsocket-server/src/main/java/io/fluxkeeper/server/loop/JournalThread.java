@@ -1,7 +1,7 @@
 package io.fluxkeeper.server.loop;
 
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.DiskRoom;
+import io.fluxkeeper.core.consensus.DiskSpaceLevel;
 import io.fluxkeeper.core.consensus.DurableRecord;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.journal.Journal;
@@ -75,7 +75,7 @@ public final class JournalThread implements PlainThread.Work {
     private boolean failed;
 
     /** Written by this thread, read by any. */
-    private volatile DiskRoom room = DiskRoom.PLENTY;
+    private volatile DiskSpaceLevel room = DiskSpaceLevel.PLENTY;
 
     private boolean idleDue = true;
     private long idleAtNanos;
@@ -244,13 +244,13 @@ public final class JournalThread implements PlainThread.Work {
 
     /** Whether free space is below {@code journal.freeBytesMin}. */
     public boolean isDiskLow() {
-        return room != DiskRoom.PLENTY;
+        return room != DiskSpaceLevel.PLENTY;
     }
 
     private void checkSpace() throws IOException {
         long free = journal.freeBytes();
         freeBytes.set(free);
-        DiskRoom now = roomIn(free);
+        DiskSpaceLevel now = roomIn(free);
         if (now == room) {
             return;
         }
@@ -275,13 +275,13 @@ public final class JournalThread implements PlainThread.Work {
     }
 
     /** Applies hysteresis to avoid flapping: a level is left only when free space is 25% above its threshold. */
-    private DiskRoom roomIn(long free) {
+    private DiskSpaceLevel roomIn(long free) {
         long floor = settings.freeBytesMin();
         long half = floor / 2;
-        if (free < (room == DiskRoom.NONE ? half + half / 4 : half)) {
-            return DiskRoom.NONE;
+        if (free < (room == DiskSpaceLevel.NONE ? half + half / 4 : half)) {
+            return DiskSpaceLevel.NONE;
         }
-        return free < (room == DiskRoom.PLENTY ? floor : floor + floor / 4) ? DiskRoom.LOW : DiskRoom.PLENTY;
+        return free < (room == DiskSpaceLevel.PLENTY ? floor : floor + floor / 4) ? DiskSpaceLevel.LOW : DiskSpaceLevel.PLENTY;
     }
 
     private long restNanos(long now) {

@@ -4,7 +4,7 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
-import io.fluxkeeper.core.consensus.Members;
+import io.fluxkeeper.core.consensus.JointConfig;
 import java.util.List;
 
 /** Notifies the host of the replica's events. Called on the replica thread; must not block or throw. */
@@ -15,7 +15,7 @@ public interface ReplicaListener {
     void synchronizedWithLeader(Effect.Synchronized how);
 
     /** The set of voters has changed or is about to change. */
-    void membersChanged(Members members);
+    void membersChanged(JointConfig members);
 
     /** Everything up to {@code zxid} has been applied here. */
     void applied(Zxid zxid);

@@ -257,7 +257,7 @@ public final class StoreThread implements StoreTasks, PlainThread.Work {
         }
         commitAtNanos = System.nanoTime() + intervalNanos();
         mailbox.internal(
-                new ReplicaInput.Consensus(new Input.StateCommitted(store.meta().applied())));
+                new ReplicaInput.Consensus(new Input.Checkpointed(store.meta().applied())));
     }
 
     private long restNanos() throws IOException {

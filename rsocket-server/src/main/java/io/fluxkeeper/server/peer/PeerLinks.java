@@ -170,27 +170,27 @@ public final class PeerLinks implements PeerPort {
         }
 
         @Override
-        public void onOfferState(Effect.OfferState offer) {
+        public void onPinSnapshot(Effect.PinSnapshot offer) {
             giver.offer(offer);
         }
 
         @Override
-        public void onReleaseState(Effect.ReleaseState release) {
+        public void onReleaseSnapshot(Effect.ReleaseSnapshot release) {
             giver.release(release.transfer(), "the replica cancelled it");
         }
 
         @Override
-        public void onFetchState(Effect.FetchState fetch) {
+        public void onFetchSnapshot(Effect.FetchSnapshot fetch) {
             StateFetch.start(fetching, fetch, lastChange, link(fetch.from(), fetch.link()));
         }
 
         @Override
-        public void onDiscardState(Effect.DiscardState discard) {
+        public void onDiscardSnapshot(Effect.DiscardSnapshot discard) {
             storeThread.execute((inUse, files) -> discard(discard.file(), files));
         }
 
         @Override
-        public void onInstallState(Effect.InstallState install) {
+        public void onInstallSnapshot(Effect.InstallSnapshot install) {
             // A pin must not outlive its store.
             giver.releaseAll("the state is being replaced");
             storeThread.install(install.file(), install.keepOld());

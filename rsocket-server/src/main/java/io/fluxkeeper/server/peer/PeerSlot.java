@@ -107,7 +107,7 @@ final class PeerSlot {
 
     /** Reports that the other peer rejected the link because it is linked to another process with this peer's id. */
     void runsTwice(String why) {
-        mailbox.internal(new ReplicaInput.Consensus(new Input.RunsTwice(peer, why)));
+        mailbox.internal(new ReplicaInput.Consensus(new Input.DuplicateId(peer, why)));
     }
 
     /** Reports that the other peer belongs to a different ensemble. */

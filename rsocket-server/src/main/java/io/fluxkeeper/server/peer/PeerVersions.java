@@ -3,7 +3,7 @@ package io.fluxkeeper.server.peer;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.BinaryWriter;
-import io.fluxkeeper.core.consensus.Greeting;
+import io.fluxkeeper.core.consensus.MembershipState;
 import io.rsocket.Payload;
 import java.nio.ByteBuffer;
 
@@ -23,7 +23,7 @@ record PeerVersions(int speaksMin, int speaksMax, int knows) {
     private static final int MAGIC = 0x464b5056;
     private static final int BYTES = 4 * Integer.BYTES;
 
-    /** From this version of the peer protocol on, {@link Greeting} opens the log lane. */
+    /** From this version of the peer protocol on, {@link MembershipState} opens the log lane. */
     private static final int GREETING = 3;
 
     /** The versions of this program. Version 2 is version 1 with this metadata. */

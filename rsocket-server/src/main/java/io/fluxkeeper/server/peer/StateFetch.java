@@ -25,7 +25,7 @@ import reactor.core.CoreSubscriber;
 /**
  * The follower's side of one snapshot transfer. Chunk parts arrive on the link's event loop and are processed on the
  * store thread. Each complete chunk is written to a new file and loaded into a new state machine before more parts are
- * requested. Ends with exactly one StateFetched or StateFetchFailed, and cleans up after a failure.
+ * requested. Ends with exactly one SnapshotFetched or SnapshotFetchFailed, and cleans up after a failure.
  */
 final class StateFetch implements CoreSubscriber<Payload> {
     /** The services that all snapshot receivers share. */
@@ -36,7 +36,7 @@ final class StateFetch implements CoreSubscriber<Payload> {
             Duration transferMax) {}
 
     private final Shared shared;
-    private final Effect.FetchState wanted;
+    private final Effect.FetchSnapshot wanted;
     private final PeerLink link;
 
     // Confined to the event loop.
@@ -54,7 +54,7 @@ final class StateFetch implements CoreSubscriber<Payload> {
     private long chunks;
     private boolean over;
 
-    private StateFetch(Shared shared, Effect.FetchState wanted, PeerLink link) {
+    private StateFetch(Shared shared, Effect.FetchSnapshot wanted, PeerLink link) {
         this.shared = shared;
         this.wanted = wanted;
         this.link = link;
@@ -64,10 +64,10 @@ final class StateFetch implements CoreSubscriber<Payload> {
      * @param lastChange the last change of the current state
      * @param link null if the link is already down
      */
-    static void start(Shared shared, Effect.FetchState wanted, Zxid lastChange, @Nullable PeerLink link) {
+    static void start(Shared shared, Effect.FetchSnapshot wanted, Zxid lastChange, @Nullable PeerLink link) {
         if (link == null) {
             shared.mailbox.internal(new ReplicaInput.Consensus(
-                    new Input.StateFetchFailed(wanted.transfer(), "the link to peer " + wanted.from() + " is gone")));
+                    new Input.SnapshotFetchFailed(wanted.transfer(), "the link to peer " + wanted.from() + " is gone")));
             return;
         }
         StateFetch fetch = new StateFetch(shared, wanted, link);
@@ -196,7 +196,7 @@ final class StateFetch implements CoreSubscriber<Payload> {
             String file = receiver.finish(last.meta());
             over = true;
             cancelDeadline();
-            Input.StateFetched fetched = new Input.StateFetched(
+            Input.SnapshotFetched fetched = new Input.SnapshotFetched(
                     wanted.transfer(), file, wanted.zxid(), last.meta().chain(), wanted.digest());
             shared.mailbox.internal(new ReplicaInput.StateFetched(fetched, state));
         } catch (IOException | RuntimeException failure) {
@@ -218,7 +218,7 @@ final class StateFetch implements CoreSubscriber<Payload> {
                 subscription.cancel();
             }
         });
-        shared.mailbox.internal(new ReplicaInput.Consensus(new Input.StateFetchFailed(wanted.transfer(), reason)));
+        shared.mailbox.internal(new ReplicaInput.Consensus(new Input.SnapshotFetchFailed(wanted.transfer(), reason)));
     }
 
     private void cancelDeadline() {

@@ -68,8 +68,8 @@ final class StateGiver {
         this.storeScheduler = Schedulers.fromExecutor(task -> storeThread.execute((inUse, files) -> task.run()));
     }
 
-    /** Pins the state and reports StatePinned. StateReleased always follows. */
-    void offer(Effect.OfferState wanted) {
+    /** Pins the state and reports SnapshotPinned. SnapshotReleased always follows. */
+    void offer(Effect.PinSnapshot wanted) {
         storeThread.execute((inUse, files) -> {
             inUse.commit(); // the last checkpoint may be ten seconds old
             Offer offer = new Offer(wanted, inUse.pin());
@@ -84,7 +84,7 @@ final class StateGiver {
                     transferMax.toMillis(),
                     TimeUnit.MILLISECONDS);
             StateMeta meta = offer.pin.meta();
-            say(new Input.StatePinned(wanted.transfer(), meta.applied(), meta.chain(), meta.digest()));
+            say(new Input.SnapshotPinned(wanted.transfer(), meta.applied(), meta.chain(), meta.digest()));
         });
     }
 
@@ -167,7 +167,7 @@ final class StateGiver {
                 offer.wanted.to(),
                 offer.sent,
                 reason);
-        say(new Input.StateReleased(transfer));
+        say(new Input.SnapshotReleased(transfer));
     }
 
     private void say(Input input) {
@@ -176,7 +176,7 @@ final class StateGiver {
 
     /** A pinned state being sent. On the store thread. */
     private static final class Offer {
-        private final Effect.OfferState wanted;
+        private final Effect.PinSnapshot wanted;
         private final StateStore.Pin pin;
         private @Nullable Future<?> deadline;
         /** Null until it is fetched. */
@@ -188,7 +188,7 @@ final class StateGiver {
 
         private boolean closed;
 
-        Offer(Effect.OfferState wanted, StateStore.Pin pin) {
+        Offer(Effect.PinSnapshot wanted, StateStore.Pin pin) {
             this.wanted = wanted;
             this.pin = pin;
         }

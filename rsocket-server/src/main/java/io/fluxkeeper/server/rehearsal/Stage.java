@@ -240,7 +240,7 @@ final class Stage {
                 emit.items().forEach(Stage::written);
                 items.addAll(emit.items());
             } else if (effect instanceof ReplicaEffect.Fold fold) {
-                consensus(new Input.StateCommitted(fold.delta().applied()));
+                consensus(new Input.Checkpointed(fold.delta().applied()));
             }
         }
 

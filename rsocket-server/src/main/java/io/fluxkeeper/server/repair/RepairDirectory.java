@@ -3,7 +3,7 @@ package io.fluxkeeper.server.repair;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.binary.MalformedBytesException;
 import io.fluxkeeper.core.consensus.Algorithm;
-import io.fluxkeeper.core.consensus.Members;
+import io.fluxkeeper.core.consensus.JointConfig;
 import io.fluxkeeper.core.journal.EnsembleFile;
 import io.fluxkeeper.core.journal.FileSystemPort;
 import io.fluxkeeper.core.repair.RepairResponder;
@@ -31,7 +31,7 @@ public record RepairDirectory(
      */
     public Set<PeerId> votersIfReplicated() {
         try {
-            Members members = EnsembleFile.read(files).members();
+            JointConfig members = EnsembleFile.read(files).members();
             return members == null || members.quorum().isReachedWhere(self::equals)
                     ? Set.of()
                     : members.quorum().voters();

@@ -113,7 +113,7 @@ final class PeerStorage {
             cleaning = store.clean(false);
         }
         states.synced();
-        tell(new Input.StateCommitted(store.meta().applied()));
+        tell(new Input.Checkpointed(store.meta().applied()));
     }
 
     void readChanges(ReplicaEffect.ReadChanges asked) {
@@ -136,16 +136,16 @@ final class PeerStorage {
 
     /** @param partners returns the storage at the other end of a link, or null if that peer is unreachable */
     void transfer(ReplicaEffect.StateTransfer transfer, LongFunction<@Nullable PeerStorage> partners) {
-        Effect.Transfer step = transfer.step();
-        if (step instanceof Effect.OfferState offer) {
+        Effect.SnapshotStep step = transfer.step();
+        if (step instanceof Effect.PinSnapshot offer) {
             now(() -> offer(offer.transfer()));
-        } else if (step instanceof Effect.ReleaseState release) {
+        } else if (step instanceof Effect.ReleaseSnapshot release) {
             release(release.transfer());
-        } else if (step instanceof Effect.FetchState fetch) {
+        } else if (step instanceof Effect.FetchSnapshot fetch) {
             now(() -> fetch(fetch.transfer(), partners.apply(fetch.link()), transfer.lastChange()));
-        } else if (step instanceof Effect.DiscardState discard) {
+        } else if (step instanceof Effect.DiscardSnapshot discard) {
             states.delete(discard.file());
-        } else if (step instanceof Effect.InstallState install) {
+        } else if (step instanceof Effect.InstallSnapshot install) {
             states.delete(store.fileName());
             now(store::close);
             now(() -> store = stores.open(install.file()));
@@ -155,7 +155,7 @@ final class PeerStorage {
     private void offer(long transfer) throws IOException {
         StateStore.Pin pin = store.pin();
         offered.put(transfer, pin);
-        tell(new Input.StatePinned(
+        tell(new Input.SnapshotPinned(
                 transfer, pin.meta().applied(), pin.meta().chain(), pin.meta().digest()));
     }
 
@@ -163,14 +163,14 @@ final class PeerStorage {
         StateStore.Pin pin = offered.remove(transfer);
         if (pin != null) {
             now(pin::close);
-            tell(new Input.StateReleased(transfer));
+            tell(new Input.SnapshotReleased(transfer));
         }
     }
 
     private void fetch(long transfer, @Nullable PeerStorage giver, Zxid lastChange) throws IOException {
         StateStore.Pin pin = giver == null ? null : giver.offered.get(transfer);
         if (giver == null || pin == null) {
-            tell(new Input.StateFetchFailed(transfer, "the link is gone"));
+            tell(new Input.SnapshotFetchFailed(transfer, "the link is gone"));
             return;
         }
         StateStores.StateReceiver receiver = stores.receive();
@@ -181,7 +181,7 @@ final class PeerStorage {
         StateMachine.Loader loader = StateMachine.loader(EnsembleSettings.DEFAULT, lastChange);
         states.open(file).load(loader);
         mailbox.internal(new ReplicaInput.StateFetched(
-                new Input.StateFetched(transfer, file, meta.applied(), meta.chain(), meta.digest()),
+                new Input.SnapshotFetched(transfer, file, meta.applied(), meta.chain(), meta.digest()),
                 loader.finish(meta)));
     }
 

@@ -152,7 +152,7 @@ final class ReplicaHost implements ReplicaEffect.Handler {
 
     @Override
     public void onStateTransfer(ReplicaEffect.StateTransfer effect) {
-        if (effect.step() instanceof Effect.InstallState) {
+        if (effect.step() instanceof Effect.InstallSnapshot) {
             timeline.note(process.machine() + " has installed a snapshot");
         }
         storage.transfer(effect, link -> {

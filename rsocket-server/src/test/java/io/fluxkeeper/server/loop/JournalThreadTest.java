@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.DiskRoom;
+import io.fluxkeeper.core.consensus.DiskSpaceLevel;
 import io.fluxkeeper.core.consensus.DurableRecord;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.Membership;
@@ -106,11 +106,11 @@ class JournalThreadTest {
         await().until(() -> !mailbox.inputs().isEmpty());
         journal.freeBytes = 1_100; // above the minimum, but below the recovery threshold
         awaitThatItHasLooked(1_100);
-        assertThat(mailbox.inputs()).containsExactly(new ReplicaInput.DiskSpace(DiskRoom.LOW));
+        assertThat(mailbox.inputs()).containsExactly(new ReplicaInput.DiskSpace(DiskSpaceLevel.LOW));
 
         journal.freeBytes = 1_250;
         await().until(() -> mailbox.inputs().size() == 2);
-        assertThat(mailbox.inputs().get(1)).isEqualTo(new ReplicaInput.DiskSpace(DiskRoom.PLENTY));
+        assertThat(mailbox.inputs().get(1)).isEqualTo(new ReplicaInput.DiskSpace(DiskSpaceLevel.PLENTY));
 
         journal.freeBytes = 1_001;
         awaitThatItHasLooked(1_001);
@@ -123,7 +123,7 @@ class JournalThreadTest {
         await().until(() -> !mailbox.inputs().isEmpty());
         journal.freeBytes = 610;
         awaitThatItHasLooked(610);
-        assertThat(mailbox.inputs()).containsExactly(new ReplicaInput.DiskSpace(DiskRoom.NONE));
+        assertThat(mailbox.inputs()).containsExactly(new ReplicaInput.DiskSpace(DiskSpaceLevel.NONE));
 
         journal.freeBytes = 625;
         await().until(() -> mailbox.inputs().size() == 2);
@@ -133,7 +133,7 @@ class JournalThreadTest {
         await().until(() -> mailbox.inputs().size() == 3);
 
         assertThat(mailbox.inputs().subList(1, 3))
-                .containsExactly(new ReplicaInput.DiskSpace(DiskRoom.LOW), new ReplicaInput.DiskSpace(DiskRoom.PLENTY));
+                .containsExactly(new ReplicaInput.DiskSpace(DiskSpaceLevel.LOW), new ReplicaInput.DiskSpace(DiskSpaceLevel.PLENTY));
     }
 
     @Test

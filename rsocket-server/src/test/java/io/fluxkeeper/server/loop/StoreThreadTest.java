@@ -242,6 +242,6 @@ class StoreThreadTest {
     }
 
     private static ReplicaInput committed(long counter) {
-        return new ReplicaInput.Consensus(new Input.StateCommitted(Zxid.of(1, counter)));
+        return new ReplicaInput.Consensus(new Input.Checkpointed(Zxid.of(1, counter)));
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.client.FluxkeeperClient;
-import io.fluxkeeper.core.consensus.Members;
+import io.fluxkeeper.core.consensus.JointConfig;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.journal.DiskFiles;
 import io.fluxkeeper.core.journal.EnsembleFile;
@@ -89,9 +89,9 @@ public final class RestoredPeers implements AutoCloseable {
                 .untilAsserted(() -> {
                     assertThat(peer.status())
                             .matches(status -> status.serving() && status.membership() == Membership.FOUNDED);
-                    Members members = EnsembleFile.read(new DiskFiles(peer.dataDirectory()))
+                    JointConfig members = EnsembleFile.read(new DiskFiles(peer.dataDirectory()))
                             .members();
-                    assertThat(members).matches(known -> known.settled().peers().size() >= running.size());
+                    assertThat(members).matches(known -> known.committed().peers().size() >= running.size());
                 }));
     }
 

@@ -13,7 +13,7 @@ public abstract class Follower {
     private long heardAt;
     private boolean diskLow;
     private long answeredRound = -1;
-    private long admissionRound;
+    private long promotionRound;
     private boolean admitSent;
 
     /**
@@ -80,7 +80,7 @@ public abstract class Follower {
 
     // ---- liveness
 
-    final void heard(long now) {
+    final void markAlive(long now) {
         heardAt = now;
     }
 
@@ -111,13 +111,13 @@ public abstract class Follower {
     // ---- promotion of a learner to voter
 
     /** @param round the first ping round that starts after this learner has caught up */
-    public final void mayBeAdmittedBy(long round) {
-        admissionRound = round;
+    public final void promoteAfterRound(long round) {
+        promotionRound = round;
     }
 
     /** Whether this learner should be promoted, now that a quorum has responded to {@code confirmedRound}. */
-    final boolean isDueForAdmission(long confirmedRound) {
-        return !voter && !admitSent && isServing() && admissionRound > 0 && confirmedRound >= admissionRound;
+    final boolean isDueForPromotion(long confirmedRound) {
+        return !voter && !admitSent && isServing() && promotionRound > 0 && confirmedRound >= promotionRound;
     }
 
     final void admitSent() {

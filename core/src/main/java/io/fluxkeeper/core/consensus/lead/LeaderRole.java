@@ -27,8 +27,8 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
     private final LeaderTiming timing;
     private final TreeMap<PeerId, F> followers = new TreeMap<>();
     private final QuorumPings pings;
-    private final HandingOver<F> handingOver;
-    private final MembersChange members;
+    private final LeaderTransfer<F> leaderTransfer;
+    private final JointConsensus members;
     private final PeerHealth health;
     private final SlowDiskDetector slowDisk;
     private boolean left;
@@ -38,15 +38,15 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
         this.peer = peer;
         this.timing = timing;
         pings = new QuorumPings(peer, this, timing.pingTicks());
-        handingOver = new HandingOver<>(peer, this, timing.handOverTicksMax());
-        members = new MembersChange(peer, this);
+        leaderTransfer = new LeaderTransfer<>(peer, this, timing.handOverTicksMax());
+        members = new JointConsensus(peer, this);
         slowDisk = new SlowDiskDetector(timing.diskStallTicks());
     }
 
     // ---- hooks for the algorithm
 
     /** The token that ties a message to this leadership and to the follower's current session. */
-    protected abstract Object bondOf(F follower);
+    protected abstract Object sessionOf(F follower);
 
     /** The epoch or ballot of this leadership. */
     protected abstract long leadership();
@@ -62,14 +62,14 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
     protected abstract void sendAdmit(F learner);
 
     /** Whether the follower was told that all entries up to {@code last} are committed. */
-    protected abstract boolean isToldOf(F follower, Zxid last);
+    protected abstract boolean knowsCommitted(F follower, Zxid last);
 
     /**
      * Asks the successor to take over, and steps down.
      *
      * @param note the reason to show to the operator
      */
-    protected abstract void handOverTo(F successor, String note);
+    protected abstract void transferTo(F successor, String note);
 
     /** Sends pending entries and commits to the follower. May drop a follower that lags too far. */
     protected abstract void sendTo(F follower);
@@ -78,7 +78,7 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
     protected abstract void release(F follower);
 
     /** The number of ticks without a message after which the follower is dropped. */
-    protected int patienceWith(F follower) {
+    protected int timeoutFor(F follower) {
         return timing.syncTicks();
     }
 
@@ -107,17 +107,17 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
         left = true;
         followers.values().forEach(this::release);
         followers.clear();
-        pings.loseAll();
-        handingOver.end();
+        pings.failAll();
+        leaderTransfer.end();
     }
 
     /** Whether this peer has stepped down, in which case the caller must return immediately. */
-    protected final boolean hasLeft() {
+    protected final boolean hasSteppedDown() {
         return left;
     }
 
-    protected final boolean isHandingOver() {
-        return handingOver.isUnderWay();
+    protected final boolean isTransferringLeadership() {
+        return leaderTransfer.isInProgress();
     }
 
     protected final QuorumPings pings() {
@@ -147,26 +147,26 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
 
     protected final void forget(F follower) {
         release(follower);
-        endStay(follower);
+        endSession(follower);
     }
 
     /** Ends the session of a follower that is rejoining, but keeps the resources held for it. */
-    protected final void endStay(F follower) {
+    protected final void endSession(F follower) {
         followers.remove(follower.id(), follower);
     }
 
     /** Returns the follower that sent a message and marks it as alive; null if the message is from an old session. */
-    protected final @Nullable F sender(PeerId from, Object bond) {
+    protected final @Nullable F sender(PeerId from, Object session) {
         F follower = followers.get(from);
-        if (follower == null || !bond.equals(bondOf(follower))) {
+        if (follower == null || !session.equals(sessionOf(follower))) {
             return null;
         }
-        follower.heard(peer.now());
+        follower.markAlive(peer.now());
         return follower;
     }
 
     /** Drops a follower that acknowledges entries which it was never sent, and returns whether it did so. */
-    protected final boolean dropImpossible(F follower, Zxid acked) {
+    protected final boolean dropIfAckInvalid(F follower, Zxid acked) {
         if (!acked.isAfter(follower.sent())) {
             return false;
         }
@@ -174,8 +174,8 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
         return true;
     }
 
-    protected final void answered(PeerId from, Object bond, long round, boolean diskLow) {
-        F follower = sender(from, bond);
+    protected final void answered(PeerId from, Object session, long round, boolean diskLow) {
+        F follower = sender(from, session);
         if (follower != null) {
             pings.answered(follower, round, diskLow);
         }
@@ -184,9 +184,9 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
     /**
      * Promotes the learners that are due. Learners never count, so the quorum that confirmed the round excludes them.
      */
-    final void admit(long confirmedRound) {
+    final void promoteLearners(long confirmedRound) {
         for (F follower : followers.values()) {
-            if (follower.isDueForAdmission(confirmedRound)) {
+            if (follower.isDueForPromotion(confirmedRound)) {
                 follower.admitSent();
                 sendAdmit(follower);
             }
@@ -195,9 +195,9 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
 
     /** A promoted learner reports its new status once that is durable. Only then does it count as a voter. */
     @Override
-    public final void introduced(PeerId from) {
+    public final void onMembershipStatus(PeerId from) {
         F follower = followers.get(from);
-        if (follower != null && peer.founding.isVoter(from)) {
+        if (follower != null && peer.bootstrap.isVoter(from)) {
             follower.becomesVoter();
         }
     }
@@ -214,7 +214,7 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
 
     /** The highest value that a quorum has reached, using {@code own} for this peer; -1 if there is no quorum. */
     public final long quorumHighest(ToLongFunction<? super F> value, long own) {
-        return peer.electorate.quorum().highest(voter -> {
+        return peer.voterTracker.quorum().highest(voter -> {
             if (voter.equals(peer.self())) {
                 return own;
             }
@@ -226,7 +226,7 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
     /** Returns null if the peer is not a follower, or its vote does not count. */
     private @Nullable F voter(PeerId id) {
         F follower = followers.get(id);
-        return follower != null && follower.isVoter() && peer.electorate.trusts(id) ? follower : null;
+        return follower != null && follower.isVoter() && peer.voterTracker.trusts(id) ? follower : null;
     }
 
     final boolean isServedVoter(PeerId id) {
@@ -256,7 +256,7 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
     }
 
     @Override
-    public final boolean hasDiskRoom() {
+    public final boolean hasDiskSpace() {
         if (peer.isDiskLow()) {
             return false;
         }
@@ -274,7 +274,7 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
     }
 
     /** Whether the followers with enough free disk space form a quorum without this peer. */
-    private boolean othersHaveRoom() {
+    private boolean othersHaveDiskSpace() {
         return quorumHighest(each -> each.isServing() && !each.isDiskLow() ? 1 : 0, 0) == 1;
     }
 
@@ -285,7 +285,7 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
         if (!isServing()) {
             return Availability.NOT_LEADING;
         }
-        if (handingOver.isUnderWay()) {
+        if (leaderTransfer.isInProgress()) {
             return Availability.HANDING_OVER;
         }
         return peer.log().hasRoom() ? Availability.READY : Availability.FULL;
@@ -297,19 +297,19 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
     }
 
     @Override
-    public final void handOver(@Nullable PeerId to) {
-        handingOver.begin(to);
+    public final void transferLeadership(@Nullable PeerId to) {
+        leaderTransfer.begin(to);
     }
 
     @Override
-    public final @Nullable String whyNotHandOver(@Nullable PeerId to) {
+    public final @Nullable String whyNoLeaderTransfer(@Nullable PeerId to) {
         if (!isServing()) {
             return "this peer is not an established leader yet";
         }
-        if (handingOver.isUnderWay()) {
+        if (leaderTransfer.isInProgress()) {
             return "a leader transfer is already in progress";
         }
-        return Successors.whyNot(to, peer, followers);
+        return SuccessorCheck.whyNot(to, peer, followers);
     }
 
     // ---- timeouts
@@ -322,35 +322,35 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
             return;
         }
         for (F follower : List.copyOf(followers.values())) {
-            if (peer.now() - follower.heardAt() > patienceWith(follower)) {
+            if (peer.now() - follower.heardAt() > timeoutFor(follower)) {
                 drop(follower, "follower " + follower.id() + " timed out");
             }
         }
         ticked();
-        String reason = handingOver.isOverdue() ? "leader transfer timed out before any follower caught up" : whyStepDown();
+        String reason = leaderTransfer.isOverdue() ? "leader transfer timed out before any follower caught up" : whyStepDown();
         if (reason != null) {
             stepDown(reason);
             return;
         }
         pings.tick();
         members.tick();
-        if (isServing() && peer.isDiskLow() && othersHaveRoom()) {
-            handingOver.begin(null);
+        if (isServing() && peer.isDiskLow() && othersHaveDiskSpace()) {
+            leaderTransfer.begin(null);
         }
-        if (isServing() && !handingOver.isUnderWay()) {
-            handOverIfSlow();
+        if (isServing() && !leaderTransfer.isInProgress()) {
+            transferIfSlow();
         }
     }
 
-    private void handOverIfSlow() {
+    private void transferIfSlow() {
         // Without a quorum of followers, a successor would still have to wait for this peer.
         long acked = quorumHighest(each -> each.isServing() ? each.acked().value() : Quorum.NONE, Quorum.NONE);
-        slowDisk.tick(peer.log().last(), peer.log().heldDurably(), acked);
+        slowDisk.tick(peer.log().last(), peer.log().lastDurable(), acked);
         if (acked < 0 || !slowDisk.isSlow() && !health.isStarved()) {
             return;
         }
         F successor = followers.values().stream()
-                .filter(each -> !isSlow(each) && Successors.whyNot(each.id(), peer, followers) == null)
+                .filter(each -> !isSlow(each) && SuccessorCheck.whyNot(each.id(), peer, followers) == null)
                 .max(Comparator.comparing((F each) -> each.acked()).thenComparing(Follower::id))
                 .orElse(null);
         if (successor != null) {
@@ -358,7 +358,7 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
                     ? "this peer's disk is much slower than the followers' disks. Check the disk"
                     : "this process is paused most of the time. Check its CPU limit, swapping and garbage collection";
             health.demoted();
-            handingOver.begin(successor.id(), cause);
+            leaderTransfer.begin(successor.id(), cause);
         }
     }
 
@@ -367,11 +367,11 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
     }
 
     @Override
-    public final void endOfDrain() {
-        pings.endOfDrain();
+    public final void endOfBatch() {
+        pings.endOfBatch();
         for (F follower : List.copyOf(followers.values())) {
             sendTo(follower);
         }
-        handingOver.endOfDrain();
+        leaderTransfer.endOfBatch();
     }
 }

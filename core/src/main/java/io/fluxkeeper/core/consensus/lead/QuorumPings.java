@@ -35,14 +35,14 @@ public final class QuorumPings {
     /** Takes the current commit position as the read index. A round that starts later confirms it. */
     void request(long token) {
         if (leading.isServing()) {
-            reads.ask(token, peer.log().committed());
+            reads.request(token, peer.log().committed());
         } else {
             peer.emit(new Effect.ReadIndexLost(token));
         }
     }
 
     /** Starts one round for all read index requests of this input batch. */
-    void endOfDrain() {
+    void endOfBatch() {
         if (reads.isWaiting()) {
             begin();
         }
@@ -70,13 +70,13 @@ public final class QuorumPings {
     private void confirm() {
         if (leading.isServing()) {
             long confirmed = leading.quorumHighest(Follower::answeredRound, round);
-            reads.proven(confirmed, peer::emit);
-            leading.admit(confirmed);
+            reads.confirm(confirmed, peer::emit);
+            leading.promoteLearners(confirmed);
         }
     }
 
     /** Fails all pending read index requests, because leadership has ended. */
-    void loseAll() {
-        reads.loseAll(peer::emit);
+    void failAll() {
+        reads.failAll(peer::emit);
     }
 }

@@ -15,14 +15,14 @@ public final class ReadIndexes {
     /** Requests that arrived after the last round started. */
     private final List<Read> waiting = new ArrayList<>();
     /** Requests waiting for a quorum to respond to their round or a later one, oldest first. */
-    private final ArrayDeque<Asked> asked = new ArrayDeque<>();
+    private final ArrayDeque<InFlightRead> inFlight = new ArrayDeque<>();
 
     private record Read(long token, Zxid index) {}
 
-    private record Asked(Read read, long round) {}
+    private record InFlightRead(Read read, long round) {}
 
     /** @param index the current commit position */
-    public void ask(long token, Zxid index) {
+    public void request(long token, Zxid index) {
         waiting.add(new Read(token, index));
     }
 
@@ -33,24 +33,24 @@ public final class ReadIndexes {
 
     /** Assigns all waiting requests to this round. */
     public void roundBegins(long round) {
-        waiting.forEach(read -> asked.add(new Asked(read, round)));
+        waiting.forEach(read -> inFlight.add(new InFlightRead(read, round)));
         waiting.clear();
     }
 
     /** Completes the requests up to this round, to which a quorum has responded. */
-    public void proven(long round, Consumer<Effect> effects) {
-        while (!asked.isEmpty() && asked.getFirst().round() <= round) {
-            Read read = asked.removeFirst().read();
+    public void confirm(long round, Consumer<Effect> effects) {
+        while (!inFlight.isEmpty() && inFlight.getFirst().round() <= round) {
+            Read read = inFlight.removeFirst().read();
             effects.accept(new Effect.ReadIndexReady(read.token(), read.index()));
         }
     }
 
     /** Fails all pending requests, because leadership has ended. */
-    public void loseAll(Consumer<Effect> effects) {
-        asked.forEach(
+    public void failAll(Consumer<Effect> effects) {
+        inFlight.forEach(
                 each -> effects.accept(new Effect.ReadIndexLost(each.read().token())));
         waiting.forEach(read -> effects.accept(new Effect.ReadIndexLost(read.token())));
-        asked.clear();
+        inFlight.clear();
         waiting.clear();
     }
 }

@@ -30,7 +30,7 @@ final class Acceptor {
         if (!peer.mayElect() || !ballot.isOf(from)) {
             return false;
         }
-        if (refuseLower(from, ballot)) {
+        if (rejectIfLower(from, ballot)) {
             return false;
         }
         if (ballot.isAbove(peer.log.promised())) {
@@ -80,7 +80,7 @@ final class Acceptor {
     /**
      * Sends a Nack and returns true if the ballot is below the promised one. Its proposer must give up or go higher.
      */
-    boolean refuseLower(PeerId from, Ballot ballot) {
+    boolean rejectIfLower(PeerId from, Ballot ballot) {
         if (!peer.log.promised().isAbove(ballot)) {
             return false;
         }

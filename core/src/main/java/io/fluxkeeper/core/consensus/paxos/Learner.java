@@ -4,7 +4,7 @@ import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
-import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.Input;
 import java.util.List;
 import java.util.OptionalLong;
@@ -19,7 +19,7 @@ final class Learner {
     /** The snapshot being downloaded; null if there is none. */
     private PaxosMessage.@Nullable Snap fetching;
 
-    private @Nullable PeerId giver;
+    private @Nullable PeerId sender;
 
     Learner(PaxosPeer peer) {
         this.peer = peer;
@@ -32,7 +32,7 @@ final class Learner {
         }
         peer.log.decide(last, ballot);
         OptionalLong ours = peer.log.history().chainAt(last);
-        if (ours.isPresent() && ours.getAsLong() != chain && !peer.founding.isVoter()) {
+        if (ours.isPresent() && ours.getAsLong() != chain && !peer.bootstrap.isVoter()) {
             // After an unsafe recovery, this peer joined before the leader had decided enough to detect the divergence.
             // The leader will detect it on the next join.
             return "this peer's log differs from the leader's at or before " + last;
@@ -45,23 +45,23 @@ final class Learner {
     }
 
     /** Sends a candidate the decided entries that it lacks, or a snapshot if those entries have been trimmed. */
-    void give(PeerId to, PaxosMessage.Fetch fetch) {
+    void serveFetch(PeerId to, PaxosMessage.Fetch fetch) {
         if (peer.log.history().chainAt(fetch.after()).isPresent()) {
-            List<Entry> entries = peer.log.history().after(fetch.after(), peer.limits.messageBytesMax());
+            List<ReplicatedEntry> entries = peer.log.history().after(fetch.after(), peer.limits.messageBytesMax());
             if (entries.isEmpty() || entries.get(entries.size() - 1).zxid().equals(peer.log.decided())) {
-                peer.giving.release(to);
+                peer.snapshots.release(to);
             } // otherwise keep retaining the remaining entries for the candidate
             peer.send(to, new PaxosMessage.Learn(fetch.ballot(), entries));
         } else {
-            peer.giving.release(to);
-            peer.giving.give(to, new Bond(fetch.ballot(), 0));
+            peer.snapshots.release(to);
+            peer.snapshots.start(to, new PaxosFollowerSession(fetch.ballot(), 0));
         }
     }
 
-    @Nullable String learn(List<Entry> entries) {
+    @Nullable String learn(List<ReplicatedEntry> entries) {
         Zxid end = peer.log.decided();
         long chain = peer.log.history().lastChain();
-        for (Entry entry : entries) {
+        for (ReplicatedEntry entry : entries) {
             if (!entry.zxid().follows(end) || !entry.isChainedTo(end, chain)) {
                 return "gap: " + entry + " does not continue " + end;
             }
@@ -77,8 +77,8 @@ final class Learner {
     void fetch(PeerId from, PaxosMessage.Snap snap) {
         drop();
         fetching = snap;
-        giver = from;
-        peer.emit(new Effect.FetchState(from, peer.linkTo(from), snap.transfer(), snap.zxid(), snap.digest()));
+        sender = from;
+        peer.emit(new Effect.FetchSnapshot(from, peer.linkTo(from), snap.transfer(), snap.zxid(), snap.digest()));
     }
 
     boolean isFetching() {
@@ -90,9 +90,9 @@ final class Learner {
     }
 
     /** Installs the downloaded snapshot, if it is the one announced. */
-    @Nullable String fetched(Input.StateFetched fetched) {
+    @Nullable String fetched(Input.SnapshotFetched fetched) {
         PaxosMessage.Snap snap = fetching;
-        PeerId from = giver;
+        PeerId from = sender;
         if (snap == null
                 || from == null
                 || !fetched.zxid().equals(snap.zxid())

@@ -3,9 +3,9 @@ package io.fluxkeeper.core.consensus.paxos;
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.consensus.Ensemble;
-import io.fluxkeeper.core.consensus.Founding;
+import io.fluxkeeper.core.consensus.Bootstrap;
 import io.fluxkeeper.core.consensus.Input;
-import io.fluxkeeper.core.consensus.Introduction;
+import io.fluxkeeper.core.consensus.MembershipStatus;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.PeerMessage;
 import io.fluxkeeper.core.consensus.RecoveredLog;
@@ -47,7 +47,7 @@ public final class MultiPaxos extends RolePeer<PaxosRole> {
                         timing,
                         limits,
                         recovered,
-                        new Founding(
+                        new Bootstrap(
                                 ensemble, founders, recovered.membership(), recovered.ensembleId(), freshEnsembleId),
                         random),
                 recovered.note());
@@ -59,7 +59,7 @@ public final class MultiPaxos extends RolePeer<PaxosRole> {
         acceptor = new Acceptor(peer);
         learner = new Learner(peer);
         peer.changeRolesBy(new Changes());
-        beginAs(new Looking(peer, peer.soon()));
+        beginAs(new PaxosLooking(peer, peer.shortTimeout()));
     }
 
     @Override
@@ -70,12 +70,12 @@ public final class MultiPaxos extends RolePeer<PaxosRole> {
             heartbeat(from, heartbeat);
         } else if (message instanceof PaxosMessage.Fetch fetch) {
             if (fetch.ballot().equals(peer.log.promised()) && fetch.ballot().isOf(from)) {
-                learner.give(from, fetch);
+                learner.serveFetch(from, fetch);
             }
         } else if (message instanceof PaxosMessage paxos) {
             paxos.handledBy(from, current());
-        } else if (message instanceof Introduction introduction) {
-            introduced(from, introduction);
+        } else if (message instanceof MembershipStatus introduction) {
+            onMembershipStatus(from, introduction);
         } else {
             Invariant.check(false, "not a Multi-Paxos message: %s", message);
         }
@@ -84,13 +84,13 @@ public final class MultiPaxos extends RolePeer<PaxosRole> {
     /** Phase 1b. After a new promise, this peer leaves its role and gives the candidate time to become the leader. */
     private void prepare(PeerId from, PaxosMessage.Prepare prepare) {
         boolean isNew = prepare.ballot().isAbove(peer.log.promised());
-        if (!acceptor.promise(from, prepare, current().hearsLeader())) {
+        if (!acceptor.promise(from, prepare, current().hasLiveLeader())) {
             return;
         }
         if (isNew) {
-            peer.giving.release(from); // any transfer was for the candidate's previous ballot
-            peer.look("peer " + from + " proposes with ballot " + prepare.ballot());
-            if (current() instanceof Looking looking) {
+            peer.snapshots.release(from); // any transfer was for the candidate's previous ballot
+            peer.startElection("peer " + from + " proposes with ballot " + prepare.ballot());
+            if (current() instanceof PaxosLooking looking) {
                 looking.await(from);
             }
         }
@@ -109,18 +109,18 @@ public final class MultiPaxos extends RolePeer<PaxosRole> {
         if (!mayLead) {
             return;
         }
-        Membership membership = peer.founding.membership();
+        Membership membership = peer.bootstrap.membership();
         if (!ballot.isOf(from) || membership == Membership.NONE || membership == Membership.FOUNDING) {
             return;
         }
-        if (acceptor.refuseLower(from, ballot)) {
+        if (acceptor.rejectIfLower(from, ballot)) {
             return;
         }
-        if (!(current() instanceof Following && ballot.equals(current().ballot()))) {
+        if (!(current() instanceof PaxosFollowing && ballot.equals(current().ballot()))) {
             if (ballot.isAbove(peer.log.promised())) {
                 peer.log.promise(ballot);
             }
-            peer.giving.releaseAll(); // the election is over, so no candidate needs a snapshot
+            peer.snapshots.releaseAll(); // the election is over, so no candidate needs a snapshot
             peer.follow(from, ballot);
         }
         current().onHeartbeat(from, heartbeat);
@@ -128,12 +128,12 @@ public final class MultiPaxos extends RolePeer<PaxosRole> {
 
     @Override
     protected void ticked() {
-        peer.giving.tick();
+        peer.snapshots.tick();
     }
 
     @Override
-    protected void drained() {
-        peer.log.writeDecidedWithRest();
+    protected void onBatchEnd() {
+        peer.log.piggybackDecided();
     }
 
     @Override
@@ -142,7 +142,7 @@ public final class MultiPaxos extends RolePeer<PaxosRole> {
     }
 
     @Override
-    protected void greeted(PeerId from) {
+    protected void onMembershipState(PeerId from) {
         PaxosMessage.Heartbeat heartbeat = early.remove(from);
         if (heartbeat != null) {
             heartbeat(from, heartbeat);
@@ -152,7 +152,7 @@ public final class MultiPaxos extends RolePeer<PaxosRole> {
     @Override
     protected void unlinked(PeerId other) {
         early.remove(other);
-        peer.giving.release(other);
+        peer.snapshots.release(other);
     }
 
     @Override
@@ -163,42 +163,42 @@ public final class MultiPaxos extends RolePeer<PaxosRole> {
 
     @Override
     protected boolean precedesAnyLoss(long leadership) {
-        return new Ballot(leadership).round() < PaxosPeer.LEAP || leadership <= peer.log.lastAcceptedBallot();
+        return new Ballot(leadership).round() < PaxosPeer.RECOVERY_ROUND_GAP || leadership <= peer.log.lastAcceptedBallot();
     }
 
     @Override
-    protected void statePinned(Input.StatePinned pinned) {
-        peer.giving.pinned(pinned);
+    protected void snapshotPinned(Input.SnapshotPinned pinned) {
+        peer.snapshots.pinned(pinned);
     }
 
     @Override
-    protected void stateReleased(Input.StateReleased released) {
-        peer.giving.released(released.transfer());
+    protected void snapshotReleased(Input.SnapshotReleased released) {
+        peer.snapshots.released(released.transfer());
     }
 
     @Override
-    protected boolean stateFetched(Input.StateFetched fetched) {
+    protected boolean snapshotFetched(Input.SnapshotFetched fetched) {
         PaxosRole role = current();
-        return role instanceof Following following && following.onStateFetched(fetched)
-                || role instanceof Proposer proposer && proposer.onStateFetched(fetched);
+        return role instanceof PaxosFollowing following && following.onSnapshotFetched(fetched)
+                || role instanceof Proposer proposer && proposer.onSnapshotFetched(fetched);
     }
 
     @Override
-    protected void stateFetchFailed(Input.StateFetchFailed failed) {
+    protected void snapshotFetchFailed(Input.SnapshotFetchFailed failed) {
         PaxosRole role = current();
-        if (role instanceof Following following) {
-            following.onStateFetchFailed(failed);
+        if (role instanceof PaxosFollowing following) {
+            following.onSnapshotFetchFailed(failed);
         } else if (role instanceof Proposer proposer) {
-            proposer.onStateFetchFailed(failed);
+            proposer.onSnapshotFetchFailed(failed);
         }
     }
 
     private final class Changes implements PaxosPeer.RoleChange {
         @Override
-        public void look(String reason, long patience) {
+        public void startElection(String reason, long patience) {
             note(reason);
             long delay = health().isSlow() ? (long) SLOW_PEER_DELAY * peer.timing.electionTicks() : 0;
-            become(new Looking(peer, patience + delay));
+            become(new PaxosLooking(peer, patience + delay));
         }
 
         @Override
@@ -211,17 +211,17 @@ public final class MultiPaxos extends RolePeer<PaxosRole> {
 
         @Override
         public void lead(Ballot ballot) {
-            become(new Leading(peer, health(), acceptor, ballot));
+            become(new PaxosLeading(peer, health(), acceptor, ballot));
         }
 
         @Override
         public void follow(PeerId leader, Ballot ballot) {
-            become(new Following(peer, acceptor, learner, leader, ballot));
+            become(new PaxosFollowing(peer, acceptor, learner, leader, ballot));
         }
 
         @Override
         public void statusChanged() {
-            tellStatus();
+            emitStatus();
         }
     }
 }

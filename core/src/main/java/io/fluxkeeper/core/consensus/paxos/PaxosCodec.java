@@ -7,9 +7,9 @@ import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.binary.MalformedBytesException;
 import io.fluxkeeper.core.consensus.DurableRecord;
 import io.fluxkeeper.core.consensus.EntryCodec;
-import io.fluxkeeper.core.consensus.Greeting;
+import io.fluxkeeper.core.consensus.MembershipState;
 import io.fluxkeeper.core.consensus.HealthReport;
-import io.fluxkeeper.core.consensus.Introduction;
+import io.fluxkeeper.core.consensus.MembershipStatus;
 import io.fluxkeeper.core.consensus.PeerMessage;
 import io.fluxkeeper.core.consensus.PeerMessageCodec;
 import java.util.ArrayList;
@@ -17,7 +17,7 @@ import java.util.List;
 
 /** Serializes {@link PaxosMessage}s as a tag followed by the record's fields in order. Owns tags 128 to 191. */
 public final class PaxosCodec implements PeerMessageCodec {
-    private static final int INTRODUCTION = 128;
+    private static final int MEMBERSHIP_STATUS = 128;
     private static final int PROBE = 129;
     private static final int PROBE_ANSWER = 130;
     private static final int PREPARE = 131;
@@ -34,12 +34,12 @@ public final class PaxosCodec implements PeerMessageCodec {
     private static final int DECIDED = 142;
     private static final int ADMIT = 143;
     private static final int TAKE_OVER = 144;
-    private static final int GREETING = 145;
+    private static final int MEMBERSHIP_STATE = 145;
     private static final int HEALTH_REPORT = 170;
 
     private static final int VOTE_BYTES_MIN = 20;
     private static final int PAYLOAD_BYTES_MIN = 4;
-    private static final PeerId NOBODY = new PeerId(1);
+    private static final PeerId UNUSED_SENDER = new PeerId(1);
 
     @Override
     public boolean owns(int tag) {
@@ -49,19 +49,19 @@ public final class PaxosCodec implements PeerMessageCodec {
     @Override
     public boolean write(PeerMessage message, BinaryWriter out) {
         if (message instanceof PaxosMessage paxos) {
-            paxos.handledBy(NOBODY, new Writing(out));
+            paxos.handledBy(UNUSED_SENDER, new Encoder(out));
             return true;
         }
-        if (message instanceof Introduction introduction) {
-            introduction.writeTo(out.writeByte(INTRODUCTION));
+        if (message instanceof MembershipStatus introduction) {
+            introduction.writeTo(out.writeByte(MEMBERSHIP_STATUS));
             return true;
         }
         if (message instanceof HealthReport report) {
             report.writeTo(out.writeByte(HEALTH_REPORT));
             return true;
         }
-        if (message instanceof Greeting greeting) {
-            greeting.writeTo(out.writeByte(GREETING));
+        if (message instanceof MembershipState greeting) {
+            greeting.writeTo(out.writeByte(MEMBERSHIP_STATE));
             return true;
         }
         return false;
@@ -70,8 +70,8 @@ public final class PaxosCodec implements PeerMessageCodec {
     @Override
     public PeerMessage read(int tag, BinaryReader in) {
         return switch (tag) {
-            case INTRODUCTION -> Introduction.readFrom(in);
-            case GREETING -> Greeting.readFrom(in);
+            case MEMBERSHIP_STATUS -> MembershipStatus.readFrom(in);
+            case MEMBERSHIP_STATE -> MembershipState.readFrom(in);
             case HEALTH_REPORT -> HealthReport.readFrom(in);
             case PROBE -> new PaxosMessage.Probe(in.readLong(), readZxid(in));
             case PROBE_ANSWER -> new PaxosMessage.ProbeAnswer(in.readLong(), in.readBoolean(), readBallot(in));
@@ -81,16 +81,16 @@ public final class PaxosCodec implements PeerMessageCodec {
             case NACK -> new PaxosMessage.Nack(readBallot(in), readBallot(in));
             case FETCH -> new PaxosMessage.Fetch(readBallot(in), readZxid(in));
             case LEARN -> new PaxosMessage.Learn(readBallot(in), EntryCodec.read(in));
-            case SNAP -> new PaxosMessage.Snap(readBond(in), in.readLong(), readZxid(in), in.readLong(), in.readLong());
+            case SNAP -> new PaxosMessage.Snap(readSession(in), in.readLong(), readZxid(in), in.readLong(), in.readLong());
             case HEARTBEAT -> new PaxosMessage.Heartbeat(readBallot(in), in.readLong());
-            case PONG -> new PaxosMessage.Pong(readBond(in), in.readLong(), in.readBoolean());
+            case PONG -> new PaxosMessage.Pong(readSession(in), in.readLong(), in.readBoolean());
             case JOIN ->
-                new PaxosMessage.Join(readBond(in), in.readLong(), readZxid(in), in.readLong(), in.readBoolean());
-            case ACCEPT -> new PaxosMessage.Accept(readBond(in), readZxid(in), readPayloads(in));
-            case ACCEPTED -> new PaxosMessage.Accepted(readBond(in), readZxid(in));
-            case DECIDED -> new PaxosMessage.Decided(readBond(in), readZxid(in), in.readLong(), in.readBoolean());
-            case ADMIT -> new PaxosMessage.Admit(readBond(in));
-            case TAKE_OVER -> new PaxosMessage.TakeOver(readBond(in));
+                new PaxosMessage.Join(readSession(in), in.readLong(), readZxid(in), in.readLong(), in.readBoolean());
+            case ACCEPT -> new PaxosMessage.Accept(readSession(in), readZxid(in), readPayloads(in));
+            case ACCEPTED -> new PaxosMessage.Accepted(readSession(in), readZxid(in));
+            case DECIDED -> new PaxosMessage.Decided(readSession(in), readZxid(in), in.readLong(), in.readBoolean());
+            case ADMIT -> new PaxosMessage.Admit(readSession(in));
+            case TAKE_OVER -> new PaxosMessage.TakeOver(readSession(in));
             default -> throw new MalformedBytesException("unknown Multi-Paxos message tag " + tag);
         };
     }
@@ -113,8 +113,8 @@ public final class PaxosCodec implements PeerMessageCodec {
         return payloads;
     }
 
-    private static Bond readBond(BinaryReader in) {
-        return new Bond(readBallot(in), in.readLong());
+    private static PaxosFollowerSession readSession(BinaryReader in) {
+        return new PaxosFollowerSession(readBallot(in), in.readLong());
     }
 
     private static Ballot readBallot(BinaryReader in) {
@@ -125,13 +125,13 @@ public final class PaxosCodec implements PeerMessageCodec {
         return new Zxid(in.readNonNegative("a zxid"));
     }
 
-    private record Writing(BinaryWriter out) implements PaxosMessage.Handler {
+    private record Encoder(BinaryWriter out) implements PaxosMessage.Handler {
         private BinaryWriter tagged(int tag, Ballot ballot) {
             return out.writeByte(tag).writeLong(ballot.number());
         }
 
-        private BinaryWriter tagged(int tag, Bond bond) {
-            return tagged(tag, bond.ballot()).writeLong(bond.stay());
+        private BinaryWriter tagged(int tag, PaxosFollowerSession session) {
+            return tagged(tag, session.ballot()).writeLong(session.join());
         }
 
         @Override
@@ -180,7 +180,7 @@ public final class PaxosCodec implements PeerMessageCodec {
 
         @Override
         public void onSnap(PeerId from, PaxosMessage.Snap snap) {
-            tagged(SNAP, snap.bond())
+            tagged(SNAP, snap.session())
                     .writeLong(snap.transfer())
                     .writeLong(snap.zxid().value())
                     .writeLong(snap.chain())
@@ -194,12 +194,12 @@ public final class PaxosCodec implements PeerMessageCodec {
 
         @Override
         public void onPong(PeerId from, PaxosMessage.Pong pong) {
-            tagged(PONG, pong.bond()).writeLong(pong.round()).writeBoolean(pong.diskLow());
+            tagged(PONG, pong.session()).writeLong(pong.round()).writeBoolean(pong.diskLow());
         }
 
         @Override
         public void onJoin(PeerId from, PaxosMessage.Join join) {
-            tagged(JOIN, join.bond())
+            tagged(JOIN, join.session())
                     .writeLong(join.ensembleId())
                     .writeLong(join.decided().value())
                     .writeLong(join.chain())
@@ -208,7 +208,7 @@ public final class PaxosCodec implements PeerMessageCodec {
 
         @Override
         public void onAccept(PeerId from, PaxosMessage.Accept accept) {
-            tagged(ACCEPT, accept.bond())
+            tagged(ACCEPT, accept.session())
                     .writeLong(accept.after().value())
                     .writeInt(accept.payloads().size());
             accept.payloads().forEach(out::writeBytes);
@@ -216,12 +216,12 @@ public final class PaxosCodec implements PeerMessageCodec {
 
         @Override
         public void onAccepted(PeerId from, PaxosMessage.Accepted accepted) {
-            tagged(ACCEPTED, accepted.bond()).writeLong(accepted.last().value());
+            tagged(ACCEPTED, accepted.session()).writeLong(accepted.last().value());
         }
 
         @Override
         public void onDecided(PeerId from, PaxosMessage.Decided decided) {
-            tagged(DECIDED, decided.bond())
+            tagged(DECIDED, decided.session())
                     .writeLong(decided.last().value())
                     .writeLong(decided.chain())
                     .writeBoolean(decided.serve());
@@ -229,12 +229,12 @@ public final class PaxosCodec implements PeerMessageCodec {
 
         @Override
         public void onAdmit(PeerId from, PaxosMessage.Admit admit) {
-            tagged(ADMIT, admit.bond());
+            tagged(ADMIT, admit.session());
         }
 
         @Override
         public void onTakeOver(PeerId from, PaxosMessage.TakeOver takeOver) {
-            tagged(TAKE_OVER, takeOver.bond());
+            tagged(TAKE_OVER, takeOver.session());
         }
     }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class PaxosDurability {
     private record Written(long batch, Zxid slot) {}
 
-    private record Install(long batch, Input.StateFetched state) {}
+    private record Install(long batch, Input.SnapshotFetched state) {}
 
     private record Mark(long batch, long tick) {}
 
@@ -23,7 +23,7 @@ final class PaxosDurability {
     private final ArrayDeque<Written> written = new ArrayDeque<>();
     /** For each slot with a pending record, the batch of its latest record. */
     private final TreeMap<Zxid, Long> waiting = new TreeMap<>();
-    /** Snapshots whose StateInstalled record is not durable yet, oldest first. */
+    /** Snapshots whose SnapshotInstalled record is not durable yet, oldest first. */
     private final ArrayDeque<Install> installs = new ArrayDeque<>();
 
     private long tick;
@@ -49,7 +49,7 @@ final class PaxosDurability {
     }
 
     /** Records that this batch installs the snapshot. */
-    void installs(long batch, Input.StateFetched state) {
+    void installs(long batch, Input.SnapshotFetched state) {
         installs.addLast(new Install(batch, state));
     }
 
@@ -94,7 +94,7 @@ final class PaxosDurability {
     }
 
     /** Removes and returns the oldest snapshot whose record has become durable; null if there is none. */
-    Input.@Nullable StateFetched nextInstall() {
+    Input.@Nullable SnapshotFetched nextInstall() {
         return !installs.isEmpty() && isDurable(installs.getFirst().batch())
                 ? installs.removeFirst().state()
                 : null;

@@ -9,7 +9,7 @@ import io.fluxkeeper.core.consensus.lead.Follower;
  * as decided or as accepted under this leader's ballot.
  */
 final class PaxosFollower extends Follower {
-    final Bond bond;
+    final PaxosFollowerSession session;
     /** The end of the leader's log when the follower joined. The follower serves once it has reached this slot. */
     final Zxid target;
     /** The last decided slot sent to the follower. */
@@ -17,21 +17,21 @@ final class PaxosFollower extends Follower {
 
     boolean serves;
     /** Whether the follower is waiting for a snapshot. It sends a new Join after installing it. */
-    boolean lacksState;
+    boolean awaitsSnapshot;
 
     /** @param held the follower's last decided slot; zero if its log has diverged */
     PaxosFollower(PeerId id, PaxosMessage.Join join, Zxid held, Zxid target, long now) {
         super(id, join.voter(), held, now);
         this.target = target;
-        bond = join.bond();
+        session = join.session();
     }
 
     void sent(PaxosLog.Value value) {
         sent(value.slot(), value.size());
     }
 
-    boolean hasEverything() {
-        return !lacksState && acked().compareTo(target) >= 0;
+    boolean isCaughtUp() {
+        return !awaitsSnapshot && acked().compareTo(target) >= 0;
     }
 
     @Override

@@ -4,14 +4,14 @@ import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.AcceptedTail;
 import io.fluxkeeper.core.consensus.BroadcastLog;
-import io.fluxkeeper.core.consensus.DeliveryShare;
+import io.fluxkeeper.core.consensus.DeliveryBudget;
 import io.fluxkeeper.core.consensus.DurableRecord;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Effects;
-import io.fluxkeeper.core.consensus.EnsembleMemory;
-import io.fluxkeeper.core.consensus.Entry;
-import io.fluxkeeper.core.consensus.History;
-import io.fluxkeeper.core.consensus.HistoryRetention;
+import io.fluxkeeper.core.consensus.PersistedMembership;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
+import io.fluxkeeper.core.consensus.InMemoryLog;
+import io.fluxkeeper.core.consensus.LogRetention;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.RecoveredLog;
 import java.util.ArrayDeque;
@@ -23,18 +23,18 @@ import org.jspecify.annotations.Nullable;
  * A Multi-Paxos peer's durable state: its promise, the values accepted for undecided slots, and the log of decided
  * slots. The only Multi-Paxos class that emits Persist and Deliver.
  *
- * <p>Slots are numbered with consecutive zxids. Decided slots are chained into a {@link History}, which is the same on
+ * <p>Slots are numbered with consecutive zxids. Decided slots are chained into a {@link InMemoryLog}, which is the same on
  * all peers. A <em>run</em> is the gap-free sequence of slots accepted under the current leader's ballot.
  */
 final class PaxosLog implements BroadcastLog {
     private final PaxosLimits limits;
-    private final History history;
+    private final InMemoryLog history;
     private final AcceptedTail tail = new AcceptedTail();
     /** Entries that are decided but not yet delivered, oldest first. */
-    private final ArrayDeque<Entry> undelivered = new ArrayDeque<>();
+    private final ArrayDeque<ReplicatedEntry> undelivered = new ArrayDeque<>();
 
     private final PaxosDurability durability = new PaxosDurability();
-    private final HistoryRetention retention;
+    private final LogRetention retention;
 
     /** Persistent. Values with a lower ballot are rejected. */
     private Ballot promised;
@@ -51,14 +51,14 @@ final class PaxosLog implements BroadcastLog {
     private Zxid delivered;
     private long deliveredChain;
     /** The delivery budget of the current input batch. */
-    private final DeliveryShare share = new DeliveryShare();
+    private final DeliveryBudget deliveryBudget = new DeliveryBudget();
 
     private Effects effects;
 
     PaxosLog(RecoveredLog recovered, PaxosLimits limits, Effects effects) {
         this.limits = limits;
         this.effects = effects;
-        history = new History(recovered.base(), recovered.baseChain(), recovered.entries());
+        history = new InMemoryLog(recovered.base(), recovered.baseChain(), recovered.entries());
         recovered.accepted().forEach(tail::put);
         lastAcceptedBallot = recovered.accepted().stream()
                 .mapToLong(DurableRecord.Accepted::ballot)
@@ -79,7 +79,7 @@ final class PaxosLog implements BroadcastLog {
         }
         delivered = recovered.applied();
         deliveredChain = history.chainAt(delivered).getAsLong();
-        retention = new HistoryRetention(
+        retention = new LogRetention(
                 history,
                 recovered.base(),
                 limits.historyEntriesKept(),
@@ -96,7 +96,7 @@ final class PaxosLog implements BroadcastLog {
         durability.begin(stepTick);
     }
 
-    History history() {
+    InMemoryLog history() {
         return history;
     }
 
@@ -112,7 +112,7 @@ final class PaxosLog implements BroadcastLog {
     }
 
     @Override
-    public Zxid heldDurably() {
+    public Zxid lastDurable() {
         return durableRunEnd();
     }
 
@@ -122,8 +122,8 @@ final class PaxosLog implements BroadcastLog {
     }
 
     @Override
-    public long remember(EnsembleMemory memory) {
-        persist(new DurableRecord.Remembered(memory));
+    public long persistMembership(PersistedMembership memory) {
+        persist(new DurableRecord.MembershipUpdate(memory));
         return openBatch();
     }
 
@@ -136,7 +136,7 @@ final class PaxosLog implements BroadcastLog {
     }
 
     @Override
-    public HistoryRetention retention() {
+    public LogRetention retention() {
         return retention;
     }
 
@@ -253,7 +253,7 @@ final class PaxosLog implements BroadcastLog {
                     ballot,
                     vote);
         }
-        List<Entry> entries = Invariant.present(
+        List<ReplicatedEntry> entries = Invariant.present(
                 tail.chained(decided(), history.lastChain(), last),
                 "decided up to %s, but not every slot has a value here",
                 last);
@@ -264,9 +264,9 @@ final class PaxosLog implements BroadcastLog {
     }
 
     /** Appends decided entries from another peer, overriding any values accepted here for those slots. */
-    void learn(List<Entry> entries) {
+    void learn(List<ReplicatedEntry> entries) {
         writeDecided();
-        for (Entry entry : entries) {
+        for (ReplicatedEntry entry : entries) {
             history.append(entry);
             persist(new DurableRecord.Append(entry));
             durability.written(entry.zxid(), openBatch());
@@ -284,15 +284,15 @@ final class PaxosLog implements BroadcastLog {
     }
 
     /** Replaces the decided log with a snapshot, in one journal batch. Values accepted for later slots are kept. */
-    void install(Input.StateFetched state) {
+    void install(Input.SnapshotFetched state) {
         Invariant.check(state.zxid().isAfter(decided()), "a snapshot at %s must be newer than the last decided slot %s", state.zxid(), decided());
         long batch = openBatch();
         history.restartAt(state.zxid(), state.chain());
         tail.dropUpTo(state.zxid());
         undelivered.clear();
         durability.forgetSlots();
-        persist(new DurableRecord.StateInstalled(state.file(), state.zxid(), state.chain(), state.digest()));
-        // StateInstalled invalidates all earlier records, so rewrite the votes: an acceptor must never forget one.
+        persist(new DurableRecord.SnapshotInstalled(state.file(), state.zxid(), state.chain(), state.digest()));
+        // SnapshotInstalled invalidates all earlier records, so rewrite the votes: an acceptor must never forget one.
         tail.all().forEach(this::put);
         durability.installs(batch, state);
         decidedWritten = decided();
@@ -329,7 +329,7 @@ final class PaxosLog implements BroadcastLog {
     record Value(Zxid slot, byte[] payload, int size) {}
 
     /** Piggybacks the decided position on a journal batch that is written anyway, so a restart can apply more. */
-    void writeDecidedWithRest() {
+    void piggybackDecided() {
         if (durability.lastWritten() == openBatch()) {
             writeDecided();
         }
@@ -356,11 +356,11 @@ final class PaxosLog implements BroadcastLog {
     @Override
     public void persisted(long batch) {
         durability.persisted(batch);
-        for (Input.StateFetched state = durability.nextInstall(); state != null; state = durability.nextInstall()) {
-            effects.emit(Effect.InstallState.of(state));
+        for (Input.SnapshotFetched state = durability.nextInstall(); state != null; state = durability.nextInstall()) {
+            effects.emit(Effect.InstallSnapshot.of(state));
             delivered = state.zxid();
             deliveredChain = state.chain();
-            retention.stateInstalled(state.zxid());
+            retention.snapshotInstalled(state.zxid());
         }
         deliver();
     }
@@ -374,17 +374,17 @@ final class PaxosLog implements BroadcastLog {
 
     /** Delivers leftover entries within the remaining budget, then resets the budget for the next input batch. */
     @Override
-    public void endOfDrain() {
+    public void endOfBatch() {
         deliver();
-        share.renew();
+        deliveryBudget.reset();
         retention.delivered(delivered);
     }
 
     @Override
     public void deliver() {
-        while (!share.isUsedUp() && hasMoreToDeliver()) {
-            Entry entry = undelivered.removeFirst();
-            share.take(entry);
+        while (!deliveryBudget.isExhausted() && hasMoreToDeliver()) {
+            ReplicatedEntry entry = undelivered.removeFirst();
+            deliveryBudget.consume(entry);
             Invariant.check(entry.isChainedTo(delivered, deliveredChain), "%s does not continue %s", entry, delivered);
             delivered = entry.zxid();
             deliveredChain = entry.chain();
@@ -393,7 +393,7 @@ final class PaxosLog implements BroadcastLog {
     }
 
     @Override
-    public void stateCommitted(Zxid zxid) {
-        retention.stateCommitted(zxid, delivered);
+    public void checkpointed(Zxid zxid) {
+        retention.checkpointed(zxid, delivered);
     }
 }

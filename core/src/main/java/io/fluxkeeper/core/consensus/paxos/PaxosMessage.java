@@ -4,7 +4,7 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.DurableRecord;
 import io.fluxkeeper.core.consensus.Effect.When;
-import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.PeerMessage;
 import java.util.List;
 
@@ -173,7 +173,7 @@ public sealed interface PaxosMessage extends PeerMessage {
     }
 
     /** The response to {@link Fetch}: the next decided entries. */
-    record Learn(Ballot ballot, List<Entry> entries) implements PaxosMessage {
+    record Learn(Ballot ballot, List<ReplicatedEntry> entries) implements PaxosMessage {
         public Learn {
             entries = List.copyOf(entries);
         }
@@ -190,7 +190,7 @@ public sealed interface PaxosMessage extends PeerMessage {
     }
 
     /** Starts a snapshot transfer to a peer that the log cannot catch up. For a candidate, the session number is 0. */
-    record Snap(Bond bond, long transfer, Zxid zxid, long chain, long digest) implements PaxosMessage {
+    record Snap(PaxosFollowerSession session, long transfer, Zxid zxid, long chain, long digest) implements PaxosMessage {
         @Override
         public When when() {
             return When.NOW;
@@ -221,7 +221,7 @@ public sealed interface PaxosMessage extends PeerMessage {
     }
 
     /** Confirms that the sender still follows this leader and has not promised a higher ballot. */
-    record Pong(Bond bond, long round, boolean diskLow) implements PaxosMessage {
+    record Pong(PaxosFollowerSession session, long round, boolean diskLow) implements PaxosMessage {
         @Override
         public Lane lane() {
             return Lane.LIVE;
@@ -245,7 +245,7 @@ public sealed interface PaxosMessage extends PeerMessage {
      * @param chain the chain hash at {@code decided}
      * @param voter whether the sender's acceptances count toward a quorum
      */
-    record Join(Bond bond, long ensembleId, Zxid decided, long chain, boolean voter) implements PaxosMessage {
+    record Join(PaxosFollowerSession session, long ensembleId, Zxid decided, long chain, boolean voter) implements PaxosMessage {
         @Override
         public void handledBy(PeerId from, Handler role) {
             role.onJoin(from, this);
@@ -253,7 +253,7 @@ public sealed interface PaxosMessage extends PeerMessage {
     }
 
     /** Phase 2a: proposes these values for the consecutive slots after {@code after}. */
-    record Accept(Bond bond, Zxid after, List<byte[]> payloads) implements PaxosMessage {
+    record Accept(PaxosFollowerSession session, Zxid after, List<byte[]> payloads) implements PaxosMessage {
         public Accept {
             payloads = List.copyOf(payloads);
         }
@@ -272,7 +272,7 @@ public sealed interface PaxosMessage extends PeerMessage {
     /**
      * Phase 2b: for every slot up to {@code last}, the sender knows the decision or has accepted the leader's value.
      */
-    record Accepted(Bond bond, Zxid last) implements PaxosMessage {
+    record Accepted(PaxosFollowerSession session, Zxid last) implements PaxosMessage {
         @Override
         public void handledBy(PeerId from, Handler role) {
             role.onAccepted(from, this);
@@ -285,7 +285,7 @@ public sealed interface PaxosMessage extends PeerMessage {
      * @param chain the chain hash at {@code last}
      * @param serve whether the follower has caught up and may start serving
      */
-    record Decided(Bond bond, Zxid last, long chain, boolean serve) implements PaxosMessage {
+    record Decided(PaxosFollowerSession session, Zxid last, long chain, boolean serve) implements PaxosMessage {
         @Override
         public When when() {
             return When.NOW;
@@ -300,7 +300,7 @@ public sealed interface PaxosMessage extends PeerMessage {
     /**
      * Promotes a learner to voter, after a quorum of other peers has confirmed the leader since the learner caught up.
      */
-    record Admit(Bond bond) implements PaxosMessage {
+    record Admit(PaxosFollowerSession session) implements PaxosMessage {
         @Override
         public When when() {
             return When.NOW;
@@ -315,7 +315,7 @@ public sealed interface PaxosMessage extends PeerMessage {
     /**
      * Leader transfer: the leader is stepping down, and the receiver, which has the whole log, should start phase 1.
      */
-    record TakeOver(Bond bond) implements PaxosMessage {
+    record TakeOver(PaxosFollowerSession session) implements PaxosMessage {
         @Override
         public When when() {
             return When.NOW;

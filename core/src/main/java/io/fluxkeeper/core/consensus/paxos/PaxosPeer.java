@@ -3,9 +3,9 @@ package io.fluxkeeper.core.consensus.paxos;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.consensus.DurableRecord.MembershipMark;
 import io.fluxkeeper.core.consensus.Ensemble;
-import io.fluxkeeper.core.consensus.Founding;
+import io.fluxkeeper.core.consensus.Bootstrap;
 import io.fluxkeeper.core.consensus.LinkedPeer;
-import io.fluxkeeper.core.consensus.Position;
+import io.fluxkeeper.core.consensus.LogPosition;
 import io.fluxkeeper.core.consensus.RecoveredLog;
 import java.util.Objects;
 import java.util.random.RandomGenerator;
@@ -14,15 +14,15 @@ import org.jspecify.annotations.Nullable;
 /** The state that a Multi-Paxos peer keeps across role changes, with helpers for sending and switching roles. */
 final class PaxosPeer extends LinkedPeer {
     /** Unsafe recovery waits for this many election timeouts ({@code initTicks}). */
-    private static final int RESCUE_TIMES_INIT = 10;
+    private static final int RECOVERY_TIMEOUTS = 10;
 
     /** The number of rounds that unsafe recovery skips, to get ahead of any ballot that other peers may be using. */
-    static final int LEAP = 1_000;
+    static final int RECOVERY_ROUND_GAP = 1_000;
 
     final PaxosTiming timing;
     final PaxosLimits limits;
     final PaxosLog log;
-    final StateGiving giving;
+    final PaxosSnapshotTransfers snapshots;
     private final RandomGenerator random;
     private @Nullable RoleChange roleChange;
 
@@ -30,15 +30,15 @@ final class PaxosPeer extends LinkedPeer {
     private Ballot seen;
 
     /** The number of consecutive snapshot offers that were no newer than this peer's log. */
-    int olderStates;
+    int olderSnapshots;
 
-    private long stays;
+    private long joins;
     private long probes;
 
     /** Switches roles. After a switch, the calling role is no longer active and must return immediately. */
     interface RoleChange {
-        /** @param patience the ticks to wait before this peer starts a pre-vote */
-        void look(String note, long patience);
+        /** @param delayTicks the ticks to wait before this peer starts a pre-vote */
+        void startElection(String note, long delayTicks);
 
         void propose(boolean takeOver);
 
@@ -55,14 +55,14 @@ final class PaxosPeer extends LinkedPeer {
             PaxosTiming timing,
             PaxosLimits limits,
             RecoveredLog recovered,
-            Founding founding,
+            Bootstrap founding,
             RandomGenerator random) {
-        super(ensemble, founding, recovered, RESCUE_TIMES_INIT * timing.initTicks());
+        super(ensemble, founding, recovered, RECOVERY_TIMEOUTS * timing.initTicks());
         this.timing = timing;
         this.limits = limits;
         this.random = random;
         log = new PaxosLog(recovered, limits, NO_EFFECTS);
-        giving = new StateGiving(this);
+        snapshots = new PaxosSnapshotTransfers(this);
         seen = log.promised();
     }
 
@@ -92,20 +92,20 @@ final class PaxosPeer extends LinkedPeer {
     }
 
     @Override
-    public Position position() {
-        return new Position(0, log.contiguousLast());
+    public LogPosition position() {
+        return new LogPosition(0, log.contiguousLast());
     }
 
     @Override
-    protected long leapAhead() {
-        Ballot ballot = Ballot.of(Ballot.max(seen, log.promised()).round() + LEAP, self());
+    protected long promiseFarAhead() {
+        Ballot ballot = Ballot.of(Ballot.max(seen, log.promised()).round() + RECOVERY_ROUND_GAP, self());
         saw(ballot);
         log.promise(ballot);
         return ballot.number();
     }
 
-    long nextStay() {
-        return ++stays;
+    long nextJoin() {
+        return ++joins;
     }
 
     long nextProbe() {
@@ -122,22 +122,22 @@ final class PaxosPeer extends LinkedPeer {
     }
 
     /** A random election timeout of 1 to {@code electionTicks} ticks. The peer with the shortest one usually wins. */
-    long soon() {
+    long shortTimeout() {
         return 1L + random.nextInt(timing.electionTicks());
     }
 
     /** A random timeout that is long enough for another peer to win the election first. */
-    long later() {
-        return timing.electionTicks() + soon();
+    long longTimeout() {
+        return timing.electionTicks() + shortTimeout();
     }
 
     @Override
-    public void look(String note) {
-        roleChange().look(note, soon());
+    public void startElection(String note) {
+        roleChange().startElection(note, shortTimeout());
     }
 
-    void lookAfter(long patience, String note) {
-        roleChange().look(note, patience);
+    void startElectionAfter(long delayTicks, String note) {
+        roleChange().startElection(note, delayTicks);
     }
 
     void propose(boolean takeOver) {

@@ -10,7 +10,7 @@ interface PaxosRole extends PeerRole, PaxosMessage.Handler {
     @Nullable Ballot ballot();
 
     /** Whether this peer is the leader or has a live one, in which case it does not support other candidates. */
-    boolean hearsLeader();
+    boolean hasLiveLeader();
 
     default void linkUp(PeerId peer) {}
 }

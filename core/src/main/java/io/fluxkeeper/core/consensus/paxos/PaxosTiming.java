@@ -45,7 +45,7 @@ public record PaxosTiming(
     }
 
     /** How long a follower backs off before it retries a failed synchronization: one second by default. */
-    int restTicks() {
+    int backoffTicks() {
         return 5 * pingTicks;
     }
 }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Paxos phase 1, which completes a leader election. The candidate picks a new ballot, collects a quorum of promises for
  * all slots after its decided log, fetches any decided entries that it lacks, and determines the value that it must
- * propose for each remaining slot. Phase 2 is {@link Leading}.
+ * propose for each remaining slot. Phase 2 is {@link PaxosLeading}.
  */
 final class Proposer implements PaxosRole {
     /** Fills a gap: a slot for which no peer in the quorum has accepted a value. */
@@ -34,7 +34,7 @@ final class Proposer implements PaxosRole {
     /** The journal batch with this peer's own promise. */
     private long promiseBatch;
 
-    private long askedAt;
+    private long preparedAt;
     private long progressAt;
     /** The highest decided slot reported by any peer in the quorum. */
     private Zxid decidedMax = Zxid.ZERO;
@@ -84,7 +84,7 @@ final class Proposer implements PaxosRole {
     }
 
     @Override
-    public boolean hearsLeader() {
+    public boolean hasLiveLeader() {
         return false;
     }
 
@@ -98,7 +98,7 @@ final class Proposer implements PaxosRole {
         own.decided = peer.log.decided();
         own.complete = true;
         reports.put(peer.self(), own);
-        ask();
+        sendPrepares();
     }
 
     @Override
@@ -110,17 +110,17 @@ final class Proposer implements PaxosRole {
      * Sends phase 1a to all peers without a complete promise. It waits for this peer's own promise to be durable, which
      * guarantees that the ballot is never reused.
      */
-    private void ask() {
-        askedAt = peer.now();
+    private void sendPrepares() {
+        preparedAt = peer.now();
         for (PeerId other : peer.linked()) {
             Report report = reports.get(other);
             if (report == null || !report.complete) {
-                askFor(other, report == null ? from : report.nextPage);
+                sendPrepare(other, report == null ? from : report.nextPage);
             }
         }
     }
 
-    private void askFor(PeerId other, Zxid page) {
+    private void sendPrepare(PeerId other, Zxid page) {
         peer.send(other, new PaxosMessage.Prepare(ballot, page, takeOver));
     }
 
@@ -139,7 +139,7 @@ final class Proposer implements PaxosRole {
         if (promise.more()) {
             report.nextPage = AcceptedTail.next(
                     promise.votes().get(promise.votes().size() - 1).slot());
-            askFor(sender, report.nextPage);
+            sendPrepare(sender, report.nextPage);
         } else {
             report.complete = true;
             leadWhenComplete();
@@ -150,7 +150,7 @@ final class Proposer implements PaxosRole {
     private void leadWhenComplete() {
         TreeMap<PeerId, Report> complete = complete();
         if (source != null
-                || !peer.electorate.quorum().isReachedBy(complete.keySet())
+                || !peer.voterTracker.quorum().isReachedBy(complete.keySet())
                 || !peer.log.isDurable(promiseBatch)) {
             return;
         }
@@ -170,7 +170,7 @@ final class Proposer implements PaxosRole {
 
     private TreeMap<PeerId, Report> complete() {
         TreeMap<PeerId, Report> complete = new TreeMap<>(reports);
-        complete.entrySet().removeIf(each -> !each.getValue().complete || !peer.electorate.trusts(each.getKey()));
+        complete.entrySet().removeIf(each -> !each.getValue().complete || !peer.voterTracker.trusts(each.getKey()));
         return complete;
     }
 
@@ -187,15 +187,15 @@ final class Proposer implements PaxosRole {
         if (!sender.equals(source) || !learn.ballot().equals(ballot) || learner.isFetching()) {
             return;
         }
-        String refusal = learn.entries().isEmpty() ? "the peer sent none of the decided entries that it reported" : learner.learn(learn.entries());
-        if (refusal != null) {
-            giveUp(refusal);
+        String error = learn.entries().isEmpty() ? "the peer sent none of the decided entries that it reported" : learner.learn(learn.entries());
+        if (error != null) {
+            giveUp(error);
         } else {
-            fetchOn();
+            continueFetching();
         }
     }
 
-    private void fetchOn() {
+    private void continueFetching() {
         progressAt = peer.now();
         if (decidedMax.isAfter(peer.log.decided())) {
             fetchMore();
@@ -207,7 +207,7 @@ final class Proposer implements PaxosRole {
 
     @Override
     public void onSnap(PeerId sender, PaxosMessage.Snap snap) {
-        if (sender.equals(source) && snap.bond().ballot().equals(ballot)) {
+        if (sender.equals(source) && snap.session().ballot().equals(ballot)) {
             if (snap.zxid().isAfter(peer.log.decided())) {
                 learner.fetch(sender, snap);
             } else {
@@ -218,32 +218,32 @@ final class Proposer implements PaxosRole {
     }
 
     /** Returns whether this candidate accepts the snapshot. If not, the caller discards its file. */
-    boolean onStateFetched(Input.StateFetched fetched) {
+    boolean onSnapshotFetched(Input.SnapshotFetched fetched) {
         PeerId sender = source;
         if (sender == null || !learner.awaits(fetched.transfer())) {
             return false;
         }
         if (fetched.lineage() == Lineage.LACKS_CHANGES) {
-            peer.lookAfter(peer.timing.stateTransferTicksMax(), peer.standsAside(sender, fetched.zxid()));
+            peer.startElectionAfter(peer.timing.stateTransferTicksMax(), peer.divergedNote(sender, fetched.zxid()));
             return false;
         }
-        String refusal = learner.fetched(fetched);
-        if (refusal != null) {
-            giveUp(refusal);
+        String error = learner.fetched(fetched);
+        if (error != null) {
+            giveUp(error);
             return false;
         }
-        fetchOn();
+        continueFetching();
         return true;
     }
 
-    void onStateFetchFailed(Input.StateFetchFailed failed) {
+    void onSnapshotFetchFailed(Input.SnapshotFetchFailed failed) {
         if (learner.awaits(failed.transfer())) {
             giveUp("snapshot download failed: " + failed.reason());
         }
     }
 
     private void giveUp(String reason) {
-        peer.lookAfter(peer.later(), reason);
+        peer.startElectionAfter(peer.longTimeout(), reason);
     }
 
     // ---- phase 2a for the values found in phase 1
@@ -297,17 +297,17 @@ final class Proposer implements PaxosRole {
 
     @Override
     public void tick() {
-        int patience = learner.isFetching() ? peer.timing.stateTransferTicksMax() : peer.timing.initTicks();
-        if (peer.now() - progressAt > patience) {
+        int timeoutTicks = learner.isFetching() ? peer.timing.stateTransferTicksMax() : peer.timing.initTicks();
+        if (peer.now() - progressAt > timeoutTicks) {
             giveUp("no quorum of promises for ballot " + ballot);
-        } else if (peer.now() - askedAt >= peer.timing.electionTicks()) {
-            ask();
+        } else if (peer.now() - preparedAt >= peer.timing.electionTicks()) {
+            sendPrepares();
         }
     }
 
     @Override
     public void linkUp(PeerId other) {
-        askFor(other, from);
+        sendPrepare(other, from);
     }
 
     /** Discards the peer's promise, because its disk may have been wiped by the time it reconnects. */

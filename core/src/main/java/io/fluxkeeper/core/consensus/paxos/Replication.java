@@ -9,9 +9,9 @@ import java.util.List;
  */
 final class Replication {
     private final PaxosPeer peer;
-    private final Leading leading;
+    private final PaxosLeading leading;
 
-    Replication(PaxosPeer peer, Leading leading) {
+    Replication(PaxosPeer peer, PaxosLeading leading) {
         this.peer = peer;
         this.leading = leading;
     }
@@ -24,21 +24,21 @@ final class Replication {
         boolean known = peer.log.valuesAfter(follower.sent(), 0) != null;
         boolean tooMuch = peer.log.history().bytesAfter(follower.sent()) > peer.limits.diffBytesMax();
         // Do not send a second snapshot in a row: after it, the follower would lag just as far again.
-        if (!known || tooMuch && !peer.giving.isTaken(follower.id(), follower.sent())) {
-            giveState(follower);
+        if (!known || tooMuch && !peer.snapshots.hasInstalled(follower.id(), follower.sent())) {
+            startSnapshotTransfer(follower);
         } else {
-            peer.giving.taken(follower.id(), follower.sent());
+            peer.snapshots.onRejoined(follower.id(), follower.sent());
         }
     }
 
-    void giveState(PaxosFollower follower) {
-        follower.lacksState = true;
-        peer.giving.give(follower.id(), follower.bond);
+    void startSnapshotTransfer(PaxosFollower follower) {
+        follower.awaitsSnapshot = true;
+        peer.snapshots.start(follower.id(), follower.session);
     }
 
     /** Sends as many values as the window allows. Returns false if the follower had to be dropped. */
     private boolean pump(PaxosFollower follower) {
-        while (!follower.lacksState) {
+        while (!follower.awaitsSnapshot) {
             long room = peer.limits.windowBytes() - follower.inFlightBytes();
             if (room <= 0) {
                 return true;
@@ -55,31 +55,31 @@ final class Replication {
             }
             values.forEach(follower::sent);
             List<byte[]> payloads = values.stream().map(PaxosLog.Value::payload).toList();
-            peer.send(follower.id(), new PaxosMessage.Accept(follower.bond, after, payloads));
+            peer.send(follower.id(), new PaxosMessage.Accept(follower.session, after, payloads));
         }
         return true;
     }
 
     /** Sends pending values and decisions to the follower. */
-    void endOfDrain(PaxosFollower follower) {
+    void endOfBatch(PaxosFollower follower) {
         if (pump(follower)) {
-            tellDecided(follower);
+            sendDecided(follower);
         }
     }
 
     /** Sends the decided position, capped at the last slot sent. The message follows the values in the same lane. */
-    private void tellDecided(PaxosFollower follower) {
-        if (follower.lacksState) {
+    private void sendDecided(PaxosFollower follower) {
+        if (follower.awaitsSnapshot) {
             return;
         }
         peer.log.retention().sent(follower.id(), follower.sent());
         Zxid last = Zxid.min(peer.log.decided(), follower.sent());
-        boolean serve = !follower.serves && leading.isServing() && follower.hasEverything();
+        boolean serve = !follower.serves && leading.isServing() && follower.isCaughtUp();
         if (serve || last.isAfter(follower.decidedSent)) {
             follower.serves |= serve;
             follower.decidedSent = last;
             long chain = peer.log.history().chainAt(last).orElseThrow();
-            peer.send(follower.id(), new PaxosMessage.Decided(follower.bond, last, chain, serve));
+            peer.send(follower.id(), new PaxosMessage.Decided(follower.session, last, chain, serve));
         }
     }
 }

@@ -3,9 +3,9 @@
  * Depends on {@code core}, {@code core.binary} and {@code core.consensus}, but not on Zab.
  *
  * <p>Start at {@link io.fluxkeeper.core.consensus.paxos.SlotAcceptor} (single-decree Paxos), then read
- * {@code PaxosMessage} and {@link io.fluxkeeper.core.consensus.paxos.MultiPaxos}. Leader election is {@code Looking}
- * (pre-vote) and {@code Proposer} (phase 1). Log replication is {@code Leading} (phase 2), {@code Replication} and
- * {@code Following}. {@code Acceptor} and {@code Learner} are active in every role. {@code core/docs/paxos.md}
+ * {@code PaxosMessage} and {@link io.fluxkeeper.core.consensus.paxos.MultiPaxos}. Leader election is {@code PaxosLooking}
+ * (pre-vote) and {@code Proposer} (phase 1). Log replication is {@code PaxosLeading} (phase 2), {@code Replication} and
+ * {@code PaxosFollowing}. {@code Acceptor} and {@code Learner} are active in every role. {@code core/docs/paxos.md}
  * describes the messages, the steps and the differences from the papers.
  */
 @NullMarked

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Broadcast {
     private final ZabPeer peer;
-    private final Leading leading;
+    private final ZabLeading leading;
     /** The new epoch; 0 until discovery is done. */
     private long epoch;
     /** The journal batch with the leader's new currentEpoch. Once durable, it counts as the leader's ACK-NEWLEADER. */
@@ -22,7 +22,7 @@ final class Broadcast {
     private boolean established;
     private long counter;
 
-    Broadcast(ZabPeer peer, Leading leading) {
+    Broadcast(ZabPeer peer, ZabLeading leading) {
         this.peer = peer;
         this.leading = leading;
     }
@@ -74,14 +74,14 @@ final class Broadcast {
     private void sendUpToDate(ZabFollower follower) {
         follower.phase = Phase.UP_TO_DATE;
         follower.commitSent = Zxid.min(peer.log.committed(), follower.sent());
-        peer.sendNow(follower.id(), new ZabMessage.UpToDate(leading.bondOf(follower), peer.log.committed()));
+        peer.sendNow(follower.id(), new ZabMessage.UpToDate(leading.sessionOf(follower), peer.log.committed()));
     }
 
     /** Returns null if the epoch has run out of zxids, in which case this peer steps down. */
     @Nullable Zxid propose(byte[] payload) {
         Invariant.check(established, "cannot propose before epoch %d is established", epoch);
         if (counter >= peer.limits.counterMax()) {
-            peer.look("epoch " + epoch + " ran out of zxids at counter " + counter);
+            peer.startElection("epoch " + epoch + " ran out of zxids at counter " + counter);
             return null;
         }
         counter++;
@@ -114,7 +114,7 @@ final class Broadcast {
         Zxid committed = Zxid.min(peer.log.committed(), follower.sent());
         if (committed.isAfter(follower.commitSent)) {
             follower.commitSent = committed;
-            peer.sendNow(follower.id(), new ZabMessage.Commit(leading.bondOf(follower), committed));
+            peer.sendNow(follower.id(), new ZabMessage.Commit(leading.sessionOf(follower), committed));
         }
     }
 }

@@ -8,7 +8,7 @@ import io.fluxkeeper.core.consensus.zab.ZabFollower.Phase;
  */
 final class Discovery {
     private final ZabPeer peer;
-    private final Leading leading;
+    private final ZabLeading leading;
     /** The proposed epoch; 0 until a quorum has joined. */
     private long epoch;
     /** The journal batch with the leader's own promise. */
@@ -16,7 +16,7 @@ final class Discovery {
 
     private boolean done;
 
-    Discovery(ZabPeer peer, Leading leading) {
+    Discovery(ZabPeer peer, ZabLeading leading) {
         this.peer = peer;
         this.leading = leading;
     }
@@ -39,10 +39,10 @@ final class Discovery {
             proposeEpochWhenQuorum();
         } else if (follower.acceptedEpoch > epoch) {
             // This follower could never join the epoch. Restart the election to pick a higher one.
-            peer.look("peer " + follower.id() + " has promised epoch " + follower.acceptedEpoch + ", which is higher than " + epoch);
+            peer.startElection("peer " + follower.id() + " has promised epoch " + follower.acceptedEpoch + ", which is higher than " + epoch);
         } else {
             sendLeaderInfo(follower);
-            beginAnewWhenHopeless();
+            restartIfStuck();
         }
     }
 
@@ -51,9 +51,9 @@ final class Discovery {
      * promised this epoch in a session that broke before their ACKEPOCH arrived, since a repeated promise does not
      * count. Without a new epoch they would wait forever.
      */
-    private void beginAnewWhenHopeless() {
+    private void restartIfStuck() {
         if (!done && leading.isQuorum(follower -> true) && !leading.isQuorum(this::canCount)) {
-            peer.look("epoch " + epoch + " has no quorum: followers reconnected after promising it. Retrying with a new epoch");
+            peer.startElection("epoch " + epoch + " has no quorum: followers reconnected after promising it. Retrying with a new epoch");
         }
     }
 
@@ -75,7 +75,7 @@ final class Discovery {
     }
 
     private void sendLeaderInfo(ZabFollower follower) {
-        peer.send(follower.id(), new ZabMessage.LeaderInfo(leading.bondOf(follower)));
+        peer.send(follower.id(), new ZabMessage.LeaderInfo(leading.sessionOf(follower)));
     }
 
     /**
@@ -87,12 +87,12 @@ final class Discovery {
             return;
         }
         if (!follower.epochCounts) {
-            beginAnewWhenHopeless();
+            restartIfStuck();
             return;
         }
         int byEpoch = Long.compare(follower.currentEpoch, peer.log.currentEpoch());
         if (byEpoch > 0 || (byEpoch == 0 && follower.last.isAfter(peer.log.last()))) {
-            peer.look("follower " + follower.id() + " is ahead of the leader: " + follower.last + " of epoch "
+            peer.startElection("follower " + follower.id() + " is ahead of the leader: " + follower.last + " of epoch "
                     + follower.currentEpoch);
             return;
         }

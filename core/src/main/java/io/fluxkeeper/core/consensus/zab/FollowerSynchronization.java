@@ -3,8 +3,8 @@ package io.fluxkeeper.core.consensus.zab;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
-import io.fluxkeeper.core.consensus.Entry;
-import io.fluxkeeper.core.consensus.History;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
+import io.fluxkeeper.core.consensus.InMemoryLog;
 import io.fluxkeeper.core.consensus.Input;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -21,18 +21,18 @@ final class FollowerSynchronization {
     /** A NEWLEADER that is waiting for the snapshot download to finish. */
     private ZabMessage.@Nullable NewLeader waitingNewLeader;
     /** The position last reported to the leader; null before the first report. */
-    private @Nullable Zxid receipt;
+    private @Nullable Zxid lastReported;
 
     FollowerSynchronization(ZabPeer peer, PeerId leader) {
         this.peer = peer;
         this.leader = leader;
     }
 
-    private History history() {
+    private InMemoryLog history() {
         return peer.log.history();
     }
 
-    boolean isUnderWay() {
+    boolean isInProgress() {
         return stage != null;
     }
 
@@ -41,7 +41,7 @@ final class FollowerSynchronization {
     }
 
     @Nullable String begin(ZabMessage.Diff diff) {
-        if (!diff.from().equals(peer.log.last()) || !history().holds(diff.from(), diff.chain())) {
+        if (!diff.from().equals(peer.log.last()) || !history().contains(diff.from(), diff.chain())) {
             return "DIFF from " + diff.from() + " does not match this peer's log, which ends at " + peer.log.last();
         }
         start(StagedSync.diff(diff.from(), diff.chain()));
@@ -50,7 +50,7 @@ final class FollowerSynchronization {
 
     /** Returns false if the log cannot be truncated to that entry, after sending the leader an alternative. */
     boolean begin(ZabMessage.Trunc trunc) {
-        if (history().holds(trunc.to(), trunc.chain()) && !peer.log.committed().isAfter(trunc.to())) {
+        if (history().contains(trunc.to(), trunc.chain()) && !peer.log.committed().isAfter(trunc.to())) {
             start(StagedSync.trunc(trunc.to(), trunc.chain()));
             return true;
         }
@@ -68,20 +68,20 @@ final class FollowerSynchronization {
                 && !peer.log.committed().isAfter(held);
         peer.send(
                 leader,
-                new ZabMessage.TruncRefused(trunc.bond(), usable ? held : null, usable ? chain.getAsLong() : 0));
+                new ZabMessage.TruncRefused(trunc.session(), usable ? held : null, usable ? chain.getAsLong() : 0));
     }
 
     void begin(ZabMessage.Snap snap) {
         start(StagedSync.snap(snap));
-        peer.emit(new Effect.FetchState(leader, peer.linkTo(leader), snap.transfer(), snap.zxid(), snap.digest()));
+        peer.emit(new Effect.FetchSnapshot(leader, peer.linkTo(leader), snap.transfer(), snap.zxid(), snap.digest()));
     }
 
     private void start(StagedSync begun) {
         stage = begun;
-        receipt = null;
+        lastReported = null;
     }
 
-    @Nullable String take(Entry entry) {
+    @Nullable String stageEntry(ReplicatedEntry entry) {
         StagedSync staging = stage;
         if (staging == null) {
             return "PROPOSAL before DIFF, TRUNC or SNAP";
@@ -117,7 +117,7 @@ final class FollowerSynchronization {
         if (complete == null || newLeader == null || complete.isFetching()) {
             return null;
         }
-        peer.log.adopt(complete, newLeader.bond().epoch());
+        peer.log.adopt(complete, newLeader.session().epoch());
         peer.emit(new Effect.Synchronized(
                 leader, complete.mode(), complete.begin(), complete.entries().size()));
         stage = null;
@@ -130,7 +130,7 @@ final class FollowerSynchronization {
         return stage != null && stage.isFetching() && stage.isFor(transfer);
     }
 
-    @Nullable String fetched(Input.StateFetched fetched) {
+    @Nullable String fetched(Input.SnapshotFetched fetched) {
         return stage != null && stage.fetched(fetched)
                 ? null
                 : "the downloaded snapshot, at " + fetched.zxid() + ", is not the one announced";
@@ -140,20 +140,20 @@ final class FollowerSynchronization {
      * Reports progress to the leader. The first report is always sent, because it also confirms a TRUNC. Reports stop
      * after NEWLEADER; otherwise the leader could send more than one window beyond it.
      */
-    void sendReceipt(Bond bond) {
+    void sendProgress(ZabFollowerSession session) {
         if (stage != null
                 && waitingNewLeader == null
-                && (receipt == null || stage.end().isAfter(receipt))) {
-            receipt = stage.end();
-            peer.send(leader, new ZabMessage.SyncProgress(bond, receipt));
+                && (lastReported == null || stage.end().isAfter(lastReported))) {
+            lastReported = stage.end();
+            peer.send(leader, new ZabMessage.SyncProgress(session, lastReported));
         }
     }
 
     /** Aborts the synchronization. The log is unchanged, and any downloaded snapshot is deleted. */
     void drop() {
-        Input.StateFetched state = stage == null ? null : stage.state();
+        Input.SnapshotFetched state = stage == null ? null : stage.state();
         if (state != null) {
-            peer.emit(new Effect.DiscardState(state.transfer(), state.file()));
+            peer.emit(new Effect.DiscardSnapshot(state.transfer(), state.file()));
         }
         stage = null;
         waitingNewLeader = null;

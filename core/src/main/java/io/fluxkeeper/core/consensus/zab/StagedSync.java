@@ -2,7 +2,7 @@ package io.fluxkeeper.core.consensus.zab;
 
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
-import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.Input;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -20,9 +20,9 @@ final class StagedSync {
     private final @Nullable Long transfer;
     private final long digest;
     private final long beginChain;
-    private final List<Entry> entries = new ArrayList<>();
+    private final List<ReplicatedEntry> entries = new ArrayList<>();
     private long bytes;
-    private Input.@Nullable StateFetched state;
+    private Input.@Nullable SnapshotFetched state;
 
     private StagedSync(Effect.SyncMode mode, Zxid begin, long beginChain, @Nullable Long transfer, long digest) {
         this.mode = mode;
@@ -69,12 +69,12 @@ final class StagedSync {
     }
 
     /** Whether exactly this entry is already staged. */
-    boolean holds(Entry entry) {
-        int index = Collections.binarySearch(entries, entry, Comparator.comparing(Entry::zxid));
+    boolean holds(ReplicatedEntry entry) {
+        int index = Collections.binarySearch(entries, entry, Comparator.comparing(ReplicatedEntry::zxid));
         return index >= 0 && entries.get(index).chain() == entry.chain();
     }
 
-    List<Entry> entries() {
+    List<ReplicatedEntry> entries() {
         return entries;
     }
 
@@ -83,7 +83,7 @@ final class StagedSync {
     }
 
     /** Returns false if the entry does not continue the staged data. */
-    boolean add(Entry entry) {
+    boolean add(ReplicatedEntry entry) {
         if (!entry.zxid().follows(end()) || !entry.isChainedTo(end(), endChain())) {
             return false;
         }
@@ -93,7 +93,7 @@ final class StagedSync {
     }
 
     /** The downloaded snapshot; null until it arrives, and for DIFF and TRUNC. */
-    Input.@Nullable StateFetched state() {
+    Input.@Nullable SnapshotFetched state() {
         return state;
     }
 
@@ -106,7 +106,7 @@ final class StagedSync {
     }
 
     /** Returns false if the snapshot is not the one that the leader announced. */
-    boolean fetched(Input.StateFetched fetched) {
+    boolean fetched(Input.SnapshotFetched fetched) {
         if (!fetched.zxid().equals(begin) || fetched.chain() != beginChain || fetched.digest() != digest) {
             return false;
         }

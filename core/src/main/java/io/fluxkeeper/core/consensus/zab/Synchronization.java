@@ -3,8 +3,8 @@ package io.fluxkeeper.core.consensus.zab;
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
-import io.fluxkeeper.core.consensus.Entry;
-import io.fluxkeeper.core.consensus.History;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
+import io.fluxkeeper.core.consensus.InMemoryLog;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.zab.ZabFollower.Phase;
 import java.util.List;
@@ -17,29 +17,29 @@ import org.jspecify.annotations.Nullable;
  */
 final class Synchronization {
     private final ZabPeer peer;
-    private final Leading leading;
+    private final ZabLeading leading;
     private long transfers;
 
-    Synchronization(ZabPeer peer, Leading leading) {
+    Synchronization(ZabPeer peer, ZabLeading leading) {
         this.peer = peer;
         this.leading = leading;
     }
 
-    private History history() {
+    private InMemoryLog history() {
         return peer.log.history();
     }
 
     /** Chooses DIFF, TRUNC or SNAP, based on where the follower's log ends. */
     void begin(ZabFollower follower) {
-        Zxid common = commonWith(follower.last, follower.lastChain);
+        Zxid common = matchPoint(follower.last, follower.lastChain);
         if (common == null || history().bytesAfter(common) > peer.limits.diffBytesMax()) {
-            orderState(follower);
+            startSnapshotTransfer(follower);
         } else if (common.equals(follower.last)) {
-            peer.sendNow(follower.id(), new ZabMessage.Diff(leading.bondOf(follower), common, follower.lastChain));
+            peer.sendNow(follower.id(), new ZabMessage.Diff(leading.sessionOf(follower), common, follower.lastChain));
             startAt(follower, common);
         } else {
             long chain = history().chainAt(common).getAsLong();
-            peer.sendNow(follower.id(), new ZabMessage.Trunc(leading.bondOf(follower), common, chain));
+            peer.sendNow(follower.id(), new ZabMessage.Trunc(leading.sessionOf(follower), common, chain));
             follower.truncOffered(common);
         }
     }
@@ -49,7 +49,7 @@ final class Synchronization {
      * before it, which the follower must confirm. Null if the follower needs a snapshot, because it lags behind the
      * retained log or has a different entry with the same zxid (corruption).
      */
-    private @Nullable Zxid commonWith(Zxid last, long chain) {
+    private @Nullable Zxid matchPoint(Zxid last, long chain) {
         OptionalLong here = history().chainAt(last);
         if (here.isPresent()) {
             return here.getAsLong() == chain ? last : null;
@@ -69,18 +69,18 @@ final class Synchronization {
         }
         Zxid held = refused.held();
         if (held == null || held.compareTo(follower.sent()) >= 0) {
-            orderState(follower);
+            startSnapshotTransfer(follower);
             return;
         }
         follower.last = held;
         follower.lastChain = refused.chain();
-        Zxid common = commonWith(held, refused.chain());
+        Zxid common = matchPoint(held, refused.chain());
         if (common == null || history().bytesAfter(common) > peer.limits.diffBytesMax()) {
-            orderState(follower);
+            startSnapshotTransfer(follower);
             return;
         }
         long chain = history().chainAt(common).getAsLong();
-        peer.sendNow(follower.id(), new ZabMessage.Trunc(leading.bondOf(follower), common, chain));
+        peer.sendNow(follower.id(), new ZabMessage.Trunc(leading.sessionOf(follower), common, chain));
         follower.truncOffered(common);
     }
 
@@ -95,35 +95,35 @@ final class Synchronization {
 
     // ---- snapshot transfer
 
-    private void orderState(ZabFollower follower) {
+    private void startSnapshotTransfer(ZabFollower follower) {
         // The id is unique in the ensemble, because only one leader per epoch gets this far.
         follower.transfer = Zxid.of(leading.epoch(), ++transfers).value();
         follower.transferSince = peer.now();
         follower.phase = Phase.STATE_ORDERED;
-        peer.log.retention().pin(follower.transfer, history().base(), peer.votesOrWill(follower.id()));
-        peer.emit(new Effect.OfferState(follower.id(), peer.linkTo(follower.id()), follower.transfer));
+        peer.log.retention().pin(follower.transfer, history().base(), peer.isOrWillBeVoter(follower.id()));
+        peer.emit(new Effect.PinSnapshot(follower.id(), peer.linkTo(follower.id()), follower.transfer));
     }
 
-    void statePinned(Input.StatePinned pinned) {
+    void snapshotPinned(Input.SnapshotPinned pinned) {
         ZabFollower follower = byTransfer(pinned.transfer());
         if (follower == null || follower.phase != Phase.STATE_ORDERED) {
-            peer.emit(new Effect.ReleaseState(pinned.transfer()));
+            peer.emit(new Effect.ReleaseSnapshot(pinned.transfer()));
             return;
         }
-        if (!history().holds(pinned.zxid(), pinned.chain())) {
+        if (!history().contains(pinned.zxid(), pinned.chain())) {
             leading.drop(follower, "the snapshot pinned at " + pinned.zxid() + " does not match the log");
             return;
         }
-        peer.log.retention().pin(follower.transfer, pinned.zxid(), peer.votesOrWill(follower.id()));
+        peer.log.retention().pin(follower.transfer, pinned.zxid(), peer.isOrWillBeVoter(follower.id()));
         peer.sendNow(
                 follower.id(),
                 new ZabMessage.Snap(
-                        leading.bondOf(follower), pinned.transfer(), pinned.zxid(), pinned.chain(), pinned.digest()));
+                        leading.sessionOf(follower), pinned.transfer(), pinned.zxid(), pinned.chain(), pinned.digest()));
         startAt(follower, pinned.zxid());
     }
 
     /** The host has unpinned the snapshot. The log after the snapshot is retained independently of that. */
-    void stateReleased(long transfer) {
+    void snapshotReleased(long transfer) {
         ZabFollower follower = byTransfer(transfer);
         if (follower != null && follower.phase == Phase.STATE_ORDERED) {
             leading.drop(follower, "could not pin a snapshot to send");
@@ -135,7 +135,7 @@ final class Synchronization {
      * follower, because the writes made during the installation may exceed normal retention.
      */
     void synced(ZabFollower follower) {
-        peer.log.retention().taken(follower.transfer, follower.id(), follower.sent());
+        peer.log.retention().snapshotReceived(follower.transfer, follower.id(), follower.sent());
         endTransfer(follower);
     }
 
@@ -148,7 +148,7 @@ final class Synchronization {
     private void endTransfer(ZabFollower follower) {
         if (follower.transfer != 0) {
             peer.log.retention().unpin(follower.transfer);
-            peer.emit(new Effect.ReleaseState(follower.transfer));
+            peer.emit(new Effect.ReleaseSnapshot(follower.transfer));
             follower.transfer = 0;
         }
     }
@@ -174,12 +174,12 @@ final class Synchronization {
     void tick() {
         for (ZabFollower follower : List.copyOf(leading.followers())) {
             if (follower.transfer != 0) {
-                limit(follower);
+                enforceLimits(follower);
             }
         }
     }
 
-    private void limit(ZabFollower follower) {
+    private void enforceLimits(ZabFollower follower) {
         if (peer.now() - follower.transferSince > peer.timing.stateTransferTicksMax()) {
             leading.drop(follower, "snapshot transfer timed out");
         } else if (peer.log.retention().isOutrun()) {
@@ -203,7 +203,7 @@ final class Synchronization {
         if (follower.phase == Phase.SYNCING && follower.sent().compareTo(follower.target) >= 0) {
             long chain = history().chainAt(follower.sent()).getAsLong();
             // NEWLEADER must wait until the leader's own currentEpoch is durable.
-            peer.send(follower.id(), new ZabMessage.NewLeader(leading.bondOf(follower), follower.sent(), chain));
+            peer.send(follower.id(), new ZabMessage.NewLeader(leading.sessionOf(follower), follower.sent(), chain));
             follower.phase = Phase.NEW_LEADER_SENT;
         }
     }
@@ -214,13 +214,13 @@ final class Synchronization {
             if (room <= 0) {
                 return;
             }
-            List<Entry> entries = history().after(follower.sent(), Math.min(room, peer.limits.messageBytesMax()));
+            List<ReplicatedEntry> entries = history().after(follower.sent(), Math.min(room, peer.limits.messageBytesMax()));
             // An entry may exceed the window only if nothing else is in flight.
             if (entries.get(0).size() > room && follower.inFlightBytes() > 0) {
                 return;
             }
             Invariant.check(entries.get(0).previous().equals(follower.sent()), "gap after %s", follower.sent());
-            peer.sendNow(follower.id(), new ZabMessage.Proposals(leading.bondOf(follower), entries));
+            peer.sendNow(follower.id(), new ZabMessage.Proposals(leading.sessionOf(follower), entries));
             entries.forEach(follower::sent);
         }
     }

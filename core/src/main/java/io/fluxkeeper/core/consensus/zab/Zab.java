@@ -5,7 +5,7 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Ensemble;
 import io.fluxkeeper.core.consensus.Input;
-import io.fluxkeeper.core.consensus.Introduction;
+import io.fluxkeeper.core.consensus.MembershipStatus;
 import io.fluxkeeper.core.consensus.PeerMessage;
 import io.fluxkeeper.core.consensus.RecoveredLog;
 import io.fluxkeeper.core.consensus.RolePeer;
@@ -41,15 +41,15 @@ public final class Zab extends RolePeer<ZabRole> {
         super(peer, peer.timing.diskStallTicks(), note);
         this.peer = peer;
         peer.changeRolesBy(new Changes());
-        beginAs(new Looking(peer, null, false));
+        beginAs(new FastLeaderElection(peer, null, false));
     }
 
     @Override
     protected void received(PeerId from, PeerMessage message) {
         if (message instanceof ZabMessage zab) {
             zab.handledBy(from, current());
-        } else if (message instanceof Introduction introduction) {
-            introduced(from, introduction);
+        } else if (message instanceof MembershipStatus introduction) {
+            onMembershipStatus(from, introduction);
         } else {
             Invariant.check(false, "not a Zab message: %s", message);
         }
@@ -67,61 +67,61 @@ public final class Zab extends RolePeer<ZabRole> {
 
     @Override
     protected boolean precedesAnyLoss(long leadership) {
-        return leadership < ZabPeer.LEAP || leadership <= peer.log.currentEpoch();
+        return leadership < ZabPeer.RECOVERY_EPOCH_GAP || leadership <= peer.log.currentEpoch();
     }
 
     @Override
-    protected void statePinned(Input.StatePinned pinned) {
-        if (current() instanceof Leading leading) {
-            leading.statePinned(pinned);
+    protected void snapshotPinned(Input.SnapshotPinned pinned) {
+        if (current() instanceof ZabLeading leading) {
+            leading.snapshotPinned(pinned);
         } else {
-            peer.emit(new Effect.ReleaseState(pinned.transfer()));
+            peer.emit(new Effect.ReleaseSnapshot(pinned.transfer()));
         }
     }
 
     @Override
-    protected void stateReleased(Input.StateReleased released) {
-        if (current() instanceof Leading leading) {
-            leading.stateReleased(released.transfer());
+    protected void snapshotReleased(Input.SnapshotReleased released) {
+        if (current() instanceof ZabLeading leading) {
+            leading.snapshotReleased(released.transfer());
         }
     }
 
     @Override
-    protected boolean stateFetched(Input.StateFetched fetched) {
-        return current() instanceof Following following && following.onStateFetched(fetched);
+    protected boolean snapshotFetched(Input.SnapshotFetched fetched) {
+        return current() instanceof ZabFollowing following && following.onSnapshotFetched(fetched);
     }
 
     @Override
-    protected void stateFetchFailed(Input.StateFetchFailed failed) {
-        if (current() instanceof Following following) {
-            following.onStateFetchFailed(failed);
+    protected void snapshotFetchFailed(Input.SnapshotFetchFailed failed) {
+        if (current() instanceof ZabFollowing following) {
+            following.onSnapshotFetchFailed(failed);
         }
     }
 
     private final class Changes implements ZabPeer.RoleChange {
         @Override
-        public void look(String reason, @Nullable PeerId favour) {
+        public void startElection(String reason, @Nullable PeerId favour) {
             note(reason);
             // Yield for one election only: the next one may need this peer's log.
             boolean yields = health().isSlow() && current().isServing();
-            become(new Looking(peer, favour, yields));
+            become(new FastLeaderElection(peer, favour, yields));
         }
 
         @Override
         public void follow(PeerId leader) {
-            become(new Following(peer, leader));
+            become(new ZabFollowing(peer, leader));
         }
 
         @Override
         public void lead() {
             Map<PeerId, ZabMessage.FollowerInfo> waiting =
-                    current() instanceof Looking looking ? looking.waiting() : Map.of();
-            become(new Leading(peer, health(), waiting));
+                    current() instanceof FastLeaderElection looking ? looking.waiting() : Map.of();
+            become(new ZabLeading(peer, health(), waiting));
         }
 
         @Override
         public void statusChanged() {
-            tellStatus();
+            emitStatus();
         }
     }
 }

@@ -6,18 +6,18 @@ import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.binary.MalformedBytesException;
 import io.fluxkeeper.core.consensus.EntryCodec;
-import io.fluxkeeper.core.consensus.Greeting;
+import io.fluxkeeper.core.consensus.MembershipState;
 import io.fluxkeeper.core.consensus.HealthReport;
-import io.fluxkeeper.core.consensus.Introduction;
+import io.fluxkeeper.core.consensus.MembershipStatus;
 import io.fluxkeeper.core.consensus.PeerMessage;
 import io.fluxkeeper.core.consensus.PeerMessageCodec;
 import io.fluxkeeper.core.consensus.Role;
 import org.jspecify.annotations.Nullable;
 
-/** Serializes {@link ZabMessage}s and the shared messages such as {@link Introduction}. Owns tags 1 to 63. */
+/** Serializes {@link ZabMessage}s and the shared messages such as {@link MembershipStatus}. Owns tags 1 to 63. */
 public final class ZabCodec implements PeerMessageCodec {
     private static final int TAG_MAX = 63;
-    private static final int INTRODUCTION = 1;
+    private static final int MEMBERSHIP_STATUS = 1;
     private static final int VOTE = 2;
     private static final int FOLLOWER_INFO = 3;
     private static final int LEADER_INFO = 4;
@@ -37,7 +37,7 @@ public final class ZabCodec implements PeerMessageCodec {
     private static final int PONG = 18;
     private static final int ADMIT = 19;
     private static final int TAKE_OVER = 20;
-    private static final int GREETING = 21;
+    private static final int MEMBERSHIP_STATE = 21;
     private static final int HEALTH_REPORT = 40;
 
     @Override
@@ -47,56 +47,56 @@ public final class ZabCodec implements PeerMessageCodec {
 
     @Override
     public boolean write(PeerMessage message, BinaryWriter out) {
-        if (message instanceof Introduction introduction) {
-            introduction.writeTo(out.writeByte(INTRODUCTION));
+        if (message instanceof MembershipStatus introduction) {
+            introduction.writeTo(out.writeByte(MEMBERSHIP_STATUS));
             return true;
         }
         if (message instanceof HealthReport report) {
             report.writeTo(out.writeByte(HEALTH_REPORT));
             return true;
         }
-        if (message instanceof Greeting greeting) {
-            greeting.writeTo(out.writeByte(GREETING));
+        if (message instanceof MembershipState greeting) {
+            greeting.writeTo(out.writeByte(MEMBERSHIP_STATE));
             return true;
         }
         if (message instanceof ZabMessage zab) {
             // The sender is not encoded, because the link identifies it.
-            zab.handledBy(NOBODY, new Writing(out));
+            zab.handledBy(UNUSED_SENDER, new Encoder(out));
             return true;
         }
         return false;
     }
 
-    private static final PeerId NOBODY = new PeerId(1);
+    private static final PeerId UNUSED_SENDER = new PeerId(1);
 
     @Override
     public PeerMessage read(int tag, BinaryReader in) {
         return switch (tag) {
-            case INTRODUCTION -> Introduction.readFrom(in);
-            case GREETING -> Greeting.readFrom(in);
+            case MEMBERSHIP_STATUS -> MembershipStatus.readFrom(in);
+            case MEMBERSHIP_STATE -> MembershipState.readFrom(in);
             case HEALTH_REPORT -> HealthReport.readFrom(in);
             case VOTE -> readVote(in);
             case FOLLOWER_INFO ->
                 new ZabMessage.FollowerInfo(in.readLong(), in.readLong(), readEpoch(in), in.readBoolean());
-            case LEADER_INFO -> new ZabMessage.LeaderInfo(readBond(in));
+            case LEADER_INFO -> new ZabMessage.LeaderInfo(readSession(in));
             case ACK_EPOCH ->
-                new ZabMessage.AckEpoch(readBond(in), in.readBoolean(), readEpoch(in), readZxid(in), in.readLong());
-            case DIFF -> new ZabMessage.Diff(readBond(in), readZxid(in), in.readLong());
-            case TRUNC -> new ZabMessage.Trunc(readBond(in), readZxid(in), in.readLong());
+                new ZabMessage.AckEpoch(readSession(in), in.readBoolean(), readEpoch(in), readZxid(in), in.readLong());
+            case DIFF -> new ZabMessage.Diff(readSession(in), readZxid(in), in.readLong());
+            case TRUNC -> new ZabMessage.Trunc(readSession(in), readZxid(in), in.readLong());
             case TRUNC_REFUSED ->
-                new ZabMessage.TruncRefused(readBond(in), in.readBoolean() ? readZxid(in) : null, in.readLong());
-            case SNAP -> new ZabMessage.Snap(readBond(in), in.readLong(), readZxid(in), in.readLong(), in.readLong());
-            case SYNC_PROGRESS -> new ZabMessage.SyncProgress(readBond(in), readZxid(in));
-            case NEW_LEADER -> new ZabMessage.NewLeader(readBond(in), readZxid(in), in.readLong());
-            case ACK_NEW_LEADER -> new ZabMessage.AckNewLeader(readBond(in), readZxid(in));
-            case UP_TO_DATE -> new ZabMessage.UpToDate(readBond(in), readZxid(in));
-            case PROPOSALS -> new ZabMessage.Proposals(readBond(in), EntryCodec.read(in));
-            case ACK -> new ZabMessage.Ack(readBond(in), readZxid(in));
-            case COMMIT -> new ZabMessage.Commit(readBond(in), readZxid(in));
-            case PING -> new ZabMessage.Ping(readBond(in), in.readLong());
-            case PONG -> new ZabMessage.Pong(readBond(in), in.readLong(), in.readBoolean());
-            case ADMIT -> new ZabMessage.Admit(readBond(in));
-            case TAKE_OVER -> new ZabMessage.TakeOver(readBond(in));
+                new ZabMessage.TruncRefused(readSession(in), in.readBoolean() ? readZxid(in) : null, in.readLong());
+            case SNAP -> new ZabMessage.Snap(readSession(in), in.readLong(), readZxid(in), in.readLong(), in.readLong());
+            case SYNC_PROGRESS -> new ZabMessage.SyncProgress(readSession(in), readZxid(in));
+            case NEW_LEADER -> new ZabMessage.NewLeader(readSession(in), readZxid(in), in.readLong());
+            case ACK_NEW_LEADER -> new ZabMessage.AckNewLeader(readSession(in), readZxid(in));
+            case UP_TO_DATE -> new ZabMessage.UpToDate(readSession(in), readZxid(in));
+            case PROPOSALS -> new ZabMessage.Proposals(readSession(in), EntryCodec.read(in));
+            case ACK -> new ZabMessage.Ack(readSession(in), readZxid(in));
+            case COMMIT -> new ZabMessage.Commit(readSession(in), readZxid(in));
+            case PING -> new ZabMessage.Ping(readSession(in), in.readLong());
+            case PONG -> new ZabMessage.Pong(readSession(in), in.readLong(), in.readBoolean());
+            case ADMIT -> new ZabMessage.Admit(readSession(in));
+            case TAKE_OVER -> new ZabMessage.TakeOver(readSession(in));
             default -> throw new MalformedBytesException("unknown Zab message tag " + tag);
         };
     }
@@ -120,8 +120,8 @@ public final class ZabCodec implements PeerMessageCodec {
         return new Candidate(epoch, last, new PeerId(id));
     }
 
-    private static Bond readBond(BinaryReader in) {
-        return new Bond(readEpoch(in), in.readLong());
+    private static ZabFollowerSession readSession(BinaryReader in) {
+        return new ZabFollowerSession(readEpoch(in), in.readLong());
     }
 
     private static long readEpoch(BinaryReader in) {
@@ -137,13 +137,13 @@ public final class ZabCodec implements PeerMessageCodec {
     }
 
     /** A visitor, so that a new message type does not compile until it has an encoding. */
-    private record Writing(BinaryWriter out) implements ZabMessage.Handler {
-        private BinaryWriter tagged(int tag, Bond bond) {
-            return out.writeByte(tag).writeLong(bond.epoch()).writeLong(bond.join());
+    private record Encoder(BinaryWriter out) implements ZabMessage.Handler {
+        private BinaryWriter tagged(int tag, ZabFollowerSession session) {
+            return out.writeByte(tag).writeLong(session.epoch()).writeLong(session.join());
         }
 
-        private BinaryWriter tagged(int tag, Bond bond, Zxid zxid) {
-            return tagged(tag, bond).writeLong(zxid.value());
+        private BinaryWriter tagged(int tag, ZabFollowerSession session, Zxid zxid) {
+            return tagged(tag, session).writeLong(zxid.value());
         }
 
         @Override
@@ -171,12 +171,12 @@ public final class ZabCodec implements PeerMessageCodec {
 
         @Override
         public void onLeaderInfo(PeerId from, ZabMessage.LeaderInfo info) {
-            tagged(LEADER_INFO, info.bond());
+            tagged(LEADER_INFO, info.session());
         }
 
         @Override
         public void onAckEpoch(PeerId from, ZabMessage.AckEpoch ack) {
-            tagged(ACK_EPOCH, ack.bond())
+            tagged(ACK_EPOCH, ack.session())
                     .writeBoolean(ack.counts())
                     .writeLong(ack.currentEpoch())
                     .writeLong(ack.last().value())
@@ -185,18 +185,18 @@ public final class ZabCodec implements PeerMessageCodec {
 
         @Override
         public void onDiff(PeerId from, ZabMessage.Diff diff) {
-            tagged(DIFF, diff.bond(), diff.from()).writeLong(diff.chain());
+            tagged(DIFF, diff.session(), diff.from()).writeLong(diff.chain());
         }
 
         @Override
         public void onTrunc(PeerId from, ZabMessage.Trunc trunc) {
-            tagged(TRUNC, trunc.bond(), trunc.to()).writeLong(trunc.chain());
+            tagged(TRUNC, trunc.session(), trunc.to()).writeLong(trunc.chain());
         }
 
         @Override
         public void onTruncRefused(PeerId from, ZabMessage.TruncRefused refused) {
             @Nullable Zxid held = refused.held();
-            tagged(TRUNC_REFUSED, refused.bond()).writeBoolean(held != null);
+            tagged(TRUNC_REFUSED, refused.session()).writeBoolean(held != null);
             if (held != null) {
                 out.writeLong(held.value());
             }
@@ -205,7 +205,7 @@ public final class ZabCodec implements PeerMessageCodec {
 
         @Override
         public void onSnap(PeerId from, ZabMessage.Snap snap) {
-            tagged(SNAP, snap.bond())
+            tagged(SNAP, snap.session())
                     .writeLong(snap.transfer())
                     .writeLong(snap.zxid().value())
                     .writeLong(snap.chain())
@@ -214,57 +214,57 @@ public final class ZabCodec implements PeerMessageCodec {
 
         @Override
         public void onSyncProgress(PeerId from, ZabMessage.SyncProgress progress) {
-            tagged(SYNC_PROGRESS, progress.bond(), progress.received());
+            tagged(SYNC_PROGRESS, progress.session(), progress.received());
         }
 
         @Override
         public void onNewLeader(PeerId from, ZabMessage.NewLeader newLeader) {
-            tagged(NEW_LEADER, newLeader.bond(), newLeader.last()).writeLong(newLeader.chain());
+            tagged(NEW_LEADER, newLeader.session(), newLeader.last()).writeLong(newLeader.chain());
         }
 
         @Override
         public void onAckNewLeader(PeerId from, ZabMessage.AckNewLeader ack) {
-            tagged(ACK_NEW_LEADER, ack.bond(), ack.last());
+            tagged(ACK_NEW_LEADER, ack.session(), ack.last());
         }
 
         @Override
         public void onUpToDate(PeerId from, ZabMessage.UpToDate upToDate) {
-            tagged(UP_TO_DATE, upToDate.bond(), upToDate.committed());
+            tagged(UP_TO_DATE, upToDate.session(), upToDate.committed());
         }
 
         @Override
         public void onProposals(PeerId from, ZabMessage.Proposals proposals) {
-            EntryCodec.write(proposals.entries(), tagged(PROPOSALS, proposals.bond()));
+            EntryCodec.write(proposals.entries(), tagged(PROPOSALS, proposals.session()));
         }
 
         @Override
         public void onAck(PeerId from, ZabMessage.Ack ack) {
-            tagged(ACK, ack.bond(), ack.last());
+            tagged(ACK, ack.session(), ack.last());
         }
 
         @Override
         public void onCommit(PeerId from, ZabMessage.Commit commit) {
-            tagged(COMMIT, commit.bond(), commit.last());
+            tagged(COMMIT, commit.session(), commit.last());
         }
 
         @Override
         public void onPing(PeerId from, ZabMessage.Ping ping) {
-            tagged(PING, ping.bond()).writeLong(ping.round());
+            tagged(PING, ping.session()).writeLong(ping.round());
         }
 
         @Override
         public void onPong(PeerId from, ZabMessage.Pong pong) {
-            tagged(PONG, pong.bond()).writeLong(pong.round()).writeBoolean(pong.diskLow());
+            tagged(PONG, pong.session()).writeLong(pong.round()).writeBoolean(pong.diskLow());
         }
 
         @Override
         public void onAdmit(PeerId from, ZabMessage.Admit admit) {
-            tagged(ADMIT, admit.bond());
+            tagged(ADMIT, admit.session());
         }
 
         @Override
         public void onTakeOver(PeerId from, ZabMessage.TakeOver takeOver) {
-            tagged(TAKE_OVER, takeOver.bond());
+            tagged(TAKE_OVER, takeOver.session());
         }
     }
 }

@@ -2,7 +2,7 @@ package io.fluxkeeper.core.consensus.zab;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.lead.Follower;
 
 /** The leader's view of a Zab follower and its progress through the phases. */
@@ -69,7 +69,7 @@ final class ZabFollower extends Follower {
         phase = Phase.SYNCING;
     }
 
-    void sent(Entry entry) {
+    void sent(ReplicatedEntry entry) {
         sent(entry.zxid(), entry.size());
     }
 

@@ -3,14 +3,14 @@ package io.fluxkeeper.core.consensus.zab;
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.BroadcastLog;
-import io.fluxkeeper.core.consensus.DeliveryShare;
+import io.fluxkeeper.core.consensus.DeliveryBudget;
 import io.fluxkeeper.core.consensus.DurableRecord;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Effects;
-import io.fluxkeeper.core.consensus.EnsembleMemory;
-import io.fluxkeeper.core.consensus.Entry;
-import io.fluxkeeper.core.consensus.History;
-import io.fluxkeeper.core.consensus.HistoryRetention;
+import io.fluxkeeper.core.consensus.PersistedMembership;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
+import io.fluxkeeper.core.consensus.InMemoryLog;
+import io.fluxkeeper.core.consensus.LogRetention;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.RecoveredLog;
 import java.util.ArrayDeque;
@@ -21,13 +21,13 @@ import java.util.ArrayDeque;
  */
 final class ZabLog implements BroadcastLog {
     private final ZabLimits limits;
-    private final History history;
+    private final InMemoryLog history;
     /** The batches that are not durable yet, oldest first. */
     private final ArrayDeque<Mark> marks = new ArrayDeque<>();
-    /** Snapshots whose StateInstalled record is not durable yet, oldest first. Delivery pauses while there are any. */
+    /** Snapshots whose SnapshotInstalled record is not durable yet, oldest first. Delivery pauses while there are any. */
     private final ArrayDeque<Install> installs = new ArrayDeque<>();
 
-    private final HistoryRetention retention;
+    private final LogRetention retention;
 
     /** Persistent; f.p in the paper: the highest epoch promised. */
     private long acceptedEpoch;
@@ -41,7 +41,7 @@ final class ZabLog implements BroadcastLog {
     private Zxid delivered;
     private long deliveredChain;
     /** The delivery budget of the current input batch. */
-    private final DeliveryShare share = new DeliveryShare();
+    private final DeliveryBudget deliveryBudget = new DeliveryBudget();
 
     private long durableBatch = -1;
     private long tick;
@@ -50,12 +50,12 @@ final class ZabLog implements BroadcastLog {
     /** @param last the log's last durable entry once this batch is durable */
     private record Mark(long batch, Zxid last, long tick) {}
 
-    private record Install(long batch, Input.StateFetched state) {}
+    private record Install(long batch, Input.SnapshotFetched state) {}
 
     ZabLog(RecoveredLog recovered, ZabLimits limits, Effects effects) {
         this.limits = limits;
         this.effects = effects;
-        history = new History(recovered.base(), recovered.baseChain(), recovered.entries());
+        history = new InMemoryLog(recovered.base(), recovered.baseChain(), recovered.entries());
         acceptedEpoch = recovered.acceptedEpoch();
         currentEpoch = recovered.currentEpoch();
         Invariant.check(
@@ -71,7 +71,7 @@ final class ZabLog implements BroadcastLog {
         durable = history.last();
         delivered = recovered.applied();
         deliveredChain = history.chainAt(delivered).getAsLong();
-        retention = new HistoryRetention(
+        retention = new LogRetention(
                 history,
                 recovered.base(),
                 limits.historyEntriesKept(),
@@ -86,7 +86,7 @@ final class ZabLog implements BroadcastLog {
         tick = stepTick;
     }
 
-    History history() {
+    InMemoryLog history() {
         return history;
     }
 
@@ -109,7 +109,7 @@ final class ZabLog implements BroadcastLog {
     }
 
     @Override
-    public Zxid heldDurably() {
+    public Zxid lastDurable() {
         return durable;
     }
 
@@ -119,8 +119,8 @@ final class ZabLog implements BroadcastLog {
     }
 
     @Override
-    public long remember(EnsembleMemory memory) {
-        persist(new DurableRecord.Remembered(memory));
+    public long persistMembership(PersistedMembership memory) {
+        persist(new DurableRecord.MembershipUpdate(memory));
         return openBatch();
     }
 
@@ -133,7 +133,7 @@ final class ZabLog implements BroadcastLog {
     }
 
     @Override
-    public HistoryRetention retention() {
+    public LogRetention retention() {
         return retention;
     }
 
@@ -172,13 +172,13 @@ final class ZabLog implements BroadcastLog {
         persist(new DurableRecord.Epochs(acceptedEpoch, currentEpoch));
     }
 
-    Entry propose(Zxid zxid, byte[] payload) {
-        Entry entry = history.append(zxid, payload);
+    ReplicatedEntry propose(Zxid zxid, byte[] payload) {
+        ReplicatedEntry entry = history.append(zxid, payload);
         persist(new DurableRecord.Append(entry));
         return entry;
     }
 
-    void append(Entry entry) {
+    void append(ReplicatedEntry entry) {
         history.append(entry);
         persist(new DurableRecord.Append(entry));
     }
@@ -196,9 +196,9 @@ final class ZabLog implements BroadcastLog {
                 stage.end(),
                 committed);
         long batch = openBatch();
-        Input.StateFetched state = stage.state();
+        Input.SnapshotFetched state = stage.state();
         if (state != null) {
-            installState(batch, state);
+            installSnapshot(batch, state);
         } else if (last().isAfter(stage.begin())) {
             truncateAfter(stage.begin());
         }
@@ -208,11 +208,11 @@ final class ZabLog implements BroadcastLog {
         Invariant.check(openBatch() == batch, "a synchronization was split over batches %d and %d", batch, openBatch());
     }
 
-    private void installState(long batch, Input.StateFetched state) {
+    private void installSnapshot(long batch, Input.SnapshotFetched state) {
         Invariant.check(!delivered.isAfter(state.zxid()), "a snapshot at %s would undo delivered entry %s", state.zxid(), delivered);
         history.restartAt(state.zxid(), state.chain());
         limitDurable(Zxid.ZERO);
-        persist(new DurableRecord.StateInstalled(state.file(), state.zxid(), state.chain(), state.digest()));
+        persist(new DurableRecord.SnapshotInstalled(state.file(), state.zxid(), state.chain(), state.digest()));
         installs.add(new Install(batch, state));
         committed = Zxid.max(committed, state.zxid());
     }
@@ -264,11 +264,11 @@ final class ZabLog implements BroadcastLog {
         }
         durableBatch = Math.max(durableBatch, batch);
         while (!installs.isEmpty() && installs.getFirst().batch() <= batch) {
-            Input.StateFetched state = installs.removeFirst().state();
-            effects.emit(Effect.InstallState.of(state));
+            Input.SnapshotFetched state = installs.removeFirst().state();
+            effects.emit(Effect.InstallSnapshot.of(state));
             delivered = state.zxid();
             deliveredChain = state.chain();
-            retention.stateInstalled(state.zxid());
+            retention.snapshotInstalled(state.zxid());
         }
         deliver();
     }
@@ -282,14 +282,14 @@ final class ZabLog implements BroadcastLog {
 
     @Override
     public void deliver() {
-        if (share.isUsedUp() || !hasMoreToDeliver()) {
+        if (deliveryBudget.isExhausted() || !hasMoreToDeliver()) {
             return;
         }
-        for (Entry entry : history.between(delivered, Zxid.min(committed, durable), DeliveryShare.ENTRIES_MAX)) {
-            if (share.isUsedUp()) {
+        for (ReplicatedEntry entry : history.between(delivered, Zxid.min(committed, durable), DeliveryBudget.ENTRIES_MAX)) {
+            if (deliveryBudget.isExhausted()) {
                 return;
             }
-            share.take(entry);
+            deliveryBudget.consume(entry);
             Invariant.check(entry.isChainedTo(delivered, deliveredChain), "%s does not continue %s", entry, delivered);
             delivered = entry.zxid();
             deliveredChain = entry.chain();
@@ -304,14 +304,14 @@ final class ZabLog implements BroadcastLog {
 
     /** Delivers leftover entries within the remaining budget, then resets the budget for the next input batch. */
     @Override
-    public void endOfDrain() {
+    public void endOfBatch() {
         deliver();
-        share.renew();
+        deliveryBudget.reset();
         retention.delivered(delivered);
     }
 
     @Override
-    public void stateCommitted(Zxid zxid) {
-        retention.stateCommitted(zxid, delivered);
+    public void checkpointed(Zxid zxid) {
+        retention.checkpointed(zxid, delivered);
     }
 }

@@ -2,7 +2,7 @@ package io.fluxkeeper.core.consensus.zab;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.PeerMessage;
 import io.fluxkeeper.core.consensus.Role;
 import java.util.List;
@@ -107,8 +107,8 @@ public sealed interface ZabMessage extends PeerMessage {
         }
     }
 
-    /** Proposes the new epoch, which is in {@code bond}. */
-    record LeaderInfo(Bond bond) implements ZabMessage {
+    /** Proposes the new epoch, which is in {@code session}. */
+    record LeaderInfo(ZabFollowerSession session) implements ZabMessage {
         @Override
         public void handledBy(PeerId from, Handler role) {
             role.onLeaderInfo(from, this);
@@ -120,7 +120,7 @@ public sealed interface ZabMessage extends PeerMessage {
      *
      * @param counts false if the follower had already promised this epoch, possibly to another leader
      */
-    record AckEpoch(Bond bond, boolean counts, long currentEpoch, Zxid last, long chain) implements ZabMessage {
+    record AckEpoch(ZabFollowerSession session, boolean counts, long currentEpoch, Zxid last, long chain) implements ZabMessage {
         @Override
         public void handledBy(PeerId from, Handler role) {
             role.onAckEpoch(from, this);
@@ -128,7 +128,7 @@ public sealed interface ZabMessage extends PeerMessage {
     }
 
     /** The follower's log, which ends at {@code from}, is a prefix of the leader's. The missing entries follow. */
-    record Diff(Bond bond, Zxid from, long chain) implements ZabMessage {
+    record Diff(ZabFollowerSession session, Zxid from, long chain) implements ZabMessage {
         @Override
         public void handledBy(PeerId from, Handler role) {
             role.onDiff(from, this);
@@ -138,7 +138,7 @@ public sealed interface ZabMessage extends PeerMessage {
     /**
      * Tells the follower to truncate its log after {@code to}, provided that it has that entry with this chain hash.
      */
-    record Trunc(Bond bond, Zxid to, long chain) implements ZabMessage {
+    record Trunc(ZabFollowerSession session, Zxid to, long chain) implements ZabMessage {
         @Override
         public void handledBy(PeerId from, Handler role) {
             role.onTrunc(from, this);
@@ -150,7 +150,7 @@ public sealed interface ZabMessage extends PeerMessage {
      *
      * @param held the follower's closest earlier entry; null if it has none that it could truncate to
      */
-    record TruncRefused(Bond bond, @Nullable Zxid held, long chain) implements ZabMessage {
+    record TruncRefused(ZabFollowerSession session, @Nullable Zxid held, long chain) implements ZabMessage {
         @Override
         public void handledBy(PeerId from, Handler role) {
             role.onTruncRefused(from, this);
@@ -158,7 +158,7 @@ public sealed interface ZabMessage extends PeerMessage {
     }
 
     /** Starts a snapshot transfer: the follower downloads the snapshot at {@code zxid}, and later entries follow. */
-    record Snap(Bond bond, long transfer, Zxid zxid, long chain, long digest) implements ZabMessage {
+    record Snap(ZabFollowerSession session, long transfer, Zxid zxid, long chain, long digest) implements ZabMessage {
         @Override
         public void handledBy(PeerId from, Handler role) {
             role.onSnap(from, this);
@@ -166,7 +166,7 @@ public sealed interface ZabMessage extends PeerMessage {
     }
 
     /** Flow control: the follower has received the entries up to {@code received}, but not persisted them. */
-    record SyncProgress(Bond bond, Zxid received) implements ZabMessage {
+    record SyncProgress(ZabFollowerSession session, Zxid received) implements ZabMessage {
         @Override
         public void handledBy(PeerId from, Handler role) {
             role.onSyncProgress(from, this);
@@ -174,7 +174,7 @@ public sealed interface ZabMessage extends PeerMessage {
     }
 
     /** Ends the initial history at {@code last}. The follower must persist it atomically with the new epoch. */
-    record NewLeader(Bond bond, Zxid last, long chain) implements ZabMessage {
+    record NewLeader(ZabFollowerSession session, Zxid last, long chain) implements ZabMessage {
         @Override
         public void handledBy(PeerId from, Handler role) {
             role.onNewLeader(from, this);
@@ -182,7 +182,7 @@ public sealed interface ZabMessage extends PeerMessage {
     }
 
     /** The entries up to {@code last} and the new epoch are durable at the follower. */
-    record AckNewLeader(Bond bond, Zxid last) implements ZabMessage {
+    record AckNewLeader(ZabFollowerSession session, Zxid last) implements ZabMessage {
         @Override
         public void handledBy(PeerId from, Handler role) {
             role.onAckNewLeader(from, this);
@@ -190,7 +190,7 @@ public sealed interface ZabMessage extends PeerMessage {
     }
 
     /** A quorum has the initial history, so the follower may serve. Carries the current commit position. */
-    record UpToDate(Bond bond, Zxid committed) implements ZabMessage {
+    record UpToDate(ZabFollowerSession session, Zxid committed) implements ZabMessage {
         @Override
         public void handledBy(PeerId from, Handler role) {
             role.onUpToDate(from, this);
@@ -198,7 +198,7 @@ public sealed interface ZabMessage extends PeerMessage {
     }
 
     /** The next log entries, during both synchronization and broadcast. */
-    record Proposals(Bond bond, List<Entry> entries) implements ZabMessage {
+    record Proposals(ZabFollowerSession session, List<ReplicatedEntry> entries) implements ZabMessage {
         public Proposals {
             entries = List.copyOf(entries);
         }
@@ -210,7 +210,7 @@ public sealed interface ZabMessage extends PeerMessage {
     }
 
     /** All entries up to {@code last} are durable at the follower. */
-    record Ack(Bond bond, Zxid last) implements ZabMessage {
+    record Ack(ZabFollowerSession session, Zxid last) implements ZabMessage {
         @Override
         public void handledBy(PeerId from, Handler role) {
             role.onAck(from, this);
@@ -218,7 +218,7 @@ public sealed interface ZabMessage extends PeerMessage {
     }
 
     /** All entries up to {@code last} are committed. */
-    record Commit(Bond bond, Zxid last) implements ZabMessage {
+    record Commit(ZabFollowerSession session, Zxid last) implements ZabMessage {
         @Override
         public void handledBy(PeerId from, Handler role) {
             role.onCommit(from, this);
@@ -226,7 +226,7 @@ public sealed interface ZabMessage extends PeerMessage {
     }
 
     /** The leader's heartbeat. The follower responds with a {@link Pong} for the same round. */
-    record Ping(Bond bond, long round) implements ZabMessage {
+    record Ping(ZabFollowerSession session, long round) implements ZabMessage {
         @Override
         public Lane lane() {
             return Lane.LIVE;
@@ -239,7 +239,7 @@ public sealed interface ZabMessage extends PeerMessage {
     }
 
     /** Confirms that the sender still follows this leader and has not promised a newer epoch. */
-    record Pong(Bond bond, long round, boolean diskLow) implements ZabMessage {
+    record Pong(ZabFollowerSession session, long round, boolean diskLow) implements ZabMessage {
         @Override
         public Lane lane() {
             return Lane.LIVE;
@@ -254,7 +254,7 @@ public sealed interface ZabMessage extends PeerMessage {
     /**
      * Promotes a learner to voter, after a quorum of other peers has confirmed the leader since the learner caught up.
      */
-    record Admit(Bond bond) implements ZabMessage {
+    record Admit(ZabFollowerSession session) implements ZabMessage {
         @Override
         public void handledBy(PeerId from, Handler role) {
             role.onAdmit(from, this);
@@ -264,7 +264,7 @@ public sealed interface ZabMessage extends PeerMessage {
     /**
      * Leader transfer: the leader is stepping down, and the receiver, which has the whole log, should run for election.
      */
-    record TakeOver(Bond bond) implements ZabMessage {
+    record TakeOver(ZabFollowerSession session) implements ZabMessage {
         @Override
         public void handledBy(PeerId from, Handler role) {
             role.onTakeOver(from, this);

@@ -6,11 +6,11 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.DurableRecord.MembershipMark;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Ensemble;
-import io.fluxkeeper.core.consensus.Founding;
+import io.fluxkeeper.core.consensus.Bootstrap;
 import io.fluxkeeper.core.consensus.InitialState;
 import io.fluxkeeper.core.consensus.LinkedPeer;
 import io.fluxkeeper.core.consensus.PeerMessage;
-import io.fluxkeeper.core.consensus.Position;
+import io.fluxkeeper.core.consensus.LogPosition;
 import io.fluxkeeper.core.consensus.RecoveredLog;
 import java.util.Objects;
 import java.util.SortedSet;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** The state that a Zab peer keeps across role changes, with helpers for sending messages and switching roles. */
 final class ZabPeer extends LinkedPeer {
     /** Unsafe recovery waits for this many election or synchronization timeouts ({@code initTicks}). */
-    private static final int RESCUE_TIMES_INIT = 10;
+    private static final int RECOVERY_TIMEOUTS = 10;
 
     private static final int EPOCHS_SKIPPED_MAX = 255;
 
@@ -27,7 +27,7 @@ final class ZabPeer extends LinkedPeer {
     private static final int RANDOM_BITS_AT = 40;
 
     /** The number of epochs that unsafe recovery skips, to get ahead of any epoch that other peers may be in. */
-    static final int LEAP = 1_000;
+    static final int RECOVERY_EPOCH_GAP = 1_000;
 
     final ZabTiming timing;
     final ZabLimits limits;
@@ -46,14 +46,14 @@ final class ZabPeer extends LinkedPeer {
     private boolean hasBegunEpoch;
 
     /** The number of consecutive snapshot offers that were older than this peer's state. */
-    int olderStates;
+    int olderSnapshots;
 
     private long joins;
 
     /** Switches roles. After a switch, the calling role is no longer active and must return immediately. */
     interface RoleChange {
-        /** @param favour the peer to vote for first; null for this peer */
-        void look(String note, @Nullable PeerId favour);
+        /** @param preferred the peer to vote for first; null for this peer */
+        void startElection(String note, @Nullable PeerId preferred);
 
         void follow(PeerId leader);
 
@@ -72,9 +72,9 @@ final class ZabPeer extends LinkedPeer {
             long freshEnsembleId) {
         super(
                 ensemble,
-                new Founding(ensemble, founders, recovered.membership(), recovered.ensembleId(), freshEnsembleId),
+                new Bootstrap(ensemble, founders, recovered.membership(), recovered.ensembleId(), freshEnsembleId),
                 recovered,
-                RESCUE_TIMES_INIT * timing.initTicks());
+                RECOVERY_TIMEOUTS * timing.initTicks());
         this.timing = timing;
         this.limits = limits;
         epochsSkipped = (int) (freshEnsembleId >>> RANDOM_BITS_AT & EPOCHS_SKIPPED_MAX);
@@ -121,7 +121,7 @@ final class ZabPeer extends LinkedPeer {
     long nextEpoch() {
         long next = Math.max(epochSeen, log.acceptedEpoch()) + 1;
         Invariant.check(next <= Zxid.EPOCH_MAX, "out of epochs: the maximum is %d", Zxid.EPOCH_MAX);
-        InitialState initial = InitialState.ofEnsemble(founding.ensembleId());
+        InitialState initial = InitialState.ofEnsemble(bootstrap.ensembleId());
         if (hasBegunEpoch || next == (initial == null ? 0 : initial.epoch()) + 1) {
             return next;
         }
@@ -130,13 +130,13 @@ final class ZabPeer extends LinkedPeer {
     }
 
     @Override
-    public Position position() {
-        return new Position(log.currentEpoch(), log.last());
+    public LogPosition position() {
+        return new LogPosition(log.currentEpoch(), log.last());
     }
 
     @Override
-    protected long leapAhead() {
-        long epoch = Math.max(epochSeen, log.acceptedEpoch()) + LEAP;
+    protected long promiseFarAhead() {
+        long epoch = Math.max(epochSeen, log.acceptedEpoch()) + RECOVERY_EPOCH_GAP;
         sawEpoch(epoch);
         log.promise(epoch);
         return epoch;
@@ -151,12 +151,12 @@ final class ZabPeer extends LinkedPeer {
     }
 
     @Override
-    public void look(String note) {
-        roleChange().look(note, null);
+    public void startElection(String note) {
+        roleChange().startElection(note, null);
     }
 
-    void lookAndFavour(PeerId successor, String note) {
-        roleChange().look(note, successor);
+    void startElectionFor(PeerId successor, String note) {
+        roleChange().startElection(note, successor);
     }
 
     void follow(PeerId leader) {

@@ -52,7 +52,7 @@ public record ZabTiming(
     }
 
     /** How long a follower backs off before it retries a failed synchronization: one second by default. */
-    int restTicks() {
+    int backoffTicks() {
         return 5 * pingTicks;
     }
 }

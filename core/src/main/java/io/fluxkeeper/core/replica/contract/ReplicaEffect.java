@@ -4,7 +4,7 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
-import io.fluxkeeper.core.consensus.Members;
+import io.fluxkeeper.core.consensus.JointConfig;
 import io.fluxkeeper.core.consensus.PeerMessage;
 import io.fluxkeeper.core.journal.JournalBatch;
 import io.fluxkeeper.core.protocol.ServerReply;
@@ -241,7 +241,7 @@ public sealed interface ReplicaEffect {
      *
      * @param lastChange the last change in the current state, against which a fetched snapshot is compared
      */
-    record StateTransfer(Effect.Transfer step, Zxid lastChange) implements ReplicaEffect {
+    record StateTransfer(Effect.SnapshotStep step, Zxid lastChange) implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
             handler.onStateTransfer(this);
@@ -273,7 +273,7 @@ public sealed interface ReplicaEffect {
     }
 
     /** Reports that a membership change has started or committed, for logs. */
-    record MembersChanged(Members members) implements ReplicaEffect {
+    record MembersChanged(JointConfig members) implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
             handler.onMembersChanged(this);

@@ -2,7 +2,7 @@ package io.fluxkeeper.core.replica.contract;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.DiskRoom;
+import io.fluxkeeper.core.consensus.DiskSpaceLevel;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
@@ -281,7 +281,7 @@ public sealed interface ReplicaInput {
     }
 
     /** A snapshot has been received and loaded, and is ready to install. */
-    record StateFetched(Input.StateFetched input, StateMachine state) implements ReplicaInput {
+    record StateFetched(Input.SnapshotFetched input, StateMachine state) implements ReplicaInput {
         @Override
         public void handledBy(Handler handler) {
             handler.onStateFetched(this);
@@ -289,7 +289,7 @@ public sealed interface ReplicaInput {
     }
 
     /** Free disk space has crossed a threshold derived from {@code journal.freeBytesMin}. */
-    record DiskSpace(DiskRoom room) implements ReplicaInput {
+    record DiskSpace(DiskSpaceLevel room) implements ReplicaInput {
         @Override
         public void handledBy(Handler handler) {
             handler.onDiskSpace(this);

@@ -26,11 +26,11 @@ enum Algorithm {
 
         private int compare(int one, int other) {
             int byEpoch = Integer.compare(lastEpoch(one), lastEpoch(other));
-            return byEpoch != 0 ? byEpoch : Integer.compare(History.length(one), History.length(other));
+            return byEpoch != 0 ? byEpoch : Integer.compare(PackedLog.length(one), PackedLog.length(other));
         }
 
         private int lastEpoch(int history) {
-            return history == History.EMPTY ? 0 : History.value(history, History.length(history) - 1);
+            return history == PackedLog.EMPTY ? 0 : PackedLog.value(history, PackedLog.length(history) - 1);
         }
 
         @Override
@@ -80,10 +80,10 @@ enum Algorithm {
         @Override
         int learn(int known, int reported) {
             int best = known;
-            for (int place = 0; place < History.length(reported); place++) {
-                int ballot = History.acceptedIn(reported, place);
-                if (ballot > History.acceptedIn(known, place)) {
-                    best = History.with(best, place, ballot, History.value(reported, place));
+            for (int place = 0; place < PackedLog.length(reported); place++) {
+                int ballot = PackedLog.acceptedIn(reported, place);
+                if (ballot > PackedLog.acceptedIn(known, place)) {
+                    best = PackedLog.with(best, place, ballot, PackedLog.value(reported, place));
                 }
             }
             return best;
@@ -92,8 +92,8 @@ enum Algorithm {
         @Override
         int propose(int known, int ballot) {
             int proposed = known;
-            for (int place = 0; place < History.length(known); place++) {
-                proposed = History.with(proposed, place, ballot, History.value(known, place));
+            for (int place = 0; place < PackedLog.length(known); place++) {
+                proposed = PackedLog.with(proposed, place, ballot, PackedLog.value(known, place));
             }
             return proposed;
         }
@@ -101,7 +101,7 @@ enum Algorithm {
         /** Values accepted in slots beyond the proposed ones are kept. */
         @Override
         int accept(int held, int proposed) {
-            int replaced = (1 << 8 * History.length(proposed)) - 1;
+            int replaced = (1 << 8 * PackedLog.length(proposed)) - 1;
             return held & ~replaced | proposed;
         }
     };

@@ -1,13 +1,13 @@
 package io.fluxkeeper.core.consensus.everyorder;
 
-import static io.fluxkeeper.core.consensus.everyorder.Names.name;
+import static io.fluxkeeper.core.consensus.everyorder.PeerNames.name;
 
 /** The steps of leader election: candidacies and promises. */
 final class Elections {
     private final Scenario scenario;
-    private final Following following;
+    private final FollowerSteps following;
 
-    Elections(Scenario scenario, Following following) {
+    Elections(Scenario scenario, FollowerSteps following) {
         this.scenario = scenario;
         this.following = following;
     }
@@ -37,7 +37,7 @@ final class Elections {
             if (!scenario.algorithm().isFree(world, epoch)) {
                 continue;
             }
-            for (Following.Outcome left : following.leave(world, self, epoch)) {
+            for (FollowerSteps.Outcome left : following.leave(world, self, epoch)) {
                 Peer peer = left.world().peer(self);
                 Leadership candidate = Leadership.candidate(self, epoch, peer.history(), peer.memory());
                 steps.add(
@@ -51,7 +51,7 @@ final class Elections {
 
     /** A lost response is not modelled, because it could only prevent the peer from promising to other candidates. */
     private void promise(World world, int candidate, int epoch, int self, Steps steps) {
-        for (Following.Outcome left : following.leave(world, self, epoch)) {
+        for (FollowerSteps.Outcome left : following.leave(world, self, epoch)) {
             Peer peer = left.world().peer(self);
             Leadership leadership = left.world().peer(candidate).leads();
             if (leadership != null

@@ -18,7 +18,7 @@ record Leadership(
         int epoch,
         Phase phase,
         int history,
-        Memory memory,
+        KnownConfigs memory,
         int answered,
         int acked,
         int informed,
@@ -37,7 +37,7 @@ record Leadership(
     private static final int ACK_BITS = 3;
     private static final int ACK_MASK = (1 << ACK_BITS) - 1;
 
-    static Leadership candidate(int self, int epoch, int history, Memory memory) {
+    static Leadership candidate(int self, int epoch, int history, KnownConfigs memory) {
         return new Leadership(epoch, Phase.ASKING, history, memory, 1 << self, 0, 0, 0, 0, 0);
     }
 
@@ -69,17 +69,17 @@ record Leadership(
     /** The log length before this leader accepted any writes. */
     int historyAtFirst() {
         int length = 0;
-        while (length < History.length(history) && History.value(history, length) != epoch) {
+        while (length < PackedLog.length(history) && PackedLog.value(history, length) != epoch) {
             length++;
         }
         return length;
     }
 
-    boolean isInformed(int peer, Memory theirs) {
+    boolean isInformed(int peer, KnownConfigs theirs) {
         return memory.begun() == 0 ? theirs.equals(memory) : (informed >> peer & 1) != 0;
     }
 
-    Leadership answeredBy(int peer, int bestHistory, Memory theirs) {
+    Leadership answeredBy(int peer, int bestHistory, KnownConfigs theirs) {
         return new Leadership(
                 epoch,
                 phase,
@@ -112,8 +112,8 @@ record Leadership(
     }
 
     /** Merges another peer's configurations; newly learned voter sets count from now on. */
-    Leadership hear(Memory theirs) {
-        Memory both = memory.and(theirs);
+    Leadership hear(KnownConfigs theirs) {
+        KnownConfigs both = memory.and(theirs);
         if (both.equals(memory)) {
             return this;
         }
@@ -121,8 +121,8 @@ record Leadership(
                 epoch, phase, history, both, answered, acked, 0, before(both, history), changes, confirmed);
     }
 
-    private static int before(Memory memory, int history) {
-        return memory.begun() == 0 ? 0 : History.length(history);
+    private static int before(KnownConfigs memory, int history) {
+        return memory.begun() == 0 ? 0 : PackedLog.length(history);
     }
 
     /** Records that a peer has persisted the pending configuration; only such peers count towards committing it. */
@@ -135,9 +135,9 @@ record Leadership(
     }
 
     Leadership begin(int set) {
-        Memory wider = memory.begin(Memory.change(epoch, changes + 1, set));
+        KnownConfigs wider = memory.begin(KnownConfigs.change(epoch, changes + 1, set));
         return new Leadership(
-                epoch, phase, history, wider, answered, acked, 0, History.length(history), changes + 1, confirmed);
+                epoch, phase, history, wider, answered, acked, 0, PackedLog.length(history), changes + 1, confirmed);
     }
 
     Leadership settle() {

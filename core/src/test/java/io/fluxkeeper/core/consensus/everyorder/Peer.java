@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * @param votes false for a new peer, or one that has lost its disk, until a leader promotes it
  * @param promised the highest epoch or ballot that it has promised
  * @param current Zab only: the epoch of the leader whose log it holds
- * @param history its log; see {@link History}
+ * @param history its log; see {@link PackedLog}
  * @param memory the configurations that it knows of
  * @param leads null for a follower; the only component that is not on disk
  */
@@ -17,10 +17,10 @@ record Peer(
         int promised,
         int current,
         int history,
-        Memory memory,
+        KnownConfigs memory,
         @Nullable Leadership leads) {
-    static final Peer VOTER = new Peer(true, 0, 0, History.EMPTY, Memory.FIRST, null);
-    static final Peer EMPTY = new Peer(false, 0, 0, History.EMPTY, Memory.FIRST, null);
+    static final Peer VOTER = new Peer(true, 0, 0, PackedLog.EMPTY, KnownConfigs.FIRST, null);
+    static final Peer EMPTY = new Peer(false, 0, 0, PackedLog.EMPTY, KnownConfigs.FIRST, null);
 
     Peer lead(@Nullable Leadership leadership) {
         return new Peer(votes, promised, current, history, memory, leadership);
@@ -35,13 +35,13 @@ record Peer(
         return new Peer(votes, promised, newCurrent, newHistory, memory, leads);
     }
 
-    Peer remember(Memory newer) {
+    Peer remember(KnownConfigs newer) {
         return new Peer(votes, promised, current, history, newer, leads);
     }
 
     /** Discards the peer's log and known configurations but keeps its promise. */
     Peer forget() {
-        return new Peer(votes, promised, current, History.EMPTY, Memory.FIRST, leads);
+        return new Peer(votes, promised, current, PackedLog.EMPTY, KnownConfigs.FIRST, leads);
     }
 
     Peer admit() {

@@ -14,12 +14,12 @@ final class Quorums {
     }
 
     /** Whether the peers are a majority of the committed voter set and of each pending one. */
-    boolean isReachedBy(int peers, Memory memory) {
-        if (!isMajority(peers, Memory.setOf(memory.settled()))) {
+    boolean isReachedBy(int peers, KnownConfigs memory) {
+        if (!isMajority(peers, KnownConfigs.setOf(memory.settled()))) {
             return false;
         }
         for (long rest = begunCount ? memory.begun() : 0; rest != 0; rest &= rest - 1) {
-            if (!isMajority(peers, Memory.setOf(Long.numberOfTrailingZeros(rest)))) {
+            if (!isMajority(peers, KnownConfigs.setOf(Long.numberOfTrailingZeros(rest)))) {
                 return false;
             }
         }
@@ -37,7 +37,7 @@ final class Quorums {
     }
 
     /** Whether adding {@code more} forms a quorum, and no smaller addition would. */
-    boolean isJustReachedBy(int peers, int more, Memory memory) {
+    boolean isJustReachedBy(int peers, int more, KnownConfigs memory) {
         if (!isReachedBy(peers | more, memory)) {
             return false;
         }

@@ -1,7 +1,7 @@
 package io.fluxkeeper.core.consensus.everyorder;
 
-import static io.fluxkeeper.core.consensus.everyorder.Names.name;
-import static io.fluxkeeper.core.consensus.everyorder.Names.names;
+import static io.fluxkeeper.core.consensus.everyorder.PeerNames.name;
+import static io.fluxkeeper.core.consensus.everyorder.PeerNames.names;
 
 /**
  * The steps of log replication: a leader appends entries and replicates them to a quorum, with or without its own disk.
@@ -9,9 +9,9 @@ import static io.fluxkeeper.core.consensus.everyorder.Names.names;
 final class Replication {
     private final Scenario scenario;
     private final Quorums quorums;
-    private final Following following;
+    private final FollowerSteps following;
 
-    Replication(Scenario scenario, Quorums quorums, Following following) {
+    Replication(Scenario scenario, Quorums quorums, FollowerSteps following) {
         this.scenario = scenario;
         this.quorums = quorums;
         this.following = following;
@@ -32,7 +32,7 @@ final class Replication {
 
     /** A minimal quorum of followers accepts the leader's whole log. */
     private void replicate(World world, int leader, Leadership leadership, Steps steps) {
-        int length = History.length(leadership.history());
+        int length = PackedLog.length(leadership.history());
         int voters = world.voters();
         int holding = leadership.withHistory(length) & voters;
         if (quorums.isReachedBy(holding, leadership.memory())) {
@@ -42,7 +42,7 @@ final class Replication {
         for (int some = available; some != 0; some = some - 1 & available) {
             if (quorums.isJustReachedBy(holding, some, leadership.memory())) {
                 int taking = some;
-                for (Following.Outcome joined : following.join(world, leader, some)) {
+                for (FollowerSteps.Outcome joined : following.join(world, leader, some)) {
                     steps.add(
                             hold(joined.world(), leader, some, length),
                             () -> joined.words().get()
@@ -62,8 +62,8 @@ final class Replication {
     }
 
     private static void write(World world, int leader, Leadership leadership, Steps steps) {
-        int place = History.length(leadership.history());
-        int longer = History.with(leadership.history(), place, leadership.epoch(), leadership.epoch());
+        int place = PackedLog.length(leadership.history());
+        int longer = PackedLog.with(leadership.history(), place, leadership.epoch(), leadership.epoch());
         steps.add(
                 world.leadBy(leader, leadership.write(longer)).countWrite(),
                 () -> name(leader) + " proposes a write for place " + (place + 1));

@@ -16,7 +16,7 @@ record Scenario(Algorithm algorithm, List<Integer> sets, int learners, Bounds bo
      * @param learners may be empty
      */
     static Scenario of(Algorithm algorithm, Bounds bounds, String learners, String... sets) {
-        return new Scenario(algorithm, Stream.of(sets).map(Names::peers).toList(), Names.peers(learners), bounds);
+        return new Scenario(algorithm, Stream.of(sets).map(PeerNames::peers).toList(), PeerNames.peers(learners), bounds);
     }
 
     int peers() {
@@ -37,7 +37,7 @@ record Scenario(Algorithm algorithm, List<Integer> sets, int learners, Bounds bo
 
     @Override
     public String toString() {
-        return algorithm + ", sets " + sets.stream().map(Names::names).toList() + ", new peers '"
-                + Names.names(learners) + "', " + bounds;
+        return algorithm + ", sets " + sets.stream().map(PeerNames::names).toList() + ", new peers '"
+                + PeerNames.names(learners) + "', " + bounds;
     }
 }

@@ -21,13 +21,13 @@ final class Search {
     private final Scenario scenario;
     private final Elections elections;
     private final Replication replication;
-    private final Changes changes;
-    private final Disks disks;
-    private final Promises promises;
-    private final Forgetting forgetting;
+    private final MembershipChanges changes;
+    private final DiskLosses disks;
+    private final SafetyInvariants promises;
+    private final StateReduction forgetting;
     private final Symmetry symmetry;
 
-    private final Seen seen = new Seen();
+    private final VisitedStates seen = new VisitedStates();
     private final ArrayDeque<World> open = new ArrayDeque<>();
     /** For each state, in order of discovery: its predecessor and the index of the step that led to it. */
     private int[] parents = new int[1 << 16];
@@ -39,13 +39,13 @@ final class Search {
     Search(Scenario scenario, @Nullable Rule broken) {
         this.scenario = scenario;
         Quorums quorums = new Quorums(scenario.sets(), broken);
-        Following following = new Following(scenario, broken);
+        FollowerSteps following = new FollowerSteps(scenario, broken);
         elections = new Elections(scenario, following);
         replication = new Replication(scenario, quorums, following);
-        changes = new Changes(scenario, quorums, following, broken);
-        disks = new Disks(scenario, quorums, following, broken);
-        promises = new Promises(scenario, quorums);
-        forgetting = new Forgetting(scenario, quorums);
+        changes = new MembershipChanges(scenario, quorums, following, broken);
+        disks = new DiskLosses(scenario, quorums, following, broken);
+        promises = new SafetyInvariants(scenario, quorums);
+        forgetting = new StateReduction(scenario, quorums);
         symmetry = new Symmetry(scenario);
     }
 

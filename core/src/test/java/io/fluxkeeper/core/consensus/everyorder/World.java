@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One global state of the model, with the history variables that the invariants need.
  *
- * @param committed per slot, the committed value and the lowest epoch that committed it, as a {@link History}
+ * @param committed per slot, the committed value and the lowest epoch that committed it, as a {@link PackedLog}
  * @param established bit set of the epochs that have had an established leader
  * @param stood bit set of past candidacies
  * @param writes the number of writes so far
@@ -74,7 +74,7 @@ record World(
 
     /** Promotes a learner to voter. Its earlier acknowledgements to other leaders do not become votes. */
     World admit(int self, int leader, boolean othersCount) {
-        Leadership leadership = Following.leadership(this, leader).admitted(self);
+        Leadership leadership = FollowerSteps.leadership(this, leader).admitted(self);
         World world = othersCount ? this : with(List.copyOf(withoutWordOf(self)));
         return world.with(self, world.peer(self).admit()).leadBy(leader, leadership);
     }

@@ -52,11 +52,11 @@ final class PaxosCluster extends BroadcastCluster {
         } else if (message instanceof PaxosMessage.Promise promise) {
             isPromised(disk, promise.ballot(), message);
         } else if (message instanceof PaxosMessage.Join join) {
-            isPromised(disk, join.bond().ballot(), message);
-            holds(disk, join.decided(), join.bond().ballot(), message);
+            isPromised(disk, join.session().ballot(), message);
+            holds(disk, join.decided(), join.session().ballot(), message);
         } else if (message instanceof PaxosMessage.Accepted accepted) {
-            isPromised(disk, accepted.bond().ballot(), message);
-            holds(disk, accepted.last(), accepted.bond().ballot(), message);
+            isPromised(disk, accepted.session().ballot(), message);
+            holds(disk, accepted.last(), accepted.session().ballot(), message);
         }
     }
 

@@ -7,9 +7,9 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.BroadcastCluster;
 import io.fluxkeeper.core.consensus.DurableRecord;
 import io.fluxkeeper.core.consensus.Effect;
-import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.HealthReport;
-import io.fluxkeeper.core.consensus.Introduction;
+import io.fluxkeeper.core.consensus.MembershipStatus;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.PeerMessage;
 import io.fluxkeeper.core.consensus.PeerMessageCodecContract;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** The encoding of every Multi-Paxos message, and the rejection of invalid bytes. */
 class PaxosCodecTest extends PeerMessageCodecContract {
     private static final Ballot BALLOT = Ballot.of(7, new PeerId(255));
-    private static final Bond BOND = new Bond(BALLOT, 3);
+    private static final PaxosFollowerSession BOND = new PaxosFollowerSession(BALLOT, 3);
     private static final Zxid SLOT = Zxid.of(1, 9);
 
     PaxosCodecTest() {
@@ -34,10 +34,10 @@ class PaxosCodecTest extends PeerMessageCodecContract {
 
     @Override
     protected Stream<PeerMessage> messages() {
-        Entry first = Entry.after(SLOT, 17, SLOT.next(), BroadcastCluster.bytes("one"));
-        Entry second = Entry.after(first.zxid(), first.chain(), first.zxid().next(), new byte[0]);
+        ReplicatedEntry first = ReplicatedEntry.after(SLOT, 17, SLOT.next(), BroadcastCluster.bytes("one"));
+        ReplicatedEntry second = ReplicatedEntry.after(first.zxid(), first.chain(), first.zxid().next(), new byte[0]);
         return Stream.of(
-                new Introduction(Membership.FOUNDING, 99),
+                new MembershipStatus(Membership.FOUNDING, 99),
                 new PaxosMessage.Probe(4, SLOT),
                 new PaxosMessage.ProbeAnswer(4, true, BALLOT),
                 new PaxosMessage.Prepare(BALLOT, SLOT, true),

@@ -17,7 +17,7 @@ import io.fluxkeeper.core.consensus.BroadcastCluster;
 import io.fluxkeeper.core.consensus.DurableRecord.Accepted;
 import io.fluxkeeper.core.consensus.DurableRecord.Promised;
 import io.fluxkeeper.core.consensus.Effect;
-import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.Role;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +29,7 @@ class PaxosRulesTest {
     private static final Ballot B1 = Ballot.of(1, ONE);
     private static final Ballot B2 = Ballot.of(2, TWO);
     private static final Ballot B3 = Ballot.of(3, THREE);
-    private static final List<Entry> NOTHING = List.of();
+    private static final List<ReplicatedEntry> NOTHING = List.of();
 
     private static String text(Accepted vote) {
         return vote.slot().counter() + "=" + new String(vote.payload(), StandardCharsets.UTF_8);
@@ -127,7 +127,7 @@ class PaxosRulesTest {
     void nothingIsAcceptedBelowAPromise() {
         PaxosScript peer = PaxosScript.peer(1, B1, NOTHING);
         peer.receive(TWO, new PaxosMessage.Heartbeat(B2, 1)).persist();
-        Bond bond = peer.last(PaxosMessage.Join.class).bond();
+        PaxosFollowerSession bond = peer.last(PaxosMessage.Join.class).session();
         peer.receive(THREE, new PaxosMessage.Prepare(B3, slot(1), true)).persist();
         peer.host.trace.clear();
 
@@ -141,7 +141,7 @@ class PaxosRulesTest {
     void anAcceptanceLeavesAfterItIsDurable() {
         PaxosScript peer = PaxosScript.peer(1, B1, NOTHING);
         peer.receive(TWO, new PaxosMessage.Heartbeat(B2, 1)).persist();
-        Bond bond = peer.last(PaxosMessage.Join.class).bond();
+        PaxosFollowerSession bond = peer.last(PaxosMessage.Join.class).session();
 
         peer.receive(TWO, new PaxosMessage.Accept(bond, Zxid.ZERO, List.of(BroadcastCluster.bytes("a"))));
 
@@ -156,11 +156,11 @@ class PaxosRulesTest {
     void aFetchedStateDoesNotMakeAnAcceptorForgetItsVotes() {
         PaxosScript peer = PaxosScript.peer(1, B1, NOTHING, vote(B1, 2, "b"), vote(B1, 7, "g"));
         peer.receive(TWO, new PaxosMessage.Heartbeat(B2, 1)).persist();
-        Bond bond = peer.last(PaxosMessage.Join.class).bond();
+        PaxosFollowerSession bond = peer.last(PaxosMessage.Join.class).session();
         peer.receive(TWO, new PaxosMessage.Snap(bond, 9, slot(5), 55, 66));
         peer.host.trace.clear();
 
-        peer.host.handleWithoutEnd(new Input.StateFetched(9, "state-1", slot(5), 55, 66));
+        peer.host.handleWithoutEnd(new Input.SnapshotFetched(9, "state-1", slot(5), 55, 66));
 
         assertThat(peer.persistedVotes()).extracting(PaxosRulesTest::text).containsExactly("7=g");
     }
@@ -256,7 +256,7 @@ class PaxosRulesTest {
         PaxosScript peer = PaxosScript.peer(1, B1, NOTHING, vote(B1, 1, "a"));
         peer.lead(TWO).persist();
         Ballot ballot = peer.last(PaxosMessage.Heartbeat.class).ballot();
-        Bond bond = new Bond(ballot, 1);
+        PaxosFollowerSession bond = new PaxosFollowerSession(ballot, 1);
 
         peer.receive(TWO, new PaxosMessage.Join(bond, PaxosScript.ENSEMBLE, Zxid.ZERO, 0, true));
         assertThat(peer.host.isServing()).isFalse();
@@ -299,30 +299,30 @@ class PaxosRulesTest {
 
     @Test
     void whatFollowsAStateIsKeptForACandidateUntilItHasAllOfIt() {
-        List<Entry> decided = history("a", "b", "c", "d", "e", "f");
+        List<ReplicatedEntry> decided = history("a", "b", "c", "d", "e", "f");
         PaxosLimits nothingKept = new PaxosLimits(60, 60, 5_000, 0, 0, 100_000, 40, 100_000);
         PaxosScript peer = PaxosScript.peer(1, nothingKept, B1, decided);
         peer.receive(TWO, prepare(B2, 1)).persist();
-        peer.host.handle(new Input.StateCommitted(slot(2)));
+        peer.host.handle(new Input.Checkpointed(slot(2)));
         peer.receive(TWO, new PaxosMessage.Fetch(B2, Zxid.ZERO));
-        long transfer = peer.host.traced(Effect.OfferState.class).get(0).transfer();
-        peer.host.handle(new Input.StatePinned(transfer, slot(2), decided.get(1).chain(), 0));
+        long transfer = peer.host.traced(Effect.PinSnapshot.class).get(0).transfer();
+        peer.host.handle(new Input.SnapshotPinned(transfer, slot(2), decided.get(1).chain(), 0));
 
         Zxid learnt = slot(2);
         while (learnt.compareTo(slot(6)) < 0) {
-            peer.host.handle(new Input.StateCommitted(slot(6)));
+            peer.host.handle(new Input.Checkpointed(slot(6)));
             peer.receive(TWO, new PaxosMessage.Fetch(B2, learnt));
-            List<Entry> entries = peer.last(PaxosMessage.Learn.class).entries();
+            List<ReplicatedEntry> entries = peer.last(PaxosMessage.Learn.class).entries();
             assertThat(entries.get(0).previous()).isEqualTo(learnt);
             learnt = entries.get(entries.size() - 1).zxid();
         }
-        assertThat(peer.host.traced(Effect.OfferState.class)).hasSize(1);
+        assertThat(peer.host.traced(Effect.PinSnapshot.class)).hasSize(1);
     }
 
     @Test
     void nothingIsProposedWhereAnybodyKnowsADecisionItIsFetched() {
         PaxosScript peer = PaxosScript.peer(1, B1, NOTHING, vote(B1, 2, "not chosen"));
-        List<Entry> decided = history("a", "b", "c");
+        List<ReplicatedEntry> decided = history("a", "b", "c");
         peer.propose();
         PaxosMessage.Prepare prepare = peer.last(PaxosMessage.Prepare.class);
 
@@ -339,7 +339,7 @@ class PaxosRulesTest {
         assertThat(peer.persistedVotes()).extracting(PaxosRulesTest::text).containsExactly("4=", "5=e");
         peer.persist();
         assertThat(peer.host.applied())
-                .extracting(Entry::chain)
+                .extracting(ReplicatedEntry::chain)
                 .endsWith(decided.get(2).chain());
     }
 
@@ -350,10 +350,10 @@ class PaxosRulesTest {
         PaxosMessage.Prepare prepare = peer.last(PaxosMessage.Prepare.class);
         peer.receive(TWO, promise(prepare, slot(9), false));
 
-        peer.receive(TWO, new PaxosMessage.Snap(new Bond(prepare.ballot(), 0), 12, slot(9), 55, 66));
-        assertThat(peer.host.traced(Effect.FetchState.class))
-                .containsExactly(new Effect.FetchState(TWO, 2, 12, slot(9), 66));
-        peer.host.handleWithoutEnd(new Input.StateFetched(12, "state-1", slot(9), 55, 66));
+        peer.receive(TWO, new PaxosMessage.Snap(new PaxosFollowerSession(prepare.ballot(), 0), 12, slot(9), 55, 66));
+        assertThat(peer.host.traced(Effect.FetchSnapshot.class))
+                .containsExactly(new Effect.FetchSnapshot(TWO, 2, 12, slot(9), 66));
+        peer.host.handleWithoutEnd(new Input.SnapshotFetched(12, "state-1", slot(9), 55, 66));
 
         assertThat(peer.host.role()).isEqualTo(Role.LEADING);
         assertThat(peer.host.broadcast().lastCommitted()).isEqualTo(slot(9));
@@ -373,8 +373,8 @@ class PaxosRulesTest {
     void theLeaderCountsItselfOnlyByItsOwnDisk() {
         PaxosScript peer = PaxosScript.peer(1, B1, NOTHING).lead(TWO);
         Ballot ballot = peer.last(PaxosMessage.Heartbeat.class).ballot();
-        Bond bond = new Bond(ballot, 1);
-        Bond learner = new Bond(ballot, 1);
+        PaxosFollowerSession bond = new PaxosFollowerSession(ballot, 1);
+        PaxosFollowerSession learner = new PaxosFollowerSession(ballot, 1);
         peer.receive(TWO, new PaxosMessage.Join(bond, PaxosScript.ENSEMBLE, Zxid.ZERO, 0, true));
         peer.receive(THREE, new PaxosMessage.Join(learner, PaxosScript.ENSEMBLE, Zxid.ZERO, 0, false));
         peer.host.propose("a");
@@ -393,7 +393,7 @@ class PaxosRulesTest {
     void whatIsDecidedBeyondWhatWasAcceptedIsAGapAndBreaksTheLink() {
         PaxosScript peer = PaxosScript.peer(1, B1, NOTHING, vote(B1, 1, "of another ballot"));
         peer.receive(TWO, new PaxosMessage.Heartbeat(B2, 1)).persist();
-        Bond bond = peer.last(PaxosMessage.Join.class).bond();
+        PaxosFollowerSession bond = peer.last(PaxosMessage.Join.class).session();
 
         peer.receive(TWO, new PaxosMessage.Decided(bond, slot(1), 5, true));
 
@@ -407,7 +407,7 @@ class PaxosRulesTest {
     void aDecisionOfAnotherValueThanTheOneAcceptedStopsThePeer() {
         PaxosScript peer = PaxosScript.peer(1, B1, NOTHING);
         peer.receive(TWO, new PaxosMessage.Heartbeat(B2, 1)).persist();
-        Bond bond = peer.last(PaxosMessage.Join.class).bond();
+        PaxosFollowerSession bond = peer.last(PaxosMessage.Join.class).session();
         peer.receive(TWO, new PaxosMessage.Accept(bond, Zxid.ZERO, List.of(BroadcastCluster.bytes("a"))));
 
         assertThatThrownBy(() -> peer.receive(TWO, new PaxosMessage.Decided(bond, slot(1), 12345, true)))

@@ -6,9 +6,9 @@ import io.fluxkeeper.core.consensus.BroadcastCluster;
 import io.fluxkeeper.core.consensus.BroadcastHost;
 import io.fluxkeeper.core.consensus.DurableRecord.Accepted;
 import io.fluxkeeper.core.consensus.Effect;
-import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.Input;
-import io.fluxkeeper.core.consensus.Introduction;
+import io.fluxkeeper.core.consensus.MembershipStatus;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.PeerMessage;
 import io.fluxkeeper.core.consensus.Role;
@@ -32,11 +32,11 @@ final class PaxosScript {
     }
 
     /** Creates a peer with these disk contents, connected to both other peers. */
-    static PaxosScript peer(int self, Ballot promised, List<Entry> decided, Accepted... votes) {
+    static PaxosScript peer(int self, Ballot promised, List<ReplicatedEntry> decided, Accepted... votes) {
         return peer(self, PaxosCluster.LIMITS, promised, decided, votes);
     }
 
-    static PaxosScript peer(int self, PaxosLimits limits, Ballot promised, List<Entry> decided, Accepted... votes) {
+    static PaxosScript peer(int self, PaxosLimits limits, Ballot promised, List<ReplicatedEntry> decided, Accepted... votes) {
         PaxosScript script = new PaxosScript(self, limits);
         script.host.disk().hold(promised.number(), decided, List.of(votes));
         script.start();
@@ -64,7 +64,7 @@ final class PaxosScript {
 
     PaxosScript link(PeerId other) {
         host.handle(new Input.LinkUp(other, other.value()));
-        receive(other, new Introduction(Membership.FOUNDED, ENSEMBLE));
+        receive(other, new MembershipStatus(Membership.FOUNDED, ENSEMBLE));
         return this;
     }
 
@@ -143,12 +143,12 @@ final class PaxosScript {
     }
 
     /** Slots 1, 2, … with these values. */
-    static List<Entry> history(String... values) {
-        List<Entry> entries = new ArrayList<>();
+    static List<ReplicatedEntry> history(String... values) {
+        List<ReplicatedEntry> entries = new ArrayList<>();
         Zxid previous = Zxid.ZERO;
         long chain = 0;
         for (String value : values) {
-            Entry entry = Entry.after(previous, chain, previous.next(), BroadcastCluster.bytes(value));
+            ReplicatedEntry entry = ReplicatedEntry.after(previous, chain, previous.next(), BroadcastCluster.bytes(value));
             entries.add(entry);
             previous = entry.zxid();
             chain = entry.chain();

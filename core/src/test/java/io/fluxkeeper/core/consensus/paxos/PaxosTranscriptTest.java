@@ -9,8 +9,8 @@ import io.fluxkeeper.core.consensus.BroadcastHost;
 import io.fluxkeeper.core.consensus.ChainHash;
 import io.fluxkeeper.core.consensus.DurableRecord;
 import io.fluxkeeper.core.consensus.DurableRecord.Accepted;
-import io.fluxkeeper.core.consensus.Entry;
-import io.fluxkeeper.core.consensus.transcript.Stage;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
+import io.fluxkeeper.core.consensus.transcript.TranscriptAdapter;
 import io.fluxkeeper.core.consensus.transcript.Transcript;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -57,7 +57,7 @@ class PaxosTranscriptTest {
      *
      * <p>A slot is followed by its value, and then by the ballot.
      */
-    private static final class PaxosStage implements Stage {
+    private static final class PaxosStage implements TranscriptAdapter {
         @Override
         public BroadcastCluster ensemble(int peers, Map<String, String> options) {
             int kept = Integer.parseInt(options.getOrDefault("history", "1000"));
@@ -72,7 +72,7 @@ class PaxosTranscriptTest {
                 return false;
             }
             BroadcastHost host = cluster.host(Integer.parseInt(words[1]));
-            List<Entry> decided = new ArrayList<>();
+            List<ReplicatedEntry> decided = new ArrayList<>();
             List<Accepted> votes = new ArrayList<>();
             for (String word : List.of(words).subList(3, words.length)) {
                 String[] parts = word.split("[=@]");
@@ -80,8 +80,8 @@ class PaxosTranscriptTest {
                 if (parts.length == 3) {
                     votes.add(new Accepted(ballot(parts[2]).number(), slot(parts[0]), value));
                 } else {
-                    Entry last = decided.isEmpty() ? null : decided.get(decided.size() - 1);
-                    decided.add(Entry.after(
+                    ReplicatedEntry last = decided.isEmpty() ? null : decided.get(decided.size() - 1);
+                    decided.add(ReplicatedEntry.after(
                             last == null ? Zxid.ZERO : last.zxid(),
                             last == null ? ChainHash.EMPTY : last.chain(),
                             slot(parts[0]),
@@ -110,10 +110,10 @@ class PaxosTranscriptTest {
                 return "Promised " + new Ballot(promised.ballot());
             } else if (value instanceof Accepted vote) {
                 return vote.slot() + "=" + words(vote.payload()) + "@" + new Ballot(vote.ballot());
-            } else if (value instanceof Entry entry) {
+            } else if (value instanceof ReplicatedEntry entry) {
                 return entry.zxid() + "=" + words(entry.payload());
             } else if (value instanceof PaxosMessage.Accept accept) {
-                return "Accept bond=" + accept.bond() + " after=" + accept.after() + " values="
+                return "Accept bond=" + accept.session() + " after=" + accept.after() + " values="
                         + accept.payloads().stream().map(PaxosStage::words).collect(Collectors.joining(" ", "[", "]"));
             }
             return null;

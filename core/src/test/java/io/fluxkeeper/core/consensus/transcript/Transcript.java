@@ -32,7 +32,7 @@ public final class Transcript {
      *
      * @param stage creates the ensemble for the algorithm under test
      */
-    public static Stream<DynamicTest> testsIn(String folder, Stage stage) throws IOException {
+    public static Stream<DynamicTest> testsIn(String folder, TranscriptAdapter stage) throws IOException {
         List<Path> files;
         try (Stream<Path> found = Files.list(RESOURCES.resolve(folder))) {
             files = found.filter(file -> file.toString().endsWith(".txt"))

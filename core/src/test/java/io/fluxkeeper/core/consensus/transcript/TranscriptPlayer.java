@@ -46,11 +46,11 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class TranscriptPlayer {
-    private final Stage stage;
+    private final TranscriptAdapter stage;
     private final TranscriptPrinter printer;
     private @Nullable BroadcastCluster cluster;
 
-    TranscriptPlayer(Stage stage) {
+    TranscriptPlayer(TranscriptAdapter stage) {
         this.stage = stage;
         printer = new TranscriptPrinter(stage);
     }
@@ -149,7 +149,7 @@ final class TranscriptPlayer {
             case "crash" -> cluster().crash(host(words[1]));
             case "restart" -> cluster().restart(host(words[1]));
             case "wipe" -> host(words[1]).wipe();
-            case "hand-over" -> host(words[1]).handle(new Input.HandOver());
+            case "hand-over" -> host(words[1]).handle(new Input.TransferLeadership());
             case "state" -> cluster().hosts().forEach(printer::state);
             default -> {
                 return false;

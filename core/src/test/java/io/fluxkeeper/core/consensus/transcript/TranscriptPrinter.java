@@ -21,11 +21,11 @@ final class TranscriptPrinter implements BroadcastCluster.Observer {
     private static final Set<String> LEFT_OUT =
             Set.of("keepOld", "chain", "digest", "payload", "transfer", "ensembleId");
 
-    private final Stage stage;
+    private final TranscriptAdapter stage;
     private final List<String> lines = new ArrayList<>();
     boolean showLive;
 
-    TranscriptPrinter(Stage stage) {
+    TranscriptPrinter(TranscriptAdapter stage) {
         this.stage = stage;
     }
 
@@ -53,7 +53,7 @@ final class TranscriptPrinter implements BroadcastCluster.Observer {
     @Override
     public void durable(PeerId peer, List<DurableRecord> records) {
         String words = records.stream()
-                .filter(record -> !(record instanceof DurableRecord.Remembered))
+                .filter(record -> !(record instanceof DurableRecord.MembershipUpdate))
                 .map(this::words)
                 .collect(Collectors.joining(", "));
         if (!words.isEmpty()) {

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.HealthReport;
-import io.fluxkeeper.core.consensus.Introduction;
+import io.fluxkeeper.core.consensus.MembershipStatus;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.PeerMessage;
 import io.fluxkeeper.core.consensus.PeerMessageCodecContract;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** The encoding of every Zab message, and the rejection of invalid bytes. */
 class ZabCodecTest extends PeerMessageCodecContract {
-    private static final Bond BOND = new Bond(7, 3);
+    private static final ZabFollowerSession BOND = new ZabFollowerSession(7, 3);
     private static final Zxid LAST = Zxid.of(6, 41);
 
     ZabCodecTest() {
@@ -32,7 +32,7 @@ class ZabCodecTest extends PeerMessageCodecContract {
     @Override
     protected Stream<PeerMessage> messages() {
         return Stream.of(
-                new Introduction(Membership.FOUNDING, 99),
+                new MembershipStatus(Membership.FOUNDING, 99),
                 new ZabMessage.Vote(Role.LOOKING, 5, new Candidate(6, LAST, new PeerId(255))),
                 new ZabMessage.Vote(Role.LEADING, 5, null),
                 new ZabMessage.FollowerInfo(99, 3, 6, true),
@@ -61,8 +61,8 @@ class ZabCodecTest extends PeerMessageCodecContract {
     }
 
     private static ZabMessage.Proposals proposals() {
-        Entry first = Entry.after(LAST, 17, Zxid.of(7, 1), ZabCluster.bytes("one"));
-        Entry second = Entry.after(first.zxid(), first.chain(), Zxid.of(7, 2), new byte[0]);
+        ReplicatedEntry first = ReplicatedEntry.after(LAST, 17, Zxid.of(7, 1), ZabCluster.bytes("one"));
+        ReplicatedEntry second = ReplicatedEntry.after(first.zxid(), first.chain(), Zxid.of(7, 2), new byte[0]);
         return new ZabMessage.Proposals(BOND, List.of(first, second));
     }
 

@@ -109,7 +109,7 @@ class ZabLeadershipTest {
         peer.persistAll();
         assertThat(peer.sent(ZabMessage.LeaderInfo.class))
                 .last()
-                .satisfies(info -> assertThat(info.bond().epoch()).isEqualTo(2));
+                .satisfies(info -> assertThat(info.session().epoch()).isEqualTo(2));
     }
 
     @Test

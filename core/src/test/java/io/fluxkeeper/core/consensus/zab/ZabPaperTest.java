@@ -14,7 +14,7 @@ import io.fluxkeeper.core.consensus.BroadcastHost;
 import io.fluxkeeper.core.consensus.DurableRecord;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Effect.When;
-import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.Role;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class ZabPaperTest {
     private static final Zxid Z11 = Zxid.of(1, 1);
     private static final Zxid Z12 = Zxid.of(1, 2);
-    private static final Entry[] TWO_ENTRIES = history(Z11, Z12);
+    private static final ReplicatedEntry[] TWO_ENTRIES = history(Z11, Z12);
 
     private static ZabScript followerOfEpochTwo() {
         ZabScript follower = ZabScript.peer(1, 1, 1, TWO_ENTRIES).elect(THREE, 1, Z12);
@@ -144,14 +144,14 @@ class ZabPaperTest {
         leader.receive(ONE, new ZabMessage.FollowerInfo(ZabScript.ENSEMBLE, 2, 2, true));
 
         assertThat(leader.sent(ZabMessage.LeaderInfo.class))
-                .containsExactly(new ZabMessage.LeaderInfo(new Bond(10, 2)));
+                .containsExactly(new ZabMessage.LeaderInfo(new ZabFollowerSession(10, 2)));
     }
 
     /** Step f.2.1: the follower persists the leader's history and f.a before it sends ACK-LD. */
     @Test
     void aFollowerAcknowledgesNewLeaderAfterHistoryAndEpochAreOneBatch() {
         ZabScript follower = followerOfEpochTwo();
-        Entry next = after(TWO_ENTRIES[1], Zxid.of(1, 3));
+        ReplicatedEntry next = after(TWO_ENTRIES[1], Zxid.of(1, 3));
         follower.receive(THREE, new ZabMessage.Diff(bond(2), Z12, TWO_ENTRIES[1].chain()));
         follower.receive(THREE, new ZabMessage.Proposals(bond(2), List.of(next)));
         follower.forget();
@@ -235,7 +235,7 @@ class ZabPaperTest {
 
         assertThat(leader.sent(ZabMessage.Proposals.class))
                 .flatExtracting(ZabMessage.Proposals::entries)
-                .extracting(Entry::zxid)
+                .extracting(ReplicatedEntry::zxid)
                 .containsExactly(Zxid.of(2, 1), Zxid.of(2, 2));
         assertThat(leader.when(ZabMessage.Proposals.class)).containsOnly(When.NOW);
     }
@@ -244,7 +244,7 @@ class ZabPaperTest {
     @Test
     void aFollowerAcknowledgesAProposalOnceItIsDurable() {
         ZabScript follower = servingFollower().forget();
-        Entry next = after(TWO_ENTRIES[1], Zxid.of(2, 1));
+        ReplicatedEntry next = after(TWO_ENTRIES[1], Zxid.of(2, 1));
 
         follower.receive(THREE, new ZabMessage.Proposals(bond(2), List.of(next)));
 
@@ -278,8 +278,8 @@ class ZabPaperTest {
     @Test
     void aFollowerDeliversWhatIsCommittedAndDurableHereInOrder() {
         ZabScript follower = servingFollower();
-        Entry third = after(TWO_ENTRIES[1], Zxid.of(2, 1));
-        Entry fourth = after(third, Zxid.of(2, 2));
+        ReplicatedEntry third = after(TWO_ENTRIES[1], Zxid.of(2, 1));
+        ReplicatedEntry fourth = after(third, Zxid.of(2, 2));
         follower.receive(THREE, new ZabMessage.Proposals(bond(2), List.of(third, fourth)));
 
         follower.receive(THREE, new ZabMessage.Commit(bond(2), Zxid.of(2, 2)));

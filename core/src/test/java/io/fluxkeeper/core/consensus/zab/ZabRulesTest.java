@@ -16,7 +16,7 @@ import io.fluxkeeper.core.consensus.BroadcastHost;
 import io.fluxkeeper.core.consensus.DurableRecord;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Effect.When;
-import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.RecoveredLog;
 import io.fluxkeeper.core.consensus.Role;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 class ZabRulesTest {
     private static final Zxid Z11 = Zxid.of(1, 1);
     private static final Zxid Z12 = Zxid.of(1, 2);
-    private static final Entry[] HISTORY = history(Z11, Z12);
+    private static final ReplicatedEntry[] HISTORY = history(Z11, Z12);
     private static final long CHAIN = HISTORY[1].chain();
 
     private static ZabScript stagingFollower() {
@@ -46,13 +46,13 @@ class ZabRulesTest {
                 .forget();
     }
 
-    private static Effect append(Entry entry) {
+    private static Effect append(ReplicatedEntry entry) {
         return new Effect.Persist(new DurableRecord.Append(entry));
     }
 
     @Test
     void r1_historyIsDurableBeforeAckNewLeader_ZOOKEEPER_3911() {
-        Entry next = after(HISTORY[1], Zxid.of(1, 3));
+        ReplicatedEntry next = after(HISTORY[1], Zxid.of(1, 3));
         ZabScript follower = stagingFollower().receive(THREE, new ZabMessage.Proposals(bond(2), List.of(next)));
         follower.forget();
 
@@ -83,7 +83,7 @@ class ZabRulesTest {
 
     @Test
     void r2_historyAndEpochAreOneBatch_ZOOKEEPER_4643_4785() {
-        Entry next = after(HISTORY[1], Zxid.of(1, 3));
+        ReplicatedEntry next = after(HISTORY[1], Zxid.of(1, 3));
         ZabScript follower = stagingFollower().receive(THREE, new ZabMessage.Proposals(bond(2), List.of(next)));
         long batch = follower.host.openBatch();
 
@@ -97,7 +97,7 @@ class ZabRulesTest {
 
     @Test
     void r3_ackOfAProposalDoesNotOvertakeAckNewLeader_ZOOKEEPER_4685() {
-        Entry live = after(HISTORY[1], Zxid.of(2, 1));
+        ReplicatedEntry live = after(HISTORY[1], Zxid.of(2, 1));
         ZabScript follower = stagingFollower().receive(THREE, new ZabMessage.NewLeader(bond(2), Z12, CHAIN));
 
         follower.receive(THREE, new ZabMessage.Proposals(bond(2), List.of(live)));
@@ -110,7 +110,7 @@ class ZabRulesTest {
 
     @Test
     void r4_aProposalBetweenNewLeaderAndUpToDateIsCommittedLater_ZOOKEEPER_4394() {
-        Entry live = after(HISTORY[1], Zxid.of(2, 1));
+        ReplicatedEntry live = after(HISTORY[1], Zxid.of(2, 1));
         ZabScript follower = stagingFollower().receive(THREE, new ZabMessage.NewLeader(bond(2), Z12, CHAIN));
         follower.receive(THREE, new ZabMessage.Proposals(bond(2), List.of(live)))
                 .persistAll();
@@ -123,7 +123,7 @@ class ZabRulesTest {
     @Test
     void r5_votesTellOnlyWhatTheDiskHolds_ZOOKEEPER_2845() {
         ZabScript follower = servingFollower();
-        Entry live = after(HISTORY[1], Zxid.of(2, 1));
+        ReplicatedEntry live = after(HISTORY[1], Zxid.of(2, 1));
         follower.receive(THREE, new ZabMessage.Proposals(bond(2), List.of(live)));
         follower.forget();
 
@@ -138,7 +138,7 @@ class ZabRulesTest {
 
     @Test
     void r5_r6_anInterruptedSynchronisationLeavesTheLogAsItWas_ZOOKEEPER_3642_5094() {
-        Entry next = after(HISTORY[1], Zxid.of(1, 3));
+        ReplicatedEntry next = after(HISTORY[1], Zxid.of(1, 3));
         ZabScript follower = stagingFollower().receive(THREE, new ZabMessage.Proposals(bond(2), List.of(next)));
 
         follower.host.handle(new Input.LinkDown(THREE, 3));
@@ -154,11 +154,11 @@ class ZabRulesTest {
         follower.receive(THREE, new ZabMessage.LeaderInfo(bond(2))).persistAll();
         follower.receive(THREE, new ZabMessage.Snap(bond(2), 5, Z12, CHAIN, 9));
         follower.host.disk().writeFile("state-5", BroadcastDisk.State.EMPTY);
-        follower.host.handle(new Input.StateFetched(5, "state-5", Z12, CHAIN, 9));
+        follower.host.handle(new Input.SnapshotFetched(5, "state-5", Z12, CHAIN, 9));
 
         follower.host.handle(new Input.LinkDown(THREE, 3));
 
-        assertThat(follower.effects()).contains(new Effect.DiscardState(5, "state-5"));
+        assertThat(follower.effects()).contains(new Effect.DiscardSnapshot(5, "state-5"));
         assertThat(follower.host.broadcast().lastLogged()).isEqualTo(Zxid.ZERO);
     }
 
@@ -167,27 +167,27 @@ class ZabRulesTest {
         ZabScript follower = ZabScript.peer(1, 1, 0);
         follower.host.disk().writeFile("state-5", BroadcastDisk.State.EMPTY);
 
-        follower.host.handle(new Input.StateFetched(5, "state-5", Z12, CHAIN, 9));
+        follower.host.handle(new Input.SnapshotFetched(5, "state-5", Z12, CHAIN, 9));
 
-        assertThat(follower.effects()).contains(new Effect.DiscardState(5, "state-5"));
+        assertThat(follower.effects()).contains(new Effect.DiscardSnapshot(5, "state-5"));
     }
 
     @Test
     void r7_whatAnOldRoleLeftInTheJournalStaysInOrder_ZOOKEEPER_4712() {
         // A batch from the previous role is truncated before it is durable; its completion says nothing about new
         // entries.
-        Entry old = after(HISTORY[1], Zxid.of(2, 1));
+        ReplicatedEntry old = after(HISTORY[1], Zxid.of(2, 1));
         ZabScript follower = servingFollower();
         follower.receive(THREE, new ZabMessage.Proposals(bond(2), List.of(old)));
         follower.host.handle(new Input.LinkDown(THREE, 3));
         follower.link(TWO)
                 .receive(TWO, new ZabMessage.Vote(Role.LOOKING, 9, new Candidate(3, Z12, TWO)))
-                .receive(TWO, new ZabMessage.LeaderInfo(new Bond(3, 2)))
-                .receive(TWO, new ZabMessage.Trunc(new Bond(3, 2), Z12, CHAIN));
-        Entry other = after(HISTORY[1], Zxid.of(1, 3));
-        follower.receive(TWO, new ZabMessage.Proposals(new Bond(3, 2), List.of(other)));
-        follower.receive(TWO, new ZabMessage.NewLeader(new Bond(3, 2), other.zxid(), other.chain()));
-        follower.receive(TWO, new ZabMessage.UpToDate(new Bond(3, 2), other.zxid()));
+                .receive(TWO, new ZabMessage.LeaderInfo(new ZabFollowerSession(3, 2)))
+                .receive(TWO, new ZabMessage.Trunc(new ZabFollowerSession(3, 2), Z12, CHAIN));
+        ReplicatedEntry other = after(HISTORY[1], Zxid.of(1, 3));
+        follower.receive(TWO, new ZabMessage.Proposals(new ZabFollowerSession(3, 2), List.of(other)));
+        follower.receive(TWO, new ZabMessage.NewLeader(new ZabFollowerSession(3, 2), other.zxid(), other.chain()));
+        follower.receive(TWO, new ZabMessage.UpToDate(new ZabFollowerSession(3, 2), other.zxid()));
 
         // 2:1 becomes durable, but 1:3 does not, although its zxid is lower.
         follower.host.persistOneEvenIfHeld();
@@ -200,7 +200,7 @@ class ZabRulesTest {
     @Test
     void r8_nothingIsDeliveredThatIsNotDurableHere_ZOOKEEPER_4882() {
         ZabScript follower = servingFollower();
-        Entry live = after(HISTORY[1], Zxid.of(2, 1));
+        ReplicatedEntry live = after(HISTORY[1], Zxid.of(2, 1));
         follower.receive(THREE, new ZabMessage.Proposals(bond(2), List.of(live)));
 
         follower.receive(THREE, new ZabMessage.Commit(bond(2), live.zxid()));
@@ -210,8 +210,8 @@ class ZabRulesTest {
 
     @Test
     void r9_aGapInADiffIsRefused_ZOOKEEPER_4925() {
-        Entry third = after(HISTORY[1], Zxid.of(1, 3));
-        Entry fourth = after(third, Zxid.of(1, 4));
+        ReplicatedEntry third = after(HISTORY[1], Zxid.of(1, 3));
+        ReplicatedEntry fourth = after(third, Zxid.of(1, 4));
         ZabScript follower = stagingFollower();
 
         follower.receive(THREE, new ZabMessage.Proposals(bond(2), List.of(fourth)));
@@ -224,8 +224,8 @@ class ZabRulesTest {
 
     @Test
     void r9_aGapInTheBroadcastClosesTheLink_ZOOKEEPER_2418() {
-        Entry third = after(HISTORY[1], Zxid.of(2, 1));
-        Entry fourth = after(third, Zxid.of(2, 2));
+        ReplicatedEntry third = after(HISTORY[1], Zxid.of(2, 1));
+        ReplicatedEntry fourth = after(third, Zxid.of(2, 2));
         ZabScript follower = servingFollower();
 
         follower.receive(THREE, new ZabMessage.Proposals(bond(2), List.of(fourth)));
@@ -236,7 +236,7 @@ class ZabRulesTest {
 
     @Test
     void r9_anEntryOfAnotherHistoryUnderTheNextZxidIsRefused() {
-        Entry foreign = Entry.after(Z12, CHAIN + 1, Zxid.of(2, 1), ZabCluster.bytes("foreign"));
+        ReplicatedEntry foreign = ReplicatedEntry.after(Z12, CHAIN + 1, Zxid.of(2, 1), ZabCluster.bytes("foreign"));
         ZabScript follower = servingFollower();
 
         follower.receive(THREE, new ZabMessage.Proposals(bond(2), List.of(foreign)));
@@ -257,7 +257,7 @@ class ZabRulesTest {
 
     @Test
     void r9_recoveredEntriesWithAHoleAreRefused() {
-        Entry third = after(HISTORY[1], Zxid.of(1, 3));
+        ReplicatedEntry third = after(HISTORY[1], Zxid.of(1, 3));
         assertThatThrownBy(() -> ZabScript.peer(1, 1, 1, HISTORY[0], third))
                 .isInstanceOf(Invariant.Broken.class)
                 .hasMessageContaining("gap in history");
@@ -423,12 +423,12 @@ class ZabRulesTest {
     @Test
     void whatIsOfAnotherLinkOrStayIsDropped() {
         ZabScript follower = servingFollower();
-        Entry live = after(HISTORY[1], Zxid.of(2, 1));
+        ReplicatedEntry live = after(HISTORY[1], Zxid.of(2, 1));
 
         follower.host.handle(new Input.Received(THREE, 2, new ZabMessage.Proposals(bond(2), List.of(live))));
-        follower.receive(THREE, new ZabMessage.Proposals(new Bond(2, 2), List.of(live)));
-        follower.receive(THREE, new ZabMessage.Proposals(new Bond(1, 1), List.of(live)));
-        follower.receive(THREE, new ZabMessage.Commit(new Bond(1, 1), live.zxid()));
+        follower.receive(THREE, new ZabMessage.Proposals(new ZabFollowerSession(2, 2), List.of(live)));
+        follower.receive(THREE, new ZabMessage.Proposals(new ZabFollowerSession(1, 1), List.of(live)));
+        follower.receive(THREE, new ZabMessage.Commit(new ZabFollowerSession(1, 1), live.zxid()));
 
         assertThat(follower.effects()).isEmpty();
         assertThat(follower.host.role()).isEqualTo(Role.FOLLOWING);

@@ -4,9 +4,9 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.BroadcastHost;
 import io.fluxkeeper.core.consensus.Effect;
-import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.Input;
-import io.fluxkeeper.core.consensus.Introduction;
+import io.fluxkeeper.core.consensus.MembershipStatus;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.PeerMessage;
 import io.fluxkeeper.core.consensus.Role;
@@ -30,11 +30,11 @@ final class ZabScript {
     }
 
     /** Creates a peer with these durable epochs and entries, none of which is known to be committed. */
-    static ZabScript peer(int self, long acceptedEpoch, long currentEpoch, Entry... entries) {
+    static ZabScript peer(int self, long acceptedEpoch, long currentEpoch, ReplicatedEntry... entries) {
         return peer(self, ZabCluster.LIMITS, acceptedEpoch, currentEpoch, entries);
     }
 
-    static ZabScript peer(int self, ZabLimits limits, long acceptedEpoch, long currentEpoch, Entry... entries) {
+    static ZabScript peer(int self, ZabLimits limits, long acceptedEpoch, long currentEpoch, ReplicatedEntry... entries) {
         ZabScript script = new ZabScript(self, ZabCluster.TIMING, limits);
         script.host.disk().hold(acceptedEpoch, currentEpoch, entries);
         script.host.start();
@@ -42,25 +42,25 @@ final class ZabScript {
     }
 
     /** Builds a log of consecutive entries with these zxids. */
-    static Entry[] history(Zxid... zxids) {
-        Entry[] entries = new Entry[zxids.length];
+    static ReplicatedEntry[] history(Zxid... zxids) {
+        ReplicatedEntry[] entries = new ReplicatedEntry[zxids.length];
         Zxid previous = Zxid.ZERO;
         long chain = 0;
         for (int i = 0; i < zxids.length; i++) {
-            entries[i] = Entry.after(previous, chain, zxids[i], ZabCluster.bytes("at " + zxids[i]));
+            entries[i] = ReplicatedEntry.after(previous, chain, zxids[i], ZabCluster.bytes("at " + zxids[i]));
             previous = zxids[i];
             chain = entries[i].chain();
         }
         return entries;
     }
 
-    static Entry after(Entry before, Zxid zxid) {
-        return Entry.after(before.zxid(), before.chain(), zxid, ZabCluster.bytes("at " + zxid));
+    static ReplicatedEntry after(ReplicatedEntry before, Zxid zxid) {
+        return ReplicatedEntry.after(before.zxid(), before.chain(), zxid, ZabCluster.bytes("at " + zxid));
     }
 
     ZabScript link(PeerId other) {
         host.handle(new Input.LinkUp(other, other.value()));
-        return receive(other, new Introduction(Membership.FOUNDED, ENSEMBLE));
+        return receive(other, new MembershipStatus(Membership.FOUNDED, ENSEMBLE));
     }
 
     ZabScript receive(PeerId from, PeerMessage message) {
@@ -110,15 +110,15 @@ final class ZabScript {
         long current = host.disk().epochs().current();
         Zxid last = host.broadcast().lastLogged();
         long chain = host.disk().history().lastChain();
-        Bond bond = new Bond(epoch, 1);
+        ZabFollowerSession bond = new ZabFollowerSession(epoch, 1);
         receive(follower, new ZabMessage.AckEpoch(bond, true, current, last, chain))
                 .persistAll();
         return receive(follower, new ZabMessage.AckNewLeader(bond, last));
     }
 
     /** The first follower session in that epoch. */
-    static Bond bond(long epoch) {
-        return new Bond(epoch, 1);
+    static ZabFollowerSession bond(long epoch) {
+        return new ZabFollowerSession(epoch, 1);
     }
 
     <T> List<T> sent(Class<T> kind) {

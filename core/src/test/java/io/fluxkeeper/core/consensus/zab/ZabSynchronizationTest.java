@@ -11,7 +11,7 @@ import io.fluxkeeper.core.consensus.AtomicBroadcast.Availability;
 import io.fluxkeeper.core.consensus.BroadcastHost;
 import io.fluxkeeper.core.consensus.DurableRecord;
 import io.fluxkeeper.core.consensus.Effect;
-import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.Input;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -20,12 +20,12 @@ import org.junit.jupiter.api.Test;
 class ZabSynchronizationTest {
     private static final ZabLimits NOTHING_KEPT =
             new ZabLimits(300, 300, 2_000, 0, 0, 2_000, 1_000, 100_000, Zxid.COUNTER_MAX);
-    private static final Entry[] LEADERS = history(Zxid.of(1, 1), Zxid.of(1, 2), Zxid.of(1, 3), Zxid.of(3, 1));
+    private static final ReplicatedEntry[] LEADERS = history(Zxid.of(1, 1), Zxid.of(1, 2), Zxid.of(1, 3), Zxid.of(3, 1));
 
     /**
      * Creates a leader of epoch 4 or later with {@link #LEADERS}, and has it answer a follower whose log ends there.
      */
-    private static ZabScript leaderTold(Entry followersLast) {
+    private static ZabScript leaderTold(ReplicatedEntry followersLast) {
         ZabScript leader = ZabScript.peer(3, 3, 3, LEADERS).electSelf(ONE, 3).persistAll();
         leader.receive(ONE, new ZabMessage.AckEpoch(bond(4), true, 2, followersLast.zxid(), followersLast.chain()));
         return leader;
@@ -53,7 +53,7 @@ class ZabSynchronizationTest {
 
     @Test
     void aFollowerWithATailOfItsOwnIsCutToTheLastEntryBelowItThatTheLeaderHolds() {
-        Entry own = after(LEADERS[2], Zxid.of(2, 1));
+        ReplicatedEntry own = after(LEADERS[2], Zxid.of(2, 1));
         ZabScript leader = leaderTold(own);
         assertThat(leader.sent(ZabMessage.Trunc.class))
                 .containsExactly(new ZabMessage.Trunc(bond(4), Zxid.of(1, 3), LEADERS[2].chain()));
@@ -69,7 +69,7 @@ class ZabSynchronizationTest {
 
     @Test
     void aFollowerThatDoesNotHoldTheEntryToCutToNamesALowerOne() {
-        Entry own = after(LEADERS[1], Zxid.of(2, 1));
+        ReplicatedEntry own = after(LEADERS[1], Zxid.of(2, 1));
         ZabScript leader = leaderTold(own);
 
         leader.receive(ONE, new ZabMessage.TruncRefused(bond(4), Zxid.of(1, 2), LEADERS[1].chain()));
@@ -85,21 +85,21 @@ class ZabSynchronizationTest {
 
         leader.receive(ONE, new ZabMessage.TruncRefused(bond(4), null, 0));
 
-        assertThat(leader.host.traced(Effect.OfferState.class)).hasSize(1);
+        assertThat(leader.host.traced(Effect.PinSnapshot.class)).hasSize(1);
     }
 
     @Test
     void r9_somethingElseUnderTheSameZxidMeansTheState() {
-        Entry foreign = Entry.after(Zxid.of(1, 1), 99, Zxid.of(1, 2), ZabCluster.bytes("foreign"));
+        ReplicatedEntry foreign = ReplicatedEntry.after(Zxid.of(1, 1), 99, Zxid.of(1, 2), ZabCluster.bytes("foreign"));
 
         ZabScript leader = leaderTold(foreign);
 
-        assertThat(leader.host.traced(Effect.OfferState.class)).hasSize(1);
+        assertThat(leader.host.traced(Effect.PinSnapshot.class)).hasSize(1);
     }
 
     @Test
     void aFollowerRefusesToBeCutToWhatItDoesNotHoldAndNamesWhatItHolds() {
-        Entry[] mine = history(Zxid.of(1, 1), Zxid.of(1, 2), Zxid.of(2, 1));
+        ReplicatedEntry[] mine = history(Zxid.of(1, 1), Zxid.of(1, 2), Zxid.of(2, 1));
         ZabScript follower = ZabScript.peer(1, 2, 2, mine).elect(ZabScript.THREE, 3, Zxid.of(3, 1));
         follower.receive(ZabScript.THREE, new ZabMessage.LeaderInfo(bond(4))).persistAll();
 
@@ -111,7 +111,7 @@ class ZabSynchronizationTest {
 
     @Test
     void truncationAndWhatFollowsAreOneBatchAtNewLeader() {
-        Entry[] mine = history(Zxid.of(1, 1), Zxid.of(1, 2), Zxid.of(1, 3), Zxid.of(2, 1));
+        ReplicatedEntry[] mine = history(Zxid.of(1, 1), Zxid.of(1, 2), Zxid.of(1, 3), Zxid.of(2, 1));
         ZabScript follower = ZabScript.peer(1, 2, 2, mine).elect(ZabScript.THREE, 3, Zxid.of(3, 1));
         follower.receive(ZabScript.THREE, new ZabMessage.LeaderInfo(bond(4))).persistAll();
         follower.receive(ZabScript.THREE, new ZabMessage.Trunc(bond(4), Zxid.of(1, 3), LEADERS[2].chain()));
@@ -197,7 +197,7 @@ class ZabSynchronizationTest {
         late.fetchHeld = true;
         cluster.restart(late);
         cluster.runUntil(
-                "it fetches", () -> !late.traced(Effect.FetchState.class).isEmpty());
+                "it fetches", () -> !late.traced(Effect.FetchSnapshot.class).isEmpty());
         for (int i = 0; i < 5; i++) {
             cluster.commit("during" + i);
             cluster.leader().checkpoint();
@@ -207,18 +207,18 @@ class ZabSynchronizationTest {
 
         List<Effect> installed = late.trace.stream()
                 .filter(effect -> effect instanceof Effect.Persist persist
-                                && persist.record() instanceof DurableRecord.StateInstalled
-                        || effect instanceof Effect.InstallState
+                                && persist.record() instanceof DurableRecord.SnapshotInstalled
+                        || effect instanceof Effect.InstallSnapshot
                         || effect instanceof Effect.Deliver)
                 .limit(3)
                 .toList();
         assertThat(installed.get(0)).isInstanceOf(Effect.Persist.class);
-        assertThat(installed.get(1)).isInstanceOf(Effect.InstallState.class);
+        assertThat(installed.get(1)).isInstanceOf(Effect.InstallSnapshot.class);
         assertThat(late.applied()).hasSize(25);
         assertThat(late.traced(Effect.Synchronized.class))
                 .extracting(Effect.Synchronized::mode)
                 .containsExactly(Effect.SyncMode.SNAP);
-        assertThat(cluster.leader().traced(Effect.ReleaseState.class)).isNotEmpty();
+        assertThat(cluster.leader().traced(Effect.ReleaseSnapshot.class)).isNotEmpty();
     }
 
     @Test
@@ -230,7 +230,7 @@ class ZabSynchronizationTest {
         leader.trace.clear();
         cluster.restart(late);
         cluster.runUntil(
-                "it fetches", () -> !late.traced(Effect.FetchState.class).isEmpty());
+                "it fetches", () -> !late.traced(Effect.FetchSnapshot.class).isEmpty());
         // Exceeds the window, so most entries wait in the leader's log, which retains them only for this follower.
         for (int i = 0; i < 20; i++) {
             cluster.commit("during" + i);
@@ -239,7 +239,7 @@ class ZabSynchronizationTest {
 
         late.fetchHeld = false;
         cluster.runUntil("all serve", () -> cluster.allServe() && cluster.allDelivered());
-        assertThat(leader.traced(Effect.OfferState.class)).hasSize(1);
+        assertThat(leader.traced(Effect.PinSnapshot.class)).hasSize(1);
         assertThat(leader.traced(Effect.Disconnect.class)).isEmpty();
     }
 
@@ -252,7 +252,7 @@ class ZabSynchronizationTest {
         late.fetchHeld = true;
         cluster.restart(late);
         cluster.runUntil(
-                "it fetches", () -> !late.traced(Effect.FetchState.class).isEmpty());
+                "it fetches", () -> !late.traced(Effect.FetchSnapshot.class).isEmpty());
         late.diskHeld = true;
         late.fetchHeld = false;
         for (int i = 0; i < 20; i++) {
@@ -266,7 +266,7 @@ class ZabSynchronizationTest {
             return cluster.allServe() && cluster.allDelivered();
         });
         assertThat(leader.traced(Effect.Disconnect.class)).isEmpty();
-        assertThat(leader.traced(Effect.OfferState.class)).hasSize(1);
+        assertThat(leader.traced(Effect.PinSnapshot.class)).hasSize(1);
     }
 
     @Test
@@ -276,13 +276,13 @@ class ZabSynchronizationTest {
         late.fetchHeld = true;
         cluster.restart(late);
         cluster.runUntil(
-                "it fetches", () -> !late.traced(Effect.FetchState.class).isEmpty());
+                "it fetches", () -> !late.traced(Effect.FetchSnapshot.class).isEmpty());
         BroadcastHost leader = cluster.leader();
         leader.trace.clear();
 
         cluster.ticks(ZabCluster.TIMING.stateTransferTicksMax() + 1);
 
-        assertThat(leader.traced(Effect.ReleaseState.class)).isNotEmpty();
+        assertThat(leader.traced(Effect.ReleaseSnapshot.class)).isNotEmpty();
         assertThat(cluster.leader()).isSameAs(leader);
     }
 
@@ -297,7 +297,7 @@ class ZabSynchronizationTest {
         for (int i = 0; i < 50; i++) {
             leader.broadcast().propose(ZabCluster.bytes("x" + i), leader);
         }
-        leader.handle(new Input.EndOfDrain());
+        leader.handle(new Input.EndOfBatch());
 
         // 50 bytes per entry; two followers.
         assertThat(leader.sent(ZabMessage.Proposals.class))
@@ -327,7 +327,7 @@ class ZabSynchronizationTest {
         assertThat(leader.sent(ZabMessage.Proposals.class))
                 .hasSizeGreaterThan(10)
                 .allSatisfy(message -> assertThat(message.entries()).hasSizeLessThanOrEqualTo(3));
-        assertThat(late.traced(Effect.InstallState.class)).isEmpty();
+        assertThat(late.traced(Effect.InstallSnapshot.class)).isEmpty();
     }
 
     @Test
@@ -395,6 +395,6 @@ class ZabSynchronizationTest {
         cluster.restart(late);
         cluster.runUntil("all serve", () -> cluster.allServe() && cluster.allDelivered());
 
-        assertThat(late.traced(Effect.InstallState.class)).hasSize(1);
+        assertThat(late.traced(Effect.InstallSnapshot.class)).hasSize(1);
     }
 }

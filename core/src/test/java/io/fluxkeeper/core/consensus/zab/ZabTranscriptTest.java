@@ -4,8 +4,8 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.BroadcastCluster;
 import io.fluxkeeper.core.consensus.BroadcastHost;
 import io.fluxkeeper.core.consensus.DurableRecord.Epochs;
-import io.fluxkeeper.core.consensus.Entry;
-import io.fluxkeeper.core.consensus.transcript.Stage;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
+import io.fluxkeeper.core.consensus.transcript.TranscriptAdapter;
 import io.fluxkeeper.core.consensus.transcript.Transcript;
 import java.io.IOException;
 import java.util.List;
@@ -36,7 +36,7 @@ class ZabTranscriptTest {
      *  old-disk 2 1:1            starts peer 2 from a copy of its disk that ends at 1:1
      * </pre>
      */
-    private static final class ZabStage implements Stage {
+    private static final class ZabStage implements TranscriptAdapter {
         @Override
         public BroadcastCluster ensemble(int peers, Map<String, String> options) {
             int kept = Integer.parseInt(options.getOrDefault("history", "1000"));
@@ -52,13 +52,13 @@ class ZabTranscriptTest {
             }
             BroadcastHost host = cluster.host(Integer.parseInt(words[1]));
             String[] zxid = words[2].split(":");
-            List<Entry> entries =
+            List<ReplicatedEntry> entries =
                     host.disk().history().between(Zxid.ZERO, Zxid.of(Long.parseLong(zxid[0]), Long.parseLong(zxid[1])));
             Epochs epochs = host.disk().epochs();
             cluster.crash(host);
             host.wipe();
             host.disk().found(ENSEMBLE);
-            host.disk().hold(epochs.accepted(), epochs.current(), entries.toArray(Entry[]::new));
+            host.disk().hold(epochs.accepted(), epochs.current(), entries.toArray(ReplicatedEntry[]::new));
             cluster.restart(host);
             return true;
         }

@@ -4,8 +4,8 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.DurableRecord;
 import io.fluxkeeper.core.consensus.Effect;
-import io.fluxkeeper.core.consensus.Entry;
-import io.fluxkeeper.core.consensus.Members;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
+import io.fluxkeeper.core.consensus.JointConfig;
 import io.fluxkeeper.core.consensus.PeerMessage;
 import io.fluxkeeper.core.consensus.RecoveredLog;
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
@@ -17,13 +17,13 @@ public interface Checker {
     default void started(PeerId peer, RecoveredLog log) {}
 
     /** A peer has adopted this configuration, possibly before persisting it. */
-    default void knows(PeerId peer, Members members) {}
+    default void knows(PeerId peer, JointConfig members) {}
 
     /** A peer has installed a snapshot. */
     default void installed(PeerId peer, Zxid zxid) {}
 
     /** A peer delivers an entry to its state machine. */
-    default void delivered(PeerId peer, Entry entry) {}
+    default void delivered(PeerId peer, ReplicatedEntry entry) {}
 
     /** An entry was delivered for the first time on any peer, and the model has executed it. */
     default void executed(Model.Executed executed, long now) {}

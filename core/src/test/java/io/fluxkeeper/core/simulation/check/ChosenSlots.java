@@ -4,8 +4,8 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.DurableRecord;
 import io.fluxkeeper.core.consensus.Effect;
-import io.fluxkeeper.core.consensus.Entry;
-import io.fluxkeeper.core.consensus.Members;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
+import io.fluxkeeper.core.consensus.JointConfig;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.RecoveredLog;
 import io.fluxkeeper.core.consensus.Role;
@@ -40,9 +40,9 @@ public final class ChosenSlots implements Checker {
     /** The last zxid with which each ballot's leader started. */
     private final TreeMap<Long, Zxid> begins = new TreeMap<>();
     /** The configuration that each peer knows. */
-    private final TreeMap<PeerId, Members> known = new TreeMap<>();
+    private final TreeMap<PeerId, JointConfig> known = new TreeMap<>();
     /** The configuration in which each ballot's leader needs a quorum. */
-    private final TreeMap<Long, Members> members = new TreeMap<>();
+    private final TreeMap<Long, JointConfig> members = new TreeMap<>();
 
     public ChosenSlots(Map<PeerId, ? extends Disk> disks) {
         this.disks = disks;
@@ -58,10 +58,10 @@ public final class ChosenSlots implements Checker {
 
     /** A configuration committed under a higher ballot does not define quorums for the peer's own, lower ballot. */
     @Override
-    public void knows(PeerId peer, Members now) {
+    public void knows(PeerId peer, JointConfig now) {
         known.put(peer, now);
         members.replaceAll((ballot, before) ->
-                proposerOf(ballot).equals(peer) && now.settled().leadership() <= ballot ? now : before);
+                proposerOf(ballot).equals(peer) && now.committed().leadership() <= ballot ? now : before);
     }
 
     private static PeerId proposerOf(long ballot) {
@@ -81,7 +81,7 @@ public final class ChosenSlots implements Checker {
         proposal.accepted.stream()
                 .filter(peer -> disks.get(peer).membership() == Membership.FOUNDED)
                 .forEach(proposal.voters::add);
-        Members needed = members.computeIfAbsent(ballot, b -> known.get(proposerOf(b)));
+        JointConfig needed = members.computeIfAbsent(ballot, b -> known.get(proposerOf(b)));
         if (needed != null && Majorities.areReached(Majorities.demanded(List.of(needed)), proposal.voters)) {
             choose(slot, new Chosen(ballot, proposal.payload));
         }
@@ -122,7 +122,7 @@ public final class ChosenSlots implements Checker {
     }
 
     @Override
-    public void delivered(PeerId peer, Entry entry) {
+    public void delivered(PeerId peer, ReplicatedEntry entry) {
         Zxid slot = entry.zxid();
         if (!chosen.containsKey(slot)) {
             proposals.getOrDefault(slot, new TreeMap<>()).forEach((ballot, proposal) -> count(slot, ballot, proposal));

@@ -2,8 +2,8 @@ package io.fluxkeeper.core.simulation.check;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.Entry;
-import io.fluxkeeper.core.consensus.Members;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
+import io.fluxkeeper.core.consensus.JointConfig;
 import io.fluxkeeper.core.consensus.Membership;
 import java.util.Collection;
 import java.util.Map;
@@ -20,7 +20,7 @@ public final class CommittedIsDurable implements Checker {
     }
 
     @Override
-    public void delivered(PeerId peer, Entry entry) {
+    public void delivered(PeerId peer, ReplicatedEntry entry) {
         if (!disks.get(peer).holds(entry)) {
             throw new Violation("durable before applied", "%s applies %s, which it has not on disk", peer, entry);
         }
@@ -28,7 +28,7 @@ public final class CommittedIsDurable implements Checker {
             return;
         }
         last = entry.zxid();
-        Map<PeerId, Collection<Members>> others = new TreeMap<>();
+        Map<PeerId, Collection<JointConfig>> others = new TreeMap<>();
         disks.forEach((id, disk) -> {
             boolean holds = disk.membership() == Membership.FOUNDED ? disk.holds(entry) : disk.lost(entry);
             if (!holds) {

@@ -3,7 +3,7 @@ package io.fluxkeeper.core.simulation.check;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.ChainHash;
-import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.RecoveredLog;
 import java.util.HashMap;
@@ -17,10 +17,10 @@ import java.util.TreeMap;
 public final class CommittedLog implements Checker {
     /** Notified of the first delivery of each entry. */
     public interface First {
-        void delivered(Entry entry);
+        void delivered(ReplicatedEntry entry);
     }
 
-    private final TreeMap<Zxid, Entry> entries = new TreeMap<>();
+    private final TreeMap<Zxid, ReplicatedEntry> entries = new TreeMap<>();
     private final Map<PeerId, Zxid> positions = new HashMap<>();
     private final First first;
 
@@ -41,7 +41,7 @@ public final class CommittedLog implements Checker {
             origin = log.base();
             originChain = log.baseChain();
         }
-        for (Entry entry : log.entries()) {
+        for (ReplicatedEntry entry : log.entries()) {
             if (!entry.zxid().isAfter(log.applied())) {
                 agree(peer, entry);
             }
@@ -58,7 +58,7 @@ public final class CommittedLog implements Checker {
     }
 
     @Override
-    public void delivered(PeerId peer, Entry entry) {
+    public void delivered(PeerId peer, ReplicatedEntry entry) {
         Zxid before = positions.put(peer, entry.zxid());
         if (!entry.previous().equals(before)) {
             throw new Violation("delivered prefix", "%s hands over %s after %s", peer, entry, before);
@@ -66,8 +66,8 @@ public final class CommittedLog implements Checker {
         agree(peer, entry);
     }
 
-    private void agree(PeerId peer, Entry entry) {
-        Entry known = entries.get(entry.zxid());
+    private void agree(PeerId peer, ReplicatedEntry entry) {
+        ReplicatedEntry known = entries.get(entry.zxid());
         if (known != null) {
             if (known.chain() != entry.chain()) {
                 throw new Violation("delivered prefix", "%s hands over another entry at %s", peer, entry);

@@ -1,21 +1,21 @@
 package io.fluxkeeper.core.simulation.check;
 
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.Entry;
-import io.fluxkeeper.core.consensus.Members;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
+import io.fluxkeeper.core.consensus.JointConfig;
 import io.fluxkeeper.core.consensus.Membership;
 import java.util.Collection;
 
 /** The durable contents of a peer's disk: what would survive a power failure now. */
 public interface Disk {
     /** Whether that entry, or a state that contains it, is durable; under Multi-Paxos, it need not be decided. */
-    boolean holds(Entry entry);
+    boolean holds(ReplicatedEntry entry);
 
     /**
      * Whether that entry was lost in the damage that cost this peer its vote. The entry was durable when acknowledged,
      * and the peer does not vote until it has caught up with a leader.
      */
-    boolean lost(Entry entry);
+    boolean lost(ReplicatedEntry entry);
 
     /** Whether an entry with that zxid, or a state that contains it, is durable. */
     boolean reaches(Zxid zxid);
@@ -32,5 +32,5 @@ public interface Disk {
     Membership membership();
 
     /** The configuration on disk; while the peer has no vote, also the one that it had when it lost the vote. */
-    Collection<Members> members();
+    Collection<JointConfig> members();
 }

@@ -4,7 +4,7 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.AcceptedTail;
 import io.fluxkeeper.core.consensus.PeerMessage;
-import io.fluxkeeper.core.consensus.paxos.Bond;
+import io.fluxkeeper.core.consensus.paxos.PaxosFollowerSession;
 import io.fluxkeeper.core.consensus.paxos.PaxosMessage;
 import io.fluxkeeper.core.consensus.zab.ZabMessage;
 import java.util.HashMap;
@@ -19,7 +19,7 @@ public final class DurableBeforeMessage implements Checker {
     /** The last slot that each Multi-Paxos follower has acknowledged, per session with its leader. */
     private final Map<Stay, Zxid> told = new HashMap<>();
 
-    private record Stay(PeerId follower, Bond bond) {}
+    private record Stay(PeerId follower, PaxosFollowerSession bond) {}
 
     public DurableBeforeMessage(Map<PeerId, ? extends Disk> disks) {
         this.disks = disks;
@@ -38,13 +38,13 @@ public final class DurableBeforeMessage implements Checker {
         if (message instanceof ZabMessage.Ack ack) {
             return disk.reaches(ack.last());
         } else if (message instanceof ZabMessage.AckNewLeader ack) {
-            return disk.reaches(ack.last()) && disk.currentEpoch() >= ack.bond().epoch();
+            return disk.reaches(ack.last()) && disk.currentEpoch() >= ack.session().epoch();
         } else if (message instanceof ZabMessage.AckEpoch ack) {
-            return disk.acceptedEpoch() >= ack.bond().epoch();
+            return disk.acceptedEpoch() >= ack.session().epoch();
         } else if (message instanceof ZabMessage.LeaderInfo info) {
-            return disk.acceptedEpoch() >= info.bond().epoch();
+            return disk.acceptedEpoch() >= info.session().epoch();
         } else if (message instanceof ZabMessage.NewLeader newLeader) {
-            return disk.currentEpoch() >= newLeader.bond().epoch();
+            return disk.currentEpoch() >= newLeader.session().epoch();
         }
         return true;
     }
@@ -60,23 +60,23 @@ public final class DurableBeforeMessage implements Checker {
         } else if (message instanceof PaxosMessage.Nack nack) {
             return promised >= nack.promised().number();
         } else if (message instanceof PaxosMessage.Join join) {
-            told.put(new Stay(from, join.bond()), join.decided());
-            return promised >= join.bond().ballot().number() && disk.reaches(join.decided());
+            told.put(new Stay(from, join.session()), join.decided());
+            return promised >= join.session().ballot().number() && disk.reaches(join.decided());
         } else if (message instanceof PaxosMessage.Accepted accepted) {
-            return promised >= accepted.bond().ballot().number() && hasAccepted(from, disk, accepted);
+            return promised >= accepted.session().ballot().number() && hasAccepted(from, disk, accepted);
         }
         return true;
     }
 
     /** Checks all slots since the follower's previous acknowledgement. */
     private boolean hasAccepted(PeerId from, Disk disk, PaxosMessage.Accepted accepted) {
-        Zxid before = told.put(new Stay(from, accepted.bond()), accepted.last());
+        Zxid before = told.put(new Stay(from, accepted.session()), accepted.last());
         if (before == null) {
             return false;
         }
         for (Zxid slot = before; accepted.last().isAfter(slot); ) {
             slot = AcceptedTail.next(slot);
-            if (!disk.hasAccepted(slot, accepted.bond().ballot().number())) {
+            if (!disk.hasAccepted(slot, accepted.session().ballot().number())) {
                 return false;
             }
         }

@@ -3,8 +3,8 @@ package io.fluxkeeper.core.simulation.check;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
-import io.fluxkeeper.core.consensus.Greeting;
-import io.fluxkeeper.core.consensus.Members;
+import io.fluxkeeper.core.consensus.MembershipState;
+import io.fluxkeeper.core.consensus.JointConfig;
 import io.fluxkeeper.core.consensus.PeerMessage;
 import io.fluxkeeper.core.consensus.RecoveredLog;
 import io.fluxkeeper.core.consensus.Role;
@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EpochQuorums implements Checker {
     /** The latest configuration that each peer knows. */
-    private final TreeMap<PeerId, Members> known = new TreeMap<>();
+    private final TreeMap<PeerId, JointConfig> known = new TreeMap<>();
 
     /** The configuration that each peer has reported since it started; a leader may know no more than this. */
-    private final TreeMap<PeerId, Members> told = new TreeMap<>();
+    private final TreeMap<PeerId, JointConfig> told = new TreeMap<>();
 
     private final Said promised = new Said("promised");
     private final Said acknowledged = new Said("acknowledged NEWLEADER of");
@@ -36,7 +36,7 @@ public final class EpochQuorums implements Checker {
      */
     private static final class Said {
         private final String what;
-        private final TreeMap<Long, TreeMap<PeerId, List<Members>>> byEpoch = new TreeMap<>();
+        private final TreeMap<Long, TreeMap<PeerId, List<JointConfig>>> byEpoch = new TreeMap<>();
         /** The epochs that have reached a quorum. */
         private final Set<Long> enough = new HashSet<>();
 
@@ -44,7 +44,7 @@ public final class EpochQuorums implements Checker {
             this.what = what;
         }
 
-        private TreeMap<PeerId, List<Members>> of(long epoch) {
+        private TreeMap<PeerId, List<JointConfig>> of(long epoch) {
             return byEpoch.computeIfAbsent(epoch, e -> new TreeMap<>());
         }
     }
@@ -59,24 +59,24 @@ public final class EpochQuorums implements Checker {
     }
 
     @Override
-    public void knows(PeerId peer, Members members) {
+    public void knows(PeerId peer, JointConfig members) {
         known.put(peer, members);
     }
 
     @Override
     public void sent(PeerId from, PeerMessage message) {
-        if (message instanceof Greeting greeting && greeting.members() != null) {
+        if (message instanceof MembershipState greeting && greeting.members() != null) {
             told.put(from, greeting.members());
         } else if (message instanceof ZabMessage.AckEpoch ack && ack.counts()) {
-            said(promised, ack.bond().epoch(), from);
+            said(promised, ack.session().epoch(), from);
         } else if (message instanceof ZabMessage.AckNewLeader ack) {
-            said(acknowledged, ack.bond().epoch(), from);
+            said(acknowledged, ack.session().epoch(), from);
         } else if (message instanceof ZabMessage.Diff diff) {
-            requireQuorum(promised, diff.bond().epoch(), from);
+            requireQuorum(promised, diff.session().epoch(), from);
         } else if (message instanceof ZabMessage.Trunc trunc) {
-            requireQuorum(promised, trunc.bond().epoch(), from);
+            requireQuorum(promised, trunc.session().epoch(), from);
         } else if (message instanceof ZabMessage.Snap snap) {
-            requireQuorum(promised, snap.bond().epoch(), from);
+            requireQuorum(promised, snap.session().epoch(), from);
         }
     }
 
@@ -91,7 +91,7 @@ public final class EpochQuorums implements Checker {
         words.of(epoch).put(peer, memberships(told.getOrDefault(peer, known.get(peer))));
     }
 
-    private static List<Members> memberships(@Nullable Members members) {
+    private static List<JointConfig> memberships(@Nullable JointConfig members) {
         return members == null ? List.of() : List.of(members);
     }
 
@@ -103,7 +103,7 @@ public final class EpochQuorums implements Checker {
         if (words.enough.contains(epoch)) {
             return;
         }
-        TreeMap<PeerId, List<Members>> who = new TreeMap<>(words.of(epoch));
+        TreeMap<PeerId, List<JointConfig>> who = new TreeMap<>(words.of(epoch));
         who.put(leader, memberships(known.get(leader)));
         Set<PeerId> quorum = Majorities.quorumAmong(who);
         if (quorum == null) {

@@ -2,7 +2,7 @@ package io.fluxkeeper.core.simulation.check;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.RecoveredLog;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -21,7 +21,7 @@ public final class Histories implements Checker {
      */
     public record Place(Zxid zxid, long chain) {}
 
-    private final Map<Place, Entry> entries = new LinkedHashMap<>();
+    private final Map<Place, ReplicatedEntry> entries = new LinkedHashMap<>();
     private final Map<Zxid, Set<Place>> places = new TreeMap<>();
     private final TreeMap<PeerId, Place> last = new TreeMap<>();
 
@@ -43,7 +43,7 @@ public final class Histories implements Checker {
     }
 
     @Override
-    public void delivered(PeerId peer, Entry entry) {
+    public void delivered(PeerId peer, ReplicatedEntry entry) {
         Place place = new Place(entry.zxid(), entry.chain());
         entries.put(place, entry);
         places.computeIfAbsent(entry.zxid(), zxid -> new HashSet<>()).add(place);
@@ -65,7 +65,7 @@ public final class Histories implements Checker {
     }
 
     private @Nullable Place before(Place place) {
-        Entry entry = entries.get(place);
+        ReplicatedEntry entry = entries.get(place);
         return entry == null
                 ? null
                 : places.getOrDefault(entry.previous(), Set.of()).stream()
@@ -75,8 +75,8 @@ public final class Histories implements Checker {
     }
 
     /** All transactions that belong to none of these histories. */
-    public List<Entry> without(Collection<Place> kept) {
-        List<Entry> others = new ArrayList<>();
+    public List<ReplicatedEntry> without(Collection<Place> kept) {
+        List<ReplicatedEntry> others = new ArrayList<>();
         entries.forEach((place, entry) -> {
             if (entry.payload().length > 0 && !kept.contains(place)) {
                 others.add(entry);

@@ -3,7 +3,7 @@ package io.fluxkeeper.core.simulation.check;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
-import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.Role;
 import java.util.TreeMap;
 
@@ -29,7 +29,7 @@ public final class LeaderCompleteness implements Checker {
     }
 
     @Override
-    public void delivered(PeerId peer, Entry entry) {
+    public void delivered(PeerId peer, ReplicatedEntry entry) {
         Zxid zxid = entry.zxid();
         if (applied.merge(zxid.epoch(), zxid, Zxid::max).equals(zxid)) {
             begins.tailMap(zxid.epoch(), false).forEach((epoch, begin) -> check(peer, zxid, epoch, begin));

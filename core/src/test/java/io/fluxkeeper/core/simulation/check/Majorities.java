@@ -1,8 +1,8 @@
 package io.fluxkeeper.core.simulation.check;
 
 import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.core.consensus.MemberSet;
-import io.fluxkeeper.core.consensus.Members;
+import io.fluxkeeper.core.consensus.VoterSet;
+import io.fluxkeeper.core.consensus.JointConfig;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -19,18 +19,18 @@ public final class Majorities {
     private Majorities() {}
 
     /** The voter sets in which a majority is required, given all these configurations. */
-    public static List<MemberSet> demanded(Collection<Members> known) {
-        MemberSet settled = null;
-        for (Members each : known) {
-            if (settled == null || isNewer(each.settled(), settled)) {
-                settled = each.settled();
+    public static List<VoterSet> demanded(Collection<JointConfig> known) {
+        VoterSet settled = null;
+        for (JointConfig each : known) {
+            if (settled == null || isNewer(each.committed(), settled)) {
+                settled = each.committed();
             }
         }
-        List<MemberSet> sets = new ArrayList<>();
+        List<VoterSet> sets = new ArrayList<>();
         if (settled != null) {
             sets.add(settled);
-            for (Members each : known) {
-                for (MemberSet begun : each.begun()) {
+            for (JointConfig each : known) {
+                for (VoterSet begun : each.proposed()) {
                     if (isNewer(begun, settled) && !sets.contains(begun)) {
                         sets.add(begun);
                     }
@@ -40,20 +40,20 @@ public final class Majorities {
         return sets;
     }
 
-    private static boolean isNewer(MemberSet set, MemberSet than) {
+    private static boolean isNewer(VoterSet set, VoterSet than) {
         return set.leadership() != than.leadership()
                 ? set.leadership() > than.leadership()
                 : set.number() > than.number();
     }
 
     /** Whether {@code now} preserves everything in {@code before} that affects quorums. */
-    public static boolean isKept(Members before, Members now) {
-        return !isNewer(before.settled(), now.settled())
-                && before.begun().stream().allMatch(set -> now.begun().contains(set) || !isNewer(set, now.settled()));
+    public static boolean isKept(JointConfig before, JointConfig now) {
+        return !isNewer(before.committed(), now.committed())
+                && before.proposed().stream().allMatch(set -> now.proposed().contains(set) || !isNewer(set, now.committed()));
     }
 
     /** Whether these peers are a majority of each set; false if there are no sets. */
-    public static boolean areReached(List<MemberSet> sets, Collection<PeerId> agreeing) {
+    public static boolean areReached(List<VoterSet> sets, Collection<PeerId> agreeing) {
         return !sets.isEmpty()
                 && sets.stream()
                         .allMatch(set ->
@@ -67,11 +67,11 @@ public final class Majorities {
      * @param known the configurations that each peer knows
      * @return null if there is no such subset
      */
-    public static @Nullable Set<PeerId> quorumAmong(Map<PeerId, ? extends Collection<Members>> known) {
+    public static @Nullable Set<PeerId> quorumAmong(Map<PeerId, ? extends Collection<JointConfig>> known) {
         List<PeerId> peers = List.copyOf(known.keySet());
         for (int some = (1 << peers.size()) - 1; some > 0; some--) {
             TreeSet<PeerId> quorum = new TreeSet<>();
-            List<Members> together = new ArrayList<>();
+            List<JointConfig> together = new ArrayList<>();
             for (int i = 0; i < peers.size(); i++) {
                 if ((some & 1 << i) != 0) {
                     quorum.add(peers.get(i));

@@ -2,7 +2,7 @@ package io.fluxkeeper.core.simulation.check;
 
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.EventType;
 import io.fluxkeeper.core.protocol.Operation;
@@ -64,7 +64,7 @@ public final class Model {
      * @param ended whether the session ended
      */
     public record Executed(
-            Entry entry,
+            ReplicatedEntry entry,
             Transaction transaction,
             @Nullable SessionId session,
             boolean took,
@@ -192,7 +192,7 @@ public final class Model {
     }
 
     /** Executes the next transaction. */
-    public Executed execute(Entry entry) {
+    public Executed execute(ReplicatedEntry entry) {
         Zxid zxid = entry.zxid();
         last = zxid;
         Transaction transaction = TransactionCodec.decode(entry.payload());
@@ -213,7 +213,7 @@ public final class Model {
         last = zxid;
     }
 
-    private Executed outcome(Entry entry, Transaction transaction, Transaction.Body body) {
+    private Executed outcome(ReplicatedEntry entry, Transaction transaction, Transaction.Body body) {
         Zxid zxid = entry.zxid();
         if (body instanceof Transaction.OpenSession open) {
             SessionId id = sessions.open(zxid, open.passwordHash());
@@ -265,7 +265,7 @@ public final class Model {
         return allowed;
     }
 
-    private Executed ended(Entry entry, Transaction transaction, SessionId session, boolean took) {
+    private Executed ended(ReplicatedEntry entry, Transaction transaction, SessionId session, boolean took) {
         List<Event> changes = List.of();
         if (took) {
             tree.endOf(session, entry.zxid());
@@ -275,7 +275,7 @@ public final class Model {
         return new Executed(entry, transaction, session, took, null, false, took, changes);
     }
 
-    private Executed written(Entry entry, Transaction transaction, Transaction.Body write, List<Operation> operations) {
+    private Executed written(ReplicatedEntry entry, Transaction transaction, Transaction.Body write, List<Operation> operations) {
         WriteStamp stamp = write.stamp();
         SessionId session = stamp == null ? SessionId.NONE : stamp.session();
         boolean took = stamp == null || sessions.take(stamp, write.generation());

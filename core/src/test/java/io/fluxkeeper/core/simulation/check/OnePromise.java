@@ -32,7 +32,7 @@ public final class OnePromise implements Checker {
     @Override
     public void sent(PeerId from, PeerMessage message) {
         if (message instanceof ZabMessage.AckEpoch ack && ack.counts()) {
-            long epoch = ack.bond().epoch();
+            long epoch = ack.session().epoch();
             Long before = promised.put(from, epoch);
             if (before != null && before >= epoch) {
                 throw new Violation("one promise an epoch", "%s sends %s after it promised %s", from, ack, before);

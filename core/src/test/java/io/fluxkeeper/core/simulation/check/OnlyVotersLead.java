@@ -3,7 +3,7 @@ package io.fluxkeeper.core.simulation.check;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
-import io.fluxkeeper.core.consensus.Members;
+import io.fluxkeeper.core.consensus.JointConfig;
 import io.fluxkeeper.core.consensus.RecoveredLog;
 import io.fluxkeeper.core.consensus.Role;
 import java.util.Set;
@@ -22,7 +22,7 @@ public final class OnlyVotersLead implements Checker {
     }
 
     @Override
-    public void knows(PeerId peer, Members members) {
+    public void knows(PeerId peer, JointConfig members) {
         if (members.quorum().voters().contains(peer)) {
             mayLead(peer);
         } else {

@@ -12,40 +12,40 @@ final class MembersMutants {
             Mutant.of(
                             "one majority only during a change of members",
                             DISAGREEMENT,
-                            "consensus/Members",
-                            "        begun.forEach(set -> sets.add(set.peers()));\n        return Quorum",
+                            "consensus/JointConfig",
+                            "        proposed.forEach(set -> sets.add(set.peers()));\n        return Quorum",
                             "        return Quorum")
                     .overMistakes(1),
             Mutant.of(
                             "members that were begun are not written down",
                             "durable is kept, " + DISAGREEMENT,
                             "journal/EnsembleFile",
-                            "            members.begun().forEach(set -> append(text, BEGUN, set));\n",
+                            "            members.proposed().forEach(set -> append(text, BEGUN, set));\n",
                             "")
                     .overMistakes(1),
             Mutant.of(
                             "members are settled before they have everything from before, and know of it",
                             DISAGREEMENT,
-                            "consensus/lead/MembersChange",
+                            "consensus/lead/JointConsensus",
                             "                && leading.hasAcked(voter, from);",
                             "                ;")
-                    .and("consensus/lead/MembersChange", "                && known.begun().contains(begun)\n", "")
+                    .and("consensus/lead/JointConsensus", "                && known.proposed().contains(proposed)\n", "")
                     .overMistakes(100),
             Mutant.of(
                             "a peer that was set back votes, and others count it",
                             "liveness, " + DISAGREEMENT,
-                            "consensus/Electorate",
-                            "            if (votes && memory.starts().lack(yours)) {",
+                            "consensus/VoterTracker",
+                            "            if (votes && persisted.boots().isMissing(seenBoot)) {",
                             "            if (false) {")
                     .and(
-                            "consensus/Electorate",
-                            "        return greeting == null || met == null || !greeting.starts().lack(met);",
+                            "consensus/VoterTracker",
+                            "        return peerState == null || met == null || !peerState.boots().isMissing(met);",
                             "        return true;")
                     .overMistakes(1),
             Mutant.of(
                             "a new vote takes no leap in the count of starts",
                             "liveness",
-                            "consensus/Starts",
+                            "consensus/BootHistory",
                             "NEW_VOTE_STEP = 1_000;",
                             "NEW_VOTE_STEP = 0;")
                     .overMistakes(1),
@@ -70,14 +70,14 @@ final class MembersMutants {
             Mutant.of(
                             "--accept-loss counts as long as the process lives",
                             "loss is accepted once",
-                            "consensus/Rescue",
+                            "consensus/UnsafeRecovery",
                             "        accepted = false;\n",
                             "")
                     .whereLossIsAccepted(),
             Mutant.of(
                             "members are those that are written down, as soon as they are",
                             DISAGREEMENT + ", liveness",
-                            "consensus/Electorate",
+                            "consensus/VoterTracker",
                             "return members == null ? ensemble.quorum() : members.quorum();",
                             "return ensemble.quorum();")
                     .whereMembersAreWritten(),
@@ -85,13 +85,13 @@ final class MembersMutants {
                             "a peer whose vote counts for nothing stands for election",
                             "only voters lead",
                             "consensus/LinkedPeer",
-                            " && electorate.counts(self())",
+                            " && voterTracker.isVoter(self())",
                             "")
                     .whereMembersAreWritten(),
             Mutant.of(
                             "majorities are those of --ensemble",
                             DISAGREEMENT + ", liveness",
-                            "consensus/Electorate",
+                            "consensus/VoterTracker",
                             "return members == null ? ensemble.quorum() : members.quorum();",
                             "return ensemble.quorum();")
                     .overMistakes(1),
@@ -105,30 +105,30 @@ final class MembersMutants {
             Mutant.of(
                             "a newcomer counts before it is near",
                             "newcomers are near",
-                            "consensus/lead/MembersChange",
-                            "\n                && areReady(wanted, present)",
+                            "consensus/lead/JointConsensus",
+                            "\n                && areReady(desired, current)",
                             "")
                     .whereMembersAreWritten(),
             Mutant.of(
                             "a peer that missed getting its vote hears of it from a leader only",
                             DISAGREEMENT + ", liveness",
-                            "consensus/Electorate",
-                            "        Members theirs = greeting.members();\n        Members ours = memory.members();\n        if",
-                            "        Members theirs = greeting.serves() ? greeting.members() : null;\n        Members ours = memory.members();\n        if")
+                            "consensus/VoterTracker",
+                            "        JointConfig theirs = peerState.members();\n        JointConfig ours = persisted.members();\n        if",
+                            "        JointConfig theirs = peerState.serves() ? peerState.members() : null;\n        JointConfig ours = persisted.members();\n        if")
                     .whereMembersAreWritten(),
             Mutant.of(
                             "a voter that is back with its disk must wait for its vote",
                             "liveness",
-                            "consensus/Founding",
+                            "consensus/Bootstrap",
                             "this.membership = membership;",
                             "this.membership = membership == Membership.FOUNDED ? Membership.LEARNER : membership;")
                     .whereMembersAreWritten(),
             Mutant.of(
                             "the lower generation wins",
                             "one history serves",
-                            "consensus/Generations",
-                            "counts && other.isNewerThan(ours.settled())",
-                            "counts && !other.isNewerThan(ours.settled())")
+                            "consensus/ForcedConfigResolver",
+                            "counts && other.isNewerThan(ours.committed())",
+                            "counts && !other.isNewerThan(ours.committed())")
                     .whereLossIsAccepted(),
             Mutant.of(
                             "restore: a founder without the backup may lead",
@@ -140,7 +140,7 @@ final class MembersMutants {
             Mutant.of(
                             "restore: the earliest restore counts",
                             DISAGREEMENT + ", liveness",
-                            "consensus/Founding",
+                            "consensus/Bootstrap",
                             ".max(Comparator.comparingLong(InitialState::epoch))",
                             ".min(Comparator.comparingLong(InitialState::epoch))")
                     .whereABackupIsRestored(),

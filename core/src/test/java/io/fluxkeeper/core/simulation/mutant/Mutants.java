@@ -110,9 +110,9 @@ public final class Mutants {
             Mutant.of(
                     "a wiped peer votes",
                     "one promise an epoch, one leader an epoch, leader completeness, delivered prefix, committed is durable, replica invariant",
-                    "consensus/Founding",
-                    "become(Membership.LEARNER, introduction.ensembleId(), port);",
-                    "become(Membership.FOUNDED, introduction.ensembleId(), port);"),
+                    "consensus/Bootstrap",
+                    "become(Membership.LEARNER, status.ensembleId(), callbacks);",
+                    "become(Membership.FOUNDED, status.ensembleId(), callbacks);"),
             Mutant.of(
                     "a damaged peer votes",
                     "durable is kept",
@@ -127,24 +127,24 @@ public final class Mutants {
                             "        return false;")
                     .and(
                             "consensus/lead/LeaderRole",
-                            "if (follower == null || !bond.equals(bondOf(follower))) {",
+                            "if (follower == null || !session.equals(sessionOf(follower))) {",
                             "if (follower == null) {")
                     .and(
-                            "consensus/zab/Following",
-                            "if (!from.equals(leader) || !theirs.equals(bond)) {",
+                            "consensus/zab/ZabFollowing",
+                            "if (!from.equals(leader) || !theirs.equals(session)) {",
                             "if (!from.equals(leader)) {"),
             Mutant.of(
                             "DIFF with a hole, and a gap accepted",
                             "delivered prefix, replica invariant, liveness, committed is durable",
                             "consensus/zab/Synchronization",
-                            "peer.sendNow(follower.id(), new ZabMessage.Proposals(leading.bondOf(follower), entries));",
-                            "List<Entry> holed = new java.util.ArrayList<>(entries);\n"
+                            "peer.sendNow(follower.id(), new ZabMessage.Proposals(leading.sessionOf(follower), entries));",
+                            "List<ReplicatedEntry> holed = new java.util.ArrayList<>(entries);\n"
                                     + "            if (holed.size() > 2) {\n"
                                     + "                holed.remove(1);\n"
                                     + "            }\n"
-                                    + "            peer.sendNow(follower.id(), new ZabMessage.Proposals(leading.bondOf(follower), holed));")
+                                    + "            peer.sendNow(follower.id(), new ZabMessage.Proposals(leading.sessionOf(follower), holed));")
                     .and(
-                            "consensus/zab/Following",
+                            "consensus/zab/ZabFollowing",
                             "if (!entry.zxid().follows(history.last()) || !entry.isChainedTo(history.last(), history.lastChain())) {",
                             "if (false) {")
                     .and(
@@ -160,7 +160,7 @@ public final class Mutants {
             Mutant.of(
                     "an epoch promised twice counts twice",
                     "one promise an epoch, one leader an epoch",
-                    "consensus/zab/Following",
+                    "consensus/zab/ZabFollowing",
                     "boolean counts = epoch > peer.log.acceptedEpoch();\n        if (counts) {",
                     "boolean counts = true;\n        if (epoch > peer.log.acceptedEpoch()) {"));
 

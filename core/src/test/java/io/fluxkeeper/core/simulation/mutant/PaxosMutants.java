@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 public final class PaxosMutants {
     private static final String LOG = "consensus/paxos/PaxosLog";
     private static final String PROPOSER = "consensus/paxos/Proposer";
-    private static final String FOLLOWING = "consensus/paxos/Following";
-    private static final String LEADING = "consensus/paxos/Leading";
+    private static final String FOLLOWING = "consensus/paxos/PaxosFollowing";
+    private static final String LEADING = "consensus/paxos/PaxosLeading";
     private static final String MESSAGES = "consensus/paxos/PaxosMessage";
     private static final String LEAVES_NOW =
             "        @Override\n        public When when() {\n            return When.NOW;\n        }\n\n";
@@ -100,7 +100,7 @@ public final class PaxosMutants {
                             "        if (false) {\n            fetchMore();\n        } else {\n            source = null;\n            lead(")
                     .and(PROPOSER, "Invariant.check(!decidedMax.isAfter(decided)", "Invariant.check(true")
                     .and(
-                            "consensus/paxos/Looking",
+                            "consensus/paxos/PaxosLooking",
                             "peer.mayElect() && !peer.log.decided().isAfter(theirs.last())",
                             "peer.mayElect()"),
             Mutant.of(
@@ -130,7 +130,7 @@ public final class PaxosMutants {
                     .and(
                             "consensus/paxos/MultiPaxos",
                             "        if (isNew) {",
-                            "        if (isNew && !(current() instanceof Following)) {")
+                            "        if (isNew && !(current() instanceof PaxosFollowing)) {")
                     .and("consensus/paxos/Acceptor", "if (hearsLeader && !prepare.takeOver()) {", "if (false) {"),
             Mutant.of(
                     "votes of lower ballots counted for what a follower lacks",
@@ -142,7 +142,7 @@ public final class PaxosMutants {
                     "leading without a quorum of promises",
                     DISAGREEMENT,
                     PROPOSER,
-                    "!peer.electorate.quorum().isReachedBy(complete.keySet())",
+                    "!peer.voterTracker.quorum().isReachedBy(complete.keySet())",
                     "complete.isEmpty()"),
             Mutant.of(
                     "half a promise counts",
@@ -165,11 +165,11 @@ public final class PaxosMutants {
                             "        return false;")
                     .and(
                             "consensus/lead/LeaderRole",
-                            "if (follower == null || !bond.equals(bondOf(follower))) {",
+                            "if (follower == null || !session.equals(sessionOf(follower))) {",
                             "if (follower == null) {")
                     .and(
                             FOLLOWING,
-                            "if (!from.equals(leader) || !theirs.equals(bond)) {",
+                            "if (!from.equals(leader) || !theirs.equals(session)) {",
                             "if (!from.equals(leader)) {"),
             Mutant.of(
                     "a leader serves before what it found is decided",

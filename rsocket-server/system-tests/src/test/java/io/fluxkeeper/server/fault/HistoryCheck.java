@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Algorithm;
-import io.fluxkeeper.core.consensus.Entry;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.RecoveredLog;
 import io.fluxkeeper.core.journal.DiskFiles;
 import io.fluxkeeper.core.journal.JournalSettings;
@@ -58,9 +58,9 @@ final class HistoryCheck {
     }
 
     /** Returns the entries that any peer knows to be committed, and checks that the peers agree on them. */
-    private static List<Entry> committed(List<Path> data) throws IOException {
+    private static List<ReplicatedEntry> committed(List<Path> data) throws IOException {
         Algorithm algorithm = Algorithm.of(ProcessEnsemble.CONSENSUS).orElseThrow();
-        TreeMap<Zxid, Entry> all = new TreeMap<>();
+        TreeMap<Zxid, ReplicatedEntry> all = new TreeMap<>();
         for (int i = 0; i < data.size(); i++) {
             PeerId peer = new PeerId(i + 1);
             DiskFiles files = new DiskFiles(data.get(i));
@@ -70,14 +70,14 @@ final class HistoryCheck {
                     PeerRecovery.start(files, new MvStateStores(files, peer), options)) {
                 RecoveredLog log = recovered.log();
                 assertThat(log.note()).as("the disk of peer %s", peer).isEmpty();
-                for (Entry entry : log.entries()) {
-                    Entry known = entry.zxid().isAfter(log.committed()) ? entry : all.putIfAbsent(entry.zxid(), entry);
+                for (ReplicatedEntry entry : log.entries()) {
+                    ReplicatedEntry known = entry.zxid().isAfter(log.committed()) ? entry : all.putIfAbsent(entry.zxid(), entry);
                     assertThat(known == null ? entry.chain() : known.chain()).isEqualTo(entry.chain());
                 }
             }
         }
         Zxid last = Zxid.ZERO;
-        for (Entry entry : all.values()) {
+        for (ReplicatedEntry entry : all.values()) {
             assertThat(entry.previous()).as("the entry before %s", entry).isEqualTo(last);
             last = entry.zxid();
         }

@@ -136,8 +136,8 @@ class PeerRefusalTest {
                         "peer 3 runs already: another process of it at .*127.0.0.1:\\d+ is linked with peer 2");
         assertThat(two.mailbox.upLink(3)).isEqualTo(1);
         try (TestPeer three = new TestPeer(3, loops, new TestPeer.Options()).start(addresses)) {
-            await().until(() -> !three.mailbox.of(Input.RunsTwice.class).isEmpty());
-            Input.RunsTwice told = three.mailbox.of(Input.RunsTwice.class).get(0);
+            await().until(() -> !three.mailbox.of(Input.DuplicateId.class).isEmpty());
+            Input.DuplicateId told = three.mailbox.of(Input.DuplicateId.class).get(0);
             assertThat(told.by()).isEqualTo(new PeerId(2));
             assertThat(told.why()).startsWith("peer 3 runs already: ");
         }

@@ -99,8 +99,8 @@ class StateTransferTest {
         offer(one, two, 5);
         fetch(two, one, 5, meta);
         await().until(() -> fetched(two) != null
-                || !two.mailbox.of(Input.StateFetchFailed.class).isEmpty());
-        assertThat(two.mailbox.of(Input.StateFetchFailed.class)).isEmpty();
+                || !two.mailbox.of(Input.SnapshotFetchFailed.class).isEmpty());
+        assertThat(two.mailbox.of(Input.SnapshotFetchFailed.class)).isEmpty();
         SortedMap<String, byte[]> came =
                 two.stores.files.get(fetched(two).input().file());
         assertThat(came.keySet()).isEqualTo(rows.keySet());
@@ -116,21 +116,21 @@ class StateTransferTest {
     private void transferSucceeds(TestPeer giver, TestPeer taker) {
         StateMeta meta = giver.stores.fill(20_000, APPLIED);
         offer(giver, taker, 5);
-        assertThat(giver.mailbox.of(Input.StatePinned.class))
-                .containsExactly(new Input.StatePinned(5, APPLIED, meta.chain(), meta.digest()));
+        assertThat(giver.mailbox.of(Input.SnapshotPinned.class))
+                .containsExactly(new Input.SnapshotPinned(5, APPLIED, meta.chain(), meta.digest()));
         fetch(taker, giver, 5, meta);
         await().until(() -> fetched(taker) != null);
         ReplicaInput.StateFetched fetched = fetched(taker);
         assertThat(fetched.input())
-                .isEqualTo(new Input.StateFetched(5, fetched.input().file(), APPLIED, meta.chain(), meta.digest()));
+                .isEqualTo(new Input.SnapshotFetched(5, fetched.input().file(), APPLIED, meta.chain(), meta.digest()));
         assertThat(fetched.state()).isNotNull();
         assertThat(taker.stores.files.get(fetched.input().file())).hasSize(20_000);
-        await().until(() -> giver.mailbox.of(Input.StateReleased.class).equals(List.of(new Input.StateReleased(5))));
+        await().until(() -> giver.mailbox.of(Input.SnapshotReleased.class).equals(List.of(new Input.SnapshotReleased(5))));
 
-        taker.transfer(new Effect.InstallState(5, fetched.input().file(), APPLIED, meta.digest(), false));
+        taker.transfer(new Effect.InstallSnapshot(5, fetched.input().file(), APPLIED, meta.digest(), false));
         await().until(() ->
                 taker.stores.installed.equals(List.of(fetched.input().file())));
-        taker.transfer(new Effect.DiscardState(5, fetched.input().file()));
+        taker.transfer(new Effect.DiscardSnapshot(5, fetched.input().file()));
         await().until(() -> !taker.stores.files.containsKey(fetched.input().file()));
     }
 
@@ -139,8 +139,8 @@ class StateTransferTest {
         CountDownLatch held = beginAndHoldTransfer();
         one.links().disconnect(new PeerId(2), one.mailbox.upLink(2), "the test wants it");
         held.countDown();
-        await().until(() -> two.mailbox.of(Input.StateFetchFailed.class).size() == 1);
-        await().until(() -> one.mailbox.of(Input.StateReleased.class).size() == 1);
+        await().until(() -> two.mailbox.of(Input.SnapshotFetchFailed.class).size() == 1);
+        await().until(() -> one.mailbox.of(Input.SnapshotReleased.class).size() == 1);
         assertThat(two.stores.files).isEmpty();
         assertThat(fetched(two)).isNull();
     }
@@ -148,12 +148,12 @@ class StateTransferTest {
     @Test
     void aTransferThatTheLeaderGivesUpFailsAtTheFollower() {
         CountDownLatch held = beginAndHoldTransfer();
-        one.transfer(new Effect.ReleaseState(5));
-        one.transfer(new Effect.ReleaseState(5));
+        one.transfer(new Effect.ReleaseSnapshot(5));
+        one.transfer(new Effect.ReleaseSnapshot(5));
         held.countDown();
-        await().until(() -> two.mailbox.of(Input.StateFetchFailed.class).size() == 1);
-        assertThat(two.mailbox.of(Input.StateFetchFailed.class).get(0).reason()).contains("was cancelled");
-        assertThat(one.mailbox.of(Input.StateReleased.class)).hasSize(1);
+        await().until(() -> two.mailbox.of(Input.SnapshotFetchFailed.class).size() == 1);
+        assertThat(two.mailbox.of(Input.SnapshotFetchFailed.class).get(0).reason()).contains("was cancelled");
+        assertThat(one.mailbox.of(Input.SnapshotReleased.class)).hasSize(1);
         assertThat(two.stores.files).isEmpty();
     }
 
@@ -180,9 +180,9 @@ class StateTransferTest {
         nothingIsLeftOpen();
         startPeers(Duration.ofMillis(300));
         CountDownLatch held = beginAndHoldTransfer();
-        await().until(() -> one.mailbox.of(Input.StateReleased.class).size() == 1);
+        await().until(() -> one.mailbox.of(Input.SnapshotReleased.class).size() == 1);
         held.countDown();
-        await().until(() -> two.mailbox.of(Input.StateFetchFailed.class).size() == 1);
+        await().until(() -> two.mailbox.of(Input.SnapshotFetchFailed.class).size() == 1);
         assertThat(two.stores.files).isEmpty();
     }
 
@@ -192,30 +192,30 @@ class StateTransferTest {
         startPeers(Duration.ofMillis(300));
         one.stores.fill(10, APPLIED);
         offer(one, two, 5);
-        await().until(() -> one.mailbox.of(Input.StateReleased.class).size() == 1);
+        await().until(() -> one.mailbox.of(Input.SnapshotReleased.class).size() == 1);
         assertThat(one.stores.openPins.get()).isZero();
     }
 
     @Test
     void anOfferForALinkThatIsGoneIsReleasedAtOnceAndAFetchByOneFails() {
-        one.transfer(new Effect.OfferState(new PeerId(2), 99, 5));
-        await().until(() -> one.mailbox.of(Input.StateReleased.class).size() == 1);
-        assertThat(one.mailbox.of(Input.StatePinned.class)).isEmpty();
-        two.transfer(new Effect.FetchState(new PeerId(1), 99, 6, APPLIED, 0));
-        assertThat(two.mailbox.of(Input.StateFetchFailed.class))
-                .containsExactly(new Input.StateFetchFailed(6, "the link to peer 1 is gone"));
+        one.transfer(new Effect.PinSnapshot(new PeerId(2), 99, 5));
+        await().until(() -> one.mailbox.of(Input.SnapshotReleased.class).size() == 1);
+        assertThat(one.mailbox.of(Input.SnapshotPinned.class)).isEmpty();
+        two.transfer(new Effect.FetchSnapshot(new PeerId(1), 99, 6, APPLIED, 0));
+        assertThat(two.mailbox.of(Input.SnapshotFetchFailed.class))
+                .containsExactly(new Input.SnapshotFetchFailed(6, "the link to peer 1 is gone"));
     }
 
     @Test
     void whatWasNotOfferedIsRefusedInWords() {
         StateMeta meta = one.stores.fill(10, APPLIED);
         fetch(two, one, 8, meta);
-        await().until(() -> two.mailbox.of(Input.StateFetchFailed.class).size() == 1);
+        await().until(() -> two.mailbox.of(Input.SnapshotFetchFailed.class).size() == 1);
         offer(one, two, 5);
         fetch(two, one, 5, new StateMeta(Zxid.of(3, 1), 0, meta.digest()));
-        await().until(() -> two.mailbox.of(Input.StateFetchFailed.class).size() == 2);
-        assertThat(two.mailbox.of(Input.StateFetchFailed.class))
-                .extracting(Input.StateFetchFailed::reason)
+        await().until(() -> two.mailbox.of(Input.SnapshotFetchFailed.class).size() == 2);
+        assertThat(two.mailbox.of(Input.SnapshotFetchFailed.class))
+                .extracting(Input.SnapshotFetchFailed::reason)
                 .containsExactly(
                         "transfer 8 was not offered on this link", "transfer 5 is a snapshot at 3:20000, not 3:1");
         assertThat(two.stores.files).isEmpty();
@@ -227,8 +227,8 @@ class StateTransferTest {
         offer(one, two, 5);
         two.stores.diskFull = true;
         fetch(two, one, 5, meta);
-        await().until(() -> two.mailbox.of(Input.StateFetchFailed.class).size() == 1);
-        assertThat(two.mailbox.of(Input.StateFetchFailed.class).get(0).reason()).contains("no space left");
+        await().until(() -> two.mailbox.of(Input.SnapshotFetchFailed.class).size() == 1);
+        assertThat(two.mailbox.of(Input.SnapshotFetchFailed.class).get(0).reason()).contains("no space left");
     }
 
     @Test
@@ -237,8 +237,8 @@ class StateTransferTest {
         offer(one, two, 5);
         one.stores.files.get("in-use").put("/row/0000000", new byte[1]);
         fetch(two, one, 5, meta);
-        await().until(() -> two.mailbox.of(Input.StateFetchFailed.class).size() == 1);
-        assertThat(two.mailbox.of(Input.StateFetchFailed.class).get(0).reason()).contains("digest");
+        await().until(() -> two.mailbox.of(Input.SnapshotFetchFailed.class).size() == 1);
+        assertThat(two.mailbox.of(Input.SnapshotFetchFailed.class).get(0).reason()).contains("digest");
         assertThat(two.stores.files).isEmpty();
     }
 
@@ -271,12 +271,12 @@ class StateTransferTest {
     }
 
     private static void offer(TestPeer giver, TestPeer taker, long transfer) {
-        giver.transfer(new Effect.OfferState(new PeerId(taker.id), giver.mailbox.upLink(taker.id), transfer));
-        await().until(() -> !giver.mailbox.of(Input.StatePinned.class).isEmpty());
+        giver.transfer(new Effect.PinSnapshot(new PeerId(taker.id), giver.mailbox.upLink(taker.id), transfer));
+        await().until(() -> !giver.mailbox.of(Input.SnapshotPinned.class).isEmpty());
     }
 
     private static void fetch(TestPeer taker, TestPeer giver, long transfer, StateMeta meta) {
-        taker.transfer(new Effect.FetchState(
+        taker.transfer(new Effect.FetchSnapshot(
                 new PeerId(giver.id), taker.mailbox.upLink(giver.id), transfer, meta.applied(), meta.digest()));
     }
 }

@@ -138,7 +138,7 @@ final class TestPeer implements AutoCloseable {
         links.send(new ReplicaEffect.SendFrame(new PeerId(to), link, messages[0].lane(), List.of(messages)));
     }
 
-    void transfer(Effect.Transfer step) {
+    void transfer(Effect.SnapshotStep step) {
         links.stateTransfer(new ReplicaEffect.StateTransfer(step, Zxid.ZERO));
     }
 

@@ -1,0 +1,105 @@
+package io.fluxkeeper.core.consensus.lead;
+
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.MembershipState;
+import io.fluxkeeper.core.consensus.LinkedPeer;
+import io.fluxkeeper.core.consensus.VoterSet;
+import io.fluxkeeper.core.consensus.JointConfig;
+import io.fluxkeeper.core.consensus.Quorum;
+import java.util.SortedSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Membership change by joint consensus, on the leader. When majorities of both the current and the desired voters are
+ * following and agree on the desired voters, the leader enters the joint configuration, in which every decision needs
+ * both majorities. It commits the new configuration once both majorities have persisted the joint configuration and all
+ * earlier log entries.
+ */
+final class JointConsensus {
+    private final LinkedPeer peer;
+    private final LeaderRole<?> leading;
+    private int proposedCount;
+    /**
+     * The configuration waiting to be committed, or null. {@code from} is the log's end when this leader first saw it.
+     */
+    private @Nullable VoterSet awaited;
+
+    private Zxid from = Zxid.ZERO;
+
+    JointConsensus(LinkedPeer peer, LeaderRole<?> leading) {
+        this.peer = peer;
+        this.leading = leading;
+    }
+
+    void tick() {
+        JointConfig members = peer.voterTracker.members();
+        if (!leading.isServing() || members == null) {
+            return;
+        }
+        VoterSet proposed = peer.voterTracker.newestProposed();
+        if (proposed != null) {
+            commitWhenPersisted(proposed);
+        } else if (peer.voterTracker.isVoter(peer.self())) {
+            enterJointWhenReady(members.committed().peers());
+        } else {
+            leading.transferLeadership(null); // this leader is no longer a voter
+        }
+    }
+
+    private void enterJointWhenReady(SortedSet<PeerId> current) {
+        SortedSet<PeerId> desired = peer.ensemble.voters();
+        if (desired.equals(current) || !peer.allSupportMembershipChange()) {
+            return;
+        }
+        if (new Quorum(current).isReachedWhere(this::isFollowingAndAgrees)
+                && new Quorum(desired).isReachedWhere(this::isFollowingAndAgrees)
+                && areReady(desired, current)) {
+            peer.enterJointConfig(new VoterSet(leading.leadership(), ++proposedCount, desired));
+        }
+    }
+
+    /**
+     * Whether every new voter has caught up. One that has not would raise the quorum size without helping to reach it.
+     * Not required without a member list, because peers are then restarted with the new flag one by one.
+     */
+    private boolean areReady(SortedSet<PeerId> desired, SortedSet<PeerId> current) {
+        return !peer.ensemble.hasMemberList()
+                || desired.stream().allMatch(voter -> current.contains(voter) || isFollowingAndAgrees(voter));
+    }
+
+    private boolean isFollowingAndAgrees(PeerId voter) {
+        if (voter.equals(peer.self())) {
+            return true;
+        }
+        MembershipState peerState = peer.voterTracker.stateOf(voter);
+        return peerState != null && peerState.desiredVoters().equals(peer.ensemble.voters()) && leading.isServedVoter(voter);
+    }
+
+    private void commitWhenPersisted(VoterSet proposed) {
+        if (!proposed.equals(awaited)) {
+            awaited = proposed;
+            from = peer.log().last();
+        }
+        if (peer.voterTracker.quorum().isReachedWhere(voter -> hasPersisted(voter, proposed))) {
+            peer.commitConfig(proposed);
+        }
+    }
+
+    /** Whether the voter has persisted the proposed configuration under this leader, and all earlier log entries. */
+    private boolean hasPersisted(PeerId voter, VoterSet proposed) {
+        if (voter.equals(peer.self())) {
+            return peer.isMembershipDurable() && !from.isAfter(peer.log().lastDurable());
+        }
+        MembershipState peerState = peer.voterTracker.stateOf(voter);
+        if (peerState == null) {
+            return false;
+        }
+        JointConfig known = peerState.members();
+        return known != null
+                && known.proposed().contains(proposed)
+                && peerState.promised() == leading.leadership()
+                && leading.isServedVoter(voter)
+                && leading.hasAcked(voter, from);
+    }
+}

@@ -1,0 +1,318 @@
+package io.fluxkeeper.core.consensus.paxos;
+
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.Effect;
+import io.fluxkeeper.core.consensus.Input;
+import io.fluxkeeper.core.consensus.Lineage;
+import io.fluxkeeper.core.consensus.Role;
+
+/**
+ * The role of a Multi-Paxos follower, which has promised its leader's ballot. Learners and observers use it too, but do
+ * not count in quorums.
+ */
+final class PaxosFollowing implements PaxosRole {
+    /** After this many consecutive offers of a snapshot no newer than its own log, the follower assumes divergence. */
+    private static final int OLDER_SNAPSHOTS_MAX = 5;
+
+    private final PaxosPeer peer;
+    private final Acceptor acceptor;
+    private final Learner learner;
+    private final PeerId leader;
+    private final Ballot ballot;
+
+    private PaxosFollowerSession session;
+    private Phase phase = Phase.JOINED;
+    /** The reason for the RESTING phase; otherwise empty. */
+    private String backoffReason = "";
+
+    private long backoffUntil;
+
+    private long heardAt;
+    private long progressAt;
+    /** The last slot acknowledged to the leader. */
+    private Zxid acknowledged = Zxid.ZERO;
+    /** The last decided slot when this session started. */
+    private Zxid joinedAt = Zxid.ZERO;
+
+    private int accepted;
+
+    private enum Phase {
+        /** JOIN sent. */
+        JOINED,
+        /** Downloading the leader's snapshot. */
+        FETCHING,
+        /** The snapshot is recorded in the journal. JOIN is sent again once it is installed. */
+        INSTALLING,
+        /** The leader has confirmed that this follower has caught up. */
+        SERVING,
+        /** Backing off after a failure until a retry or, if the logs have diverged, until the leader changes. */
+        RESTING
+    }
+
+    PaxosFollowing(PaxosPeer peer, Acceptor acceptor, Learner learner, PeerId leader, Ballot ballot) {
+        this.peer = peer;
+        this.acceptor = acceptor;
+        this.learner = learner;
+        this.leader = leader;
+        this.ballot = ballot;
+        session = new PaxosFollowerSession(ballot, 0);
+    }
+
+    @Override
+    public Role role() {
+        return Role.FOLLOWING;
+    }
+
+    @Override
+    public PeerId leader() {
+        return leader;
+    }
+
+    @Override
+    public Ballot ballot() {
+        return ballot;
+    }
+
+    @Override
+    public boolean isServing() {
+        return phase == Phase.SERVING;
+    }
+
+    /** Always true, because the follower leaves this role when the leader times out. */
+    @Override
+    public boolean hasLiveLeader() {
+        return true;
+    }
+
+    @Override
+    public void enter() {
+        heardAt = peer.now();
+        join();
+    }
+
+    private void join() {
+        phase = Phase.JOINED;
+        progressAt = peer.now();
+        session = new PaxosFollowerSession(ballot, peer.nextJoin());
+        peer.log.beginRun(ballot);
+        joinedAt = peer.log.decided();
+        acknowledged = joinedAt;
+        accepted = 0;
+        peer.send(
+                leader,
+                new PaxosMessage.Join(
+                        session,
+                        peer.bootstrap.ensembleId(),
+                        joinedAt,
+                        peer.log.history().lastChain(),
+                        peer.bootstrap.isVoter()));
+    }
+
+    @Override
+    public void leave() {
+        learner.drop();
+    }
+
+    /** Whether the message belongs to the current session with this leader, and the follower is not backing off. */
+    private boolean isCurrentSession(PeerId from, PaxosFollowerSession theirs) {
+        if (!from.equals(leader) || !theirs.equals(session)) {
+            return false;
+        }
+        heardAt = peer.now();
+        return phase != Phase.RESTING;
+    }
+
+    private boolean backOffIfDiskFull() {
+        String error = peer.diskFullError();
+        if (error != null) {
+            backOff(error);
+        }
+        return error != null;
+    }
+
+    /** Backs off when an immediate retry would fail too. The follower still responds to heartbeats meanwhile. */
+    private void backOff(String reason) {
+        backoffUntil(peer.now() + peer.timing.backoffTicks(), reason);
+    }
+
+    private void backoffUntil(long tick, String reason) {
+        learner.drop();
+        backoffReason = reason;
+        backoffUntil = tick;
+        phase = Phase.RESTING;
+    }
+
+    /**
+     * Stops following until the leader changes. It lacks entries committed here, which only an operator may discard.
+     */
+    private void stopAsDiverged(Zxid leaderAt) {
+        backoffUntil(Long.MAX_VALUE, peer.divergedNote(leader, leaderAt));
+    }
+
+    @Override
+    public String whyNotServing() {
+        return backoffReason;
+    }
+
+    private void giveUp(String reason) {
+        peer.disconnect(leader, reason);
+        peer.startElection(reason);
+    }
+
+    @Override
+    public void onHeartbeat(PeerId from, PaxosMessage.Heartbeat heartbeat) {
+        heardAt = peer.now();
+        peer.send(leader, new PaxosMessage.Pong(session, heartbeat.round(), peer.isDiskLow()));
+    }
+
+    @Override
+    public void onAccept(PeerId from, PaxosMessage.Accept accept) {
+        if (!isCurrentSession(from, accept.session())) {
+            acceptor.rejectIfLower(from, accept.session().ballot());
+            return;
+        }
+        if (backOffIfDiskFull()) {
+            return;
+        }
+        progressAt = peer.now();
+        if (!accept.after().equals(peer.log.runEnd())) {
+            giveUp("gap: values after " + accept.after() + ", but accepted up to " + peer.log.runEnd());
+            return;
+        }
+        for (byte[] payload : accept.payloads()) {
+            if (!acceptor.accept(ballot, acceptor.nextOfRun(), payload)) {
+                peer.startElection("this peer has promised a ballot higher than " + ballot + " of leader " + leader);
+                return;
+            }
+            accepted++;
+        }
+    }
+
+    @Override
+    public void onDecided(PeerId from, PaxosMessage.Decided decided) {
+        if (!isCurrentSession(from, decided.session())) {
+            return;
+        }
+        String error = learner.decided(ballot, decided.last(), decided.chain());
+        if (error != null) {
+            giveUp(error);
+        } else if (decided.serve() && phase == Phase.JOINED) {
+            phase = Phase.SERVING;
+            peer.emit(new Effect.Synchronized(leader, Effect.SyncMode.DIFF, joinedAt, accepted));
+            peer.statusChanged();
+        }
+    }
+
+    // ---- snapshot transfer
+
+    @Override
+    public void onSnap(PeerId from, PaxosMessage.Snap snap) {
+        if (!isCurrentSession(from, snap.session()) || phase != Phase.JOINED) {
+            return;
+        }
+        if (backOffIfDiskFull()) {
+            return;
+        }
+        if (snap.zxid().isAfter(peer.log.decided())) {
+            peer.olderSnapshots = 0;
+            learner.fetch(leader, snap);
+            phase = Phase.FETCHING;
+            progressAt = peer.now();
+        } else if (++peer.olderSnapshots > OLDER_SNAPSHOTS_MAX) {
+            stopAsDiverged(snap.zxid());
+        } else {
+            backOff("the snapshot that leader " + leader + " offers, at " + snap.zxid() + ", is no newer than this peer's state");
+        }
+    }
+
+    /** Returns whether this session accepts the snapshot. If not, the caller discards its file. */
+    boolean onSnapshotFetched(Input.SnapshotFetched fetched) {
+        if (!learner.awaits(fetched.transfer())) {
+            return false;
+        }
+        if (fetched.lineage() == Lineage.LACKS_CHANGES) {
+            stopAsDiverged(fetched.zxid());
+            return false;
+        }
+        String error = learner.fetched(fetched);
+        if (error != null) {
+            giveUp(error);
+            return false;
+        }
+        phase = Phase.INSTALLING;
+        progressAt = peer.now();
+        return true;
+    }
+
+    void onSnapshotFetchFailed(Input.SnapshotFetchFailed failed) {
+        if (learner.awaits(failed.transfer())) {
+            backOff("snapshot download failed: " + failed.reason());
+        }
+    }
+
+    @Override
+    public void persisted() {
+        if (phase == Phase.INSTALLING && !peer.log.isInstalling()) {
+            join();
+        }
+    }
+
+    // ---- other events
+
+    @Override
+    public void onProbe(PeerId from, PaxosMessage.Probe probe) {
+        if (from.equals(leader)) {
+            peer.startElection("leader " + leader + " has stepped down");
+            return;
+        }
+        peer.send(from, new PaxosMessage.ProbeAnswer(probe.probe(), false, peer.log.promised()));
+    }
+
+    @Override
+    public void onAdmit(PeerId from, PaxosMessage.Admit admit) {
+        if (isCurrentSession(from, admit.session()) && phase == Phase.SERVING) {
+            peer.bootstrap.promoteToVoter(peer);
+        }
+    }
+
+    @Override
+    public void onTakeOver(PeerId from, PaxosMessage.TakeOver takeOver) {
+        if (isCurrentSession(from, takeOver.session()) && peer.bootstrap.isVoter()) {
+            peer.propose(true);
+        }
+    }
+
+    @Override
+    public void tick() {
+        if (peer.now() - heardAt > peer.timing.syncTicks()) {
+            peer.startElection("heartbeat timeout: no message from leader " + leader);
+        } else if (phase == Phase.RESTING) {
+            if (peer.now() >= backoffUntil) {
+                giveUp(backoffReason);
+            }
+        } else if (phase != Phase.SERVING && peer.now() - progressAt > timeoutTicks()) {
+            giveUp("no progress with leader " + leader + " in phase " + phase);
+        }
+    }
+
+    private int timeoutTicks() {
+        return phase == Phase.FETCHING ? peer.timing.stateTransferTicksMax() : peer.timing.initTicks();
+    }
+
+    @Override
+    public void endOfBatch() {
+        Zxid end = peer.log.runEnd();
+        if (end.isAfter(acknowledged) && phase != Phase.FETCHING && phase != Phase.INSTALLING) {
+            acknowledged = end;
+            peer.send(leader, new PaxosMessage.Accepted(session, end));
+        }
+    }
+
+    @Override
+    public void linkDown(PeerId other) {
+        if (other.equals(leader)) {
+            peer.startElection("the link to leader " + leader + " is down");
+        }
+    }
+}

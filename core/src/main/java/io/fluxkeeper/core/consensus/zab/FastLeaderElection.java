@@ -1,0 +1,342 @@
+package io.fluxkeeper.core.consensus.zab;
+
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.Membership;
+import io.fluxkeeper.core.consensus.Role;
+import io.fluxkeeper.core.consensus.zab.ZabMessage.Vote;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Zab's phase 0: fast leader election. The result is only a hint; {@link Discovery} verifies that the winner may lead.
+ *
+ * <p>A peer that may not vote only polls the others, and follows the leader that a quorum already has.
+ */
+final class FastLeaderElection implements ZabRole {
+    private final ZabPeer peer;
+
+    /** Whether this peer is slow, and lets any peer with the same history win. */
+    private final boolean yields;
+    /** This peer's initial vote: itself, or the successor after a leader transfer. */
+    private PeerId firstChoice;
+
+    /** The votes of LOOKING peers in this round. */
+    private final TreeMap<PeerId, Candidate> votes = new TreeMap<>();
+    /** The last votes of peers that are already following or leading. */
+    private final TreeMap<PeerId, Vote> settled = new TreeMap<>();
+    /** FOLLOWERINFO messages from peers that elected this one before it knew the result. */
+    private final TreeMap<PeerId, ZabMessage.FollowerInfo> waiting = new TreeMap<>();
+
+    /** Null while this peer may not vote. */
+    private @Nullable Candidate vote;
+
+    private long roundSince;
+    private long sentAt;
+    /** The tick since which a quorum has agreed with this peer's vote; -1 if no quorum does. */
+    private long quorumSince = -1;
+
+    /** @param preferred the successor to vote for first, after a leader transfer; null to vote for this peer */
+    FastLeaderElection(ZabPeer peer, @Nullable PeerId preferred, boolean yields) {
+        this.peer = peer;
+        this.yields = yields;
+        firstChoice = preferred == null ? peer.self() : preferred;
+    }
+
+    @Override
+    public Role role() {
+        return Role.LOOKING;
+    }
+
+    @Override
+    public @Nullable PeerId leader() {
+        return null;
+    }
+
+    @Override
+    public boolean isServing() {
+        return false;
+    }
+
+    @Override
+    public Vote vote() {
+        return new Vote(Role.LOOKING, peer.round, vote);
+    }
+
+    Map<PeerId, ZabMessage.FollowerInfo> waiting() {
+        return Collections.unmodifiableMap(waiting);
+    }
+
+    @Override
+    public void enter() {
+        startRound(firstChoice);
+    }
+
+    @Override
+    public void leave() {}
+
+    private void startRound(PeerId first) {
+        peer.round++;
+        firstChoice = first;
+        votes.clear();
+        vote = peer.mayElect() ? candidate(first) : null;
+        roundSince = peer.now();
+        quorumSince = -1;
+        broadcastVote();
+        decide();
+    }
+
+    private Candidate candidate(PeerId id) {
+        Zxid last = peer.log.last();
+        if (yields && id.equals(peer.self()) && last.counter() > 0) {
+            // Understate the log by one entry to lose ties, even against older releases. Discovery uses the real log.
+            last = new Zxid(last.value() - 1);
+        }
+        return new Candidate(peer.log.currentEpoch(), last, id);
+    }
+
+    private void broadcastVote() {
+        sentAt = peer.now();
+        peer.sendToAll(vote());
+    }
+
+    @Override
+    public void onVote(PeerId from, Vote theirs) {
+        if (theirs.role() != Role.LOOKING) {
+            votes.remove(from);
+            settled.put(from, theirs);
+            if (!joinExistingLeader(theirs)) {
+                decide();
+            }
+            return;
+        }
+        settled.remove(from);
+        Candidate candidate = theirs.candidate();
+        if (vote == null || candidate == null || !isMember(candidate)) {
+            return;
+        }
+        if (theirs.round() < peer.round) {
+            peer.send(from, vote());
+            return;
+        }
+        if (theirs.round() > peer.round) {
+            adoptRound(theirs.round(), candidate);
+        } else if (candidate.compareTo(vote) > 0) {
+            adopt(candidate);
+        } else if (candidate.compareTo(vote) < 0) {
+            // The sender may have dropped our better vote because it was not LOOKING yet. Respond now, so that it need
+            // not wait for the next resend.
+            peer.send(from, vote());
+        }
+        votes.put(from, candidate);
+        decide();
+    }
+
+    private boolean isMember(Candidate candidate) {
+        return peer.ensemble.peers().contains(candidate.id()) || peer.linkTo(candidate.id()) != 0;
+    }
+
+    private void adoptRound(long round, Candidate candidate) {
+        peer.round = round;
+        roundSince = peer.now();
+        votes.clear();
+        Candidate own = candidate(firstChoice);
+        adopt(candidate.compareTo(own) > 0 ? candidate : own);
+    }
+
+    private void adopt(Candidate better) {
+        vote = better;
+        quorumSince = -1;
+        broadcastVote();
+    }
+
+    /** Ends the election when a quorum agrees: immediately if all reachable voters agree, otherwise after a wait. */
+    private void decide() {
+        Candidate mine = vote;
+        if (mine == null) {
+            return;
+        }
+        Set<PeerId> agreeing = new TreeSet<>();
+        agreeing.add(peer.self());
+        votes.forEach((id, candidate) -> {
+            if (candidate.equals(mine)) {
+                agreeing.add(id);
+            }
+        });
+        settled.forEach((id, theirVote) -> {
+            if (peer.bootstrap.isVoter(id) && stillVotesFor(mine.id(), theirVote)) {
+                agreeing.add(id);
+            }
+        });
+        if (!peer.voterTracker.quorum().isReachedBy(agreeing)) {
+            quorumSince = -1;
+            return;
+        }
+        if (quorumSince < 0) {
+            quorumSince = peer.now();
+        }
+        if (!agreeing.containsAll(reachableVoters()) && peer.now() - quorumSince < peer.timing.finalizeTicks()) {
+            return;
+        }
+        if (mine.id().equals(peer.self())) {
+            peer.lead();
+        } else if (peer.linkTo(mine.id()) != 0) {
+            peer.follow(mine.id());
+        }
+    }
+
+    /** Whether a peer already follows this candidate in the current round, which still counts as its vote. */
+    private boolean stillVotesFor(PeerId id, Vote theirVote) {
+        Candidate candidate = theirVote.candidate();
+        return theirVote.role() == Role.FOLLOWING
+                && theirVote.round() == peer.round
+                && candidate != null
+                && candidate.id().equals(id);
+    }
+
+    /** Excludes observers and a leader that was just removed: they never vote, so there is no point in waiting. */
+    private Set<PeerId> reachableVoters() {
+        Set<PeerId> reachable = new TreeSet<>(peer.linked());
+        reachable.removeIf(id -> !peer.bootstrap.isVoter(id) || !peer.voterTracker.isVoter(id));
+        return reachable;
+    }
+
+    /**
+     * Follows an existing leader, if both that leader and a quorum confirm it.
+     *
+     * @return whether this peer is now following
+     */
+    private boolean joinExistingLeader(Vote theirs) {
+        Candidate candidate = theirs.candidate();
+        if (candidate == null || !mayFollow()) {
+            return false;
+        }
+        PeerId leader = candidate.id();
+        Vote leadersOwn = settled.get(leader);
+        if (leadersOwn == null || leadersOwn.role() != Role.LEADING || peer.linkTo(leader) == 0) {
+            return false;
+        }
+        Set<PeerId> agreeing = new TreeSet<>();
+        settled.forEach((id, theirVote) -> {
+            if (theirVote.candidate() != null && theirVote.candidate().id().equals(leader)) {
+                agreeing.add(id);
+            }
+        });
+        if (peer.mayElect()) {
+            agreeing.add(peer.self());
+        }
+        if (peer.voterTracker.quorum().isReachedBy(agreeing)) {
+            // Adopt the leader's round, so that its next LOOKING vote is recognized as newer.
+            peer.round = leadersOwn.round();
+            peer.follow(leader);
+            return true;
+        }
+        return false;
+    }
+
+    private boolean mayFollow() {
+        return peer.bootstrap.isVoter() || peer.bootstrap.membership() == Membership.LEARNER;
+    }
+
+    @Override
+    public void onFollowerInfo(PeerId from, ZabMessage.FollowerInfo info) {
+        waiting.put(from, info);
+    }
+
+    @Override
+    public void tick() {
+        if (peer.now() - roundSince >= peer.timing.initTicks()) {
+            startRound(peer.self());
+            return;
+        }
+        if (peer.now() - sentAt >= peer.timing.resendTicks()) {
+            broadcastVote();
+        }
+        decide();
+    }
+
+    @Override
+    public void onMembershipStatus(PeerId from) {
+        if (vote == null && peer.mayElect()) {
+            startRound(peer.self());
+        } else {
+            decide();
+        }
+    }
+
+    @Override
+    public void linkDown(PeerId other) {
+        votes.remove(other);
+        settled.remove(other);
+        waiting.remove(other);
+        // Start a new round; otherwise the votes still circulating would elect a peer that is gone.
+        if (vote != null && vote.id().equals(other)) {
+            startRound(peer.self());
+        } else {
+            decide();
+        }
+    }
+
+    @Override
+    public void persisted() {}
+
+    @Override
+    public void endOfBatch() {}
+
+    // During an election, the following messages are stale ones from an earlier leadership, so they are ignored.
+
+    @Override
+    public void onLeaderInfo(PeerId from, ZabMessage.LeaderInfo info) {}
+
+    @Override
+    public void onAckEpoch(PeerId from, ZabMessage.AckEpoch ack) {}
+
+    @Override
+    public void onDiff(PeerId from, ZabMessage.Diff diff) {}
+
+    @Override
+    public void onTrunc(PeerId from, ZabMessage.Trunc trunc) {}
+
+    @Override
+    public void onTruncRefused(PeerId from, ZabMessage.TruncRefused refused) {}
+
+    @Override
+    public void onSnap(PeerId from, ZabMessage.Snap snap) {}
+
+    @Override
+    public void onSyncProgress(PeerId from, ZabMessage.SyncProgress progress) {}
+
+    @Override
+    public void onNewLeader(PeerId from, ZabMessage.NewLeader newLeader) {}
+
+    @Override
+    public void onAckNewLeader(PeerId from, ZabMessage.AckNewLeader ack) {}
+
+    @Override
+    public void onUpToDate(PeerId from, ZabMessage.UpToDate upToDate) {}
+
+    @Override
+    public void onProposals(PeerId from, ZabMessage.Proposals proposals) {}
+
+    @Override
+    public void onAck(PeerId from, ZabMessage.Ack ack) {}
+
+    @Override
+    public void onCommit(PeerId from, ZabMessage.Commit commit) {}
+
+    @Override
+    public void onPing(PeerId from, ZabMessage.Ping ping) {}
+
+    @Override
+    public void onPong(PeerId from, ZabMessage.Pong pong) {}
+
+    @Override
+    public void onAdmit(PeerId from, ZabMessage.Admit admit) {}
+
+    @Override
+    public void onTakeOver(PeerId from, ZabMessage.TakeOver takeOver) {}
+}

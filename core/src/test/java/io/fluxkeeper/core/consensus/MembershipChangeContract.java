@@ -1,0 +1,423 @@
+package io.fluxkeeper.core.consensus;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxkeeper.core.PeerId;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** The algorithm-independent contract for quorums during membership changes. */
+public abstract class MembershipChangeContract {
+    protected abstract BroadcastCluster cluster(int peers);
+
+    /** The longest that peers wait to elect a leader after the link to their leader has closed. */
+    protected abstract int electionTicksMax();
+
+    private static TreeSet<PeerId> peers(int... ids) {
+        return new TreeSet<>(IntStream.of(ids).mapToObj(PeerId::new).toList());
+    }
+
+    private static void configure(BroadcastCluster cluster, TreeSet<PeerId> wanted, int... ids) {
+        for (int id : ids) {
+            cluster.host(id).configure(wanted);
+        }
+    }
+
+    private static void restart(BroadcastCluster cluster, TreeSet<PeerId> wanted, int id) {
+        if (cluster.host(id).isUp()) {
+            cluster.crash(cluster.host(id));
+        }
+        cluster.host(id).configure(wanted);
+        cluster.restart(cluster.host(id));
+    }
+
+    /** Creates a serving ensemble of {@code members} peers; the remaining peers are down and empty. */
+    private BroadcastCluster serving(int peers, int members) {
+        BroadcastCluster cluster = cluster(peers);
+        cluster.greets = true;
+        int[] ids = IntStream.rangeClosed(1, members).toArray();
+        configure(cluster, peers(ids), ids);
+        for (int id : ids) {
+            cluster.host(id).start();
+        }
+        cluster.connectAll();
+        cluster.runUntil("they serve", () -> served(cluster, ids));
+        return cluster;
+    }
+
+    private static boolean served(BroadcastCluster cluster, int... ids) {
+        return IntStream.of(ids)
+                .allMatch(id -> cluster.host(id).isUp() && cluster.host(id).isServing());
+    }
+
+    private static boolean settled(BroadcastCluster cluster, TreeSet<PeerId> members, int... ids) {
+        return IntStream.of(ids).allMatch(id -> {
+            JointConfig known = cluster.host(id).disk().memory().members();
+            return known != null
+                    && known.proposed().isEmpty()
+                    && known.committed().peers().equals(members);
+        });
+    }
+
+    private static void commit(BroadcastCluster cluster, String payload) {
+        cluster.commit(payload);
+        assertThat(cluster.leader().applied().size())
+                .isEqualTo(cluster.canonical().size());
+    }
+
+    /** Passes a member list to these peers, as if they had read it from the tree. */
+    private static void write(BroadcastCluster cluster, TreeSet<PeerId> voters, int... readers) {
+        TreeMap<PeerId, String> places = new TreeMap<>();
+        voters.forEach(peer -> places.put(peer, "peer" + peer + ":1:2"));
+        for (int id : readers) {
+            cluster.host(id).handle(new Input.MemberListStored(voters, places));
+        }
+        cluster.connectAll();
+    }
+
+    @Test
+    void nobodyWaitsForTheVoteOfALeaderThatWasRemoved() {
+        BroadcastCluster cluster = serving(3, 3);
+        BroadcastHost removed = cluster.leader();
+        TreeSet<PeerId> others = peers(1, 2, 3);
+        others.remove(removed.id());
+        write(cluster, others, 1, 2, 3);
+
+        cluster.runUntil("it leads no more", () -> removed.role() != Role.LEADING);
+        cluster.settle();
+
+        assertThat(others).allMatch(peer -> cluster.host(peer).isServing());
+    }
+
+    @Test
+    void anObserverDoesNotDelayAnElection() {
+        BroadcastCluster observed = serving(4, 3);
+        restart(observed, peers(1, 2, 3, 4), 4);
+        TreeMap<PeerId, String> places = new TreeMap<>();
+        observed.ids.forEach(peer -> places.put(peer, "peer" + peer + ":1:2"));
+        observed.hosts().forEach(host -> host.handle(new Input.MemberListStored(peers(1, 2, 3), places)));
+        observed.connectAll();
+        observed.runUntil("the observer serves", observed::allServe);
+        observed.ticks(100);
+
+        assertThat(ticksForANewLeader(observed)).isLessThanOrEqualTo(electionTicksMax());
+    }
+
+    private static int ticksForANewLeader(BroadcastCluster cluster) {
+        cluster.crash(cluster.leader());
+        cluster.settle();
+        int ticks = 0;
+        for (; ticks < 1_000 && cluster.hosts().stream().noneMatch(MembershipChangeContract::leads); ticks++) {
+            cluster.ticks(1);
+        }
+        return ticks;
+    }
+
+    private static boolean leads(BroadcastHost host) {
+        return host.isUp() && host.isServing() && host.role() == Role.LEADING;
+    }
+
+    @Test
+    void whoeverIsToReplaceAnotherVotesOnceItHasEverything() {
+        BroadcastCluster cluster = serving(4, 3);
+        commit(cluster, "a");
+        write(cluster, peers(1, 2, 4), 1, 2, 3);
+        cluster.ticks(100);
+        assertThat(settled(cluster, peers(1, 2, 3), 1, 2, 3)).isTrue();
+
+        restart(cluster, peers(1, 2, 3, 4), 4);
+        write(cluster, peers(1, 2, 4), 4);
+        cluster.runUntil("4 votes in the place of 3", () -> settled(cluster, peers(1, 2, 4), 1, 2, 4));
+        assertThat(cluster.host(4).applied()).hasSize(cluster.canonical().size());
+        cluster.crash(cluster.host(1));
+        cluster.crash(cluster.host(3));
+        cluster.runUntil("2 and 4 serve", () -> served(cluster, 2, 4));
+        commit(cluster, "b");
+    }
+
+    @Test
+    void aLeaderThatGoesHandsOver() {
+        BroadcastCluster cluster = serving(3, 3);
+        commit(cluster, "a");
+        PeerId going = cluster.leader().id();
+        TreeSet<PeerId> left = peers(1, 2, 3);
+        left.remove(going);
+        write(cluster, left, 1, 2, 3);
+        cluster.runUntil(
+                "another one leads",
+                () -> left.stream()
+                        .anyMatch(id -> cluster.host(id).isServing()
+                                && cluster.host(id).status().role() == Role.LEADING));
+        cluster.ticks(100);
+        left.forEach(other -> cluster.cut(cluster.host(going), cluster.host(other)));
+        cluster.ticks(100);
+        assertThat(cluster.host(going).isServing()).isFalse();
+        assertThat(left).allMatch(id -> cluster.host(id).isServing());
+    }
+
+    @Test
+    void onePeerBecomesThreeAndServesMeanwhile() {
+        BroadcastCluster cluster = serving(3, 1);
+        commit(cluster, "a");
+        restart(cluster, peers(1, 2, 3), 1);
+        cluster.runUntil("it serves alone", () -> served(cluster, 1));
+        commit(cluster, "b");
+        restart(cluster, peers(1, 2, 3), 2);
+        restart(cluster, peers(1, 2, 3), 3);
+        cluster.runUntil("all serve", cluster::allServe);
+        cluster.runUntil("three decide", () -> settled(cluster, peers(1, 2, 3), 1, 2, 3));
+        commit(cluster, "c");
+        cluster.crash(cluster.host(1));
+        cluster.runUntil("the two others have everything", () -> served(cluster, 2, 3));
+        assertThat(cluster.host(2).applied()).hasSize(cluster.canonical().size());
+    }
+
+    @Test
+    void threeBecomeFiveAndThreeAgainByRestartsOneAfterTheOther() {
+        BroadcastCluster cluster = serving(5, 3);
+        commit(cluster, "a");
+        for (int id = 1; id <= 5; id++) {
+            restart(cluster, peers(1, 2, 3, 4, 5), id);
+            cluster.runUntil("a leader", () -> cluster.hosts().stream().anyMatch(h -> h.isUp() && h.isServing()));
+            commit(cluster, "with " + id);
+        }
+        cluster.runUntil("five decide", () -> settled(cluster, peers(1, 2, 3, 4, 5), 1, 2, 3, 4, 5));
+        cluster.crash(cluster.host(1));
+        cluster.crash(cluster.host(2));
+        cluster.runUntil("three of five serve", () -> served(cluster, 3, 4, 5));
+        commit(cluster, "without 1 and 2");
+        cluster.restart(cluster.host(1));
+        cluster.restart(cluster.host(2));
+        cluster.runUntil("all serve", cluster::allServe);
+        for (int id = 1; id <= 3; id++) {
+            restart(cluster, peers(1, 2, 3), id);
+            cluster.runUntil("a leader", () -> cluster.hosts().stream().anyMatch(h -> h.isUp() && h.isServing()));
+        }
+        cluster.runUntil("three decide", () -> settled(cluster, peers(1, 2, 3), 1, 2, 3));
+        cluster.crash(cluster.host(4));
+        cluster.crash(cluster.host(5));
+        cluster.crash(cluster.host(3));
+        cluster.runUntil("two of three serve", () -> served(cluster, 1, 2));
+        commit(cluster, "by 1 and 2");
+    }
+
+    @Test
+    void aFewThatAreConfiguredWithoutTheOthersDecideNothing() {
+        BroadcastCluster cluster = serving(5, 5);
+        restart(cluster, peers(1, 2, 3), 1);
+        restart(cluster, peers(1, 2, 3), 2);
+        cluster.isolate(cluster.host(3));
+        cluster.heal(cluster.host(3), cluster.host(4));
+        cluster.heal(cluster.host(3), cluster.host(5));
+        cluster.runUntil("the majority serves", () -> served(cluster, 3, 4, 5));
+        cluster.ticks(100);
+        assertThat(cluster.host(1).isServing()).isFalse();
+        assertThat(cluster.host(2).isServing()).isFalse();
+    }
+
+    /** Peers of the first releases remember some of a peer's boots but do not report them to it. */
+    @Test
+    void aNewVoteThatPeersOfTheFirstReleasesGaveCountsWhenTheyAreUpgraded() {
+        BroadcastCluster cluster = serving(3, 3);
+        cluster.crash(cluster.host(2));
+        cluster.host(2).wipe();
+        cluster.greets = false;
+        restart(cluster, peers(1, 2, 3), 1);
+        restart(cluster, peers(1, 2, 3), 3);
+        restart(cluster, peers(1, 2, 3), 2);
+        cluster.runUntil("it votes", () -> cluster.host(2).disk().membership() == Membership.FOUNDED);
+        cluster.greets = true;
+        cluster.crash(cluster.host(3));
+        restart(cluster, peers(1, 2, 3), 1);
+        restart(cluster, peers(1, 2, 3), 2);
+        cluster.runUntil("two serve", () -> served(cluster, 1, 2));
+        commit(cluster, "by 1 and 2");
+    }
+
+    @Test
+    void anEmptiedDiskHasNoVoteAndGetsANewOne() {
+        BroadcastCluster cluster = serving(3, 3);
+        commit(cluster, "a");
+        cluster.crash(cluster.host(2));
+        cluster.host(2).wipe();
+        cluster.restart(cluster.host(2));
+        cluster.runUntil("it votes", () -> cluster.host(2).disk().membership() == Membership.FOUNDED);
+        assertThat(cluster.host(2).disk().memory().boots().newest()).isGreaterThan(1_000);
+        cluster.crash(cluster.host(3));
+        cluster.runUntil("two serve", () -> served(cluster, 1, 2));
+        commit(cluster, "b");
+        restart(cluster, peers(1, 2, 3), 2);
+        restart(cluster, peers(1, 2, 3), 3);
+        cluster.runUntil("all serve", cluster::allServe);
+        assertThat(cluster.hosts()).allMatch(host -> host.disk().membership() == Membership.FOUNDED);
+    }
+
+    /** Peer 1 lacks entries that 2 and 3 have acknowledged; 3 returns with a disk from before those entries. */
+    @Test
+    void aDiskThatWasSetBackDoesNotVote() {
+        BroadcastCluster cluster = serving(3, 3);
+        commit(cluster, "a");
+        BroadcastDisk yesterday = cluster.host(3).copyOfDisk();
+        restart(cluster, peers(1, 2, 3), 3);
+        cluster.runUntil("all serve", cluster::allServe);
+        cluster.crash(cluster.host(1));
+        cluster.runUntil("two serve", () -> served(cluster, 2, 3));
+        commit(cluster, "b");
+        cluster.crash(cluster.host(2));
+        cluster.crash(cluster.host(3));
+        cluster.host(3).restore(yesterday);
+        cluster.restart(cluster.host(1));
+        cluster.restart(cluster.host(3));
+        cluster.ticks(200);
+        assertThat(cluster.hosts()).noneMatch(host -> host.isUp() && host.isServing());
+        assertThat(cluster.host(3).disk().membership()).isEqualTo(Membership.LEARNER);
+
+        cluster.restart(cluster.host(2));
+        cluster.runUntil("all serve", cluster::allServe);
+        cluster.runUntil("all have everything", cluster::allDelivered);
+        cluster.runUntil("it votes again", () -> cluster.host(3).disk().membership() == Membership.FOUNDED);
+        assertThat(cluster.canonical()).hasSize(2);
+    }
+
+    /** The directories of 2 and 3 were copied. Peer 1 is connected to the originals and reports that to the copies. */
+    @Test
+    void copiesElectNobodyWhileTheOnesTheyWereMadeOfRun() {
+        BroadcastCluster cluster = serving(3, 3);
+        commit(cluster, "a");
+        cluster.hosts().forEach(cluster::crash);
+        cluster.restart(cluster.host(2));
+        cluster.restart(cluster.host(3));
+        for (int i = 0; i < 50; i++) {
+            runsTwice(cluster, 2);
+            runsTwice(cluster, 3);
+            cluster.ticks(10);
+            assertThat(served(cluster, 2) || served(cluster, 3)).isFalse();
+        }
+        assertThat(cluster.host(2).status().note()).contains("runs already", "stop one of them");
+
+        cluster.runUntil("they serve when the others are gone", () -> served(cluster, 2, 3));
+        cluster.ticks(500);
+        runsTwice(cluster, 2);
+        runsTwice(cluster, 3);
+        assertThat(served(cluster, 2, 3)).isTrue();
+    }
+
+    private static void runsTwice(BroadcastCluster cluster, int id) {
+        cluster.host(id).handle(new Input.DuplicateId(new PeerId(1), "peer " + id + " runs already"));
+    }
+
+    private static void acceptLoss(BroadcastCluster cluster, boolean accepted, int... ids) {
+        for (int id : ids) {
+            cluster.host(id).disk().acceptsLoss = accepted;
+        }
+    }
+
+    @Test
+    void whoHasMostGoesOnAloneWhenTheOthersAreLostAndTheOperatorSaysSo() {
+        BroadcastCluster cluster = serving(3, 3);
+        commit(cluster, "a");
+        cluster.hosts().forEach(cluster::crash);
+        cluster.host(2).wipe();
+        cluster.host(3).wipe();
+        acceptLoss(cluster, true, 1);
+        cluster.restart(cluster.host(1));
+        cluster.runUntil("it serves alone", () -> served(cluster, 1));
+        commit(cluster, "b");
+        cluster.restart(cluster.host(2));
+        cluster.restart(cluster.host(3));
+        cluster.runUntil("all serve", cluster::allServe);
+        cluster.runUntil("three decide", () -> settled(cluster, peers(1, 2, 3), 1, 2, 3));
+        cluster.crash(cluster.host(1));
+        cluster.runUntil("the others have everything", () -> served(cluster, 2, 3));
+        assertThat(cluster.host(3).applied()).hasSize(2);
+    }
+
+    /** The procedure for the first releases, whose data does not record that peer 1 was the only member. */
+    @Test
+    void anEmptyPeerWhoseOperatorAcceptsLossLetsTheOneWithDataGoOn() {
+        BroadcastCluster cluster = serving(3, 1);
+        commit(cluster, "a");
+        cluster.crash(cluster.host(1));
+        cluster.host(1).disk().forgetMembers();
+        configure(cluster, peers(1, 2, 3), 1, 2, 3);
+        cluster.startAll();
+        cluster.ticks(300);
+        assertThat(cluster.hosts()).noneMatch(BroadcastHost::isServing);
+
+        cluster.crash(cluster.host(2));
+        acceptLoss(cluster, true, 2);
+        cluster.restart(cluster.host(2));
+        cluster.runUntil("all serve", cluster::allServe);
+        assertThat(cluster.hosts()).allMatch(host -> host.applied().size() == 1);
+    }
+
+    @Test
+    void aWordThatWasLeftInTheUnitFilesCountsOnce() {
+        BroadcastCluster cluster = cluster(3);
+        cluster.greets = true;
+        acceptLoss(cluster, true, 1, 2, 3);
+        cluster.serve();
+        BroadcastDisk old = cluster.host(1).copyOfDisk();
+        commit(cluster, "a");
+        cluster.hosts().forEach(cluster::crash);
+        cluster.host(1).restore(old);
+        cluster.host(2).restore(old);
+        acceptLoss(cluster, true, 1, 2);
+        cluster.restart(cluster.host(1));
+        cluster.ticks(300);
+        assertThat(cluster.host(1).isServing()).isFalse();
+    }
+
+    @Test
+    void aWordCountsNoMoreOnceThePeerThatGotItHasServed() {
+        BroadcastCluster cluster = cluster(3);
+        cluster.greets = true;
+        acceptLoss(cluster, true, 1, 2, 3);
+        cluster.serve();
+        commit(cluster, "a");
+        cluster.isolate(cluster.host(1));
+        cluster.runUntil("two serve", () -> served(cluster, 2, 3));
+        cluster.ticks(1_000);
+        assertThat(cluster.host(1).isServing()).isFalse();
+        assertThat(settled(cluster, peers(1, 2, 3), 1)).isTrue();
+    }
+
+    @Test
+    void whoWentOnAloneByMistakeGivesWayAndKeepsWhatItHas() {
+        BroadcastCluster cluster = serving(3, 3);
+        commit(cluster, "a");
+        cluster.crash(cluster.host(1));
+        acceptLoss(cluster, true, 1);
+        cluster.isolate(cluster.host(1));
+        cluster.runUntil("two serve", () -> served(cluster, 2, 3));
+        cluster.restart(cluster.host(1));
+        cluster.runUntil("one serves alone", () -> served(cluster, 1));
+        cluster.host(1).propose("alone");
+        cluster.settle();
+        assertThat(cluster.host(1).applied()).hasSize(2);
+
+        cluster.healAll();
+        cluster.ticks(100);
+        assertThat(cluster.host(2).isServing()).isTrue();
+        assertThat(cluster.host(3).isServing()).isTrue();
+        assertThat(cluster.host(1).isServing()).isFalse();
+        assertThat(cluster.host(1).applied()).hasSize(2);
+        assertThat(cluster.host(1).status().note()).contains("--accept-loss");
+        assertThat(settled(cluster, peers(1, 2, 3), 2, 3)).isTrue();
+    }
+
+    @Test
+    void peersOfTheFirstReleasesKeepMembersAsTheyAre() {
+        BroadcastCluster cluster = serving(5, 3);
+        cluster.greets = false;
+        for (int id = 1; id <= 5; id++) {
+            restart(cluster, peers(1, 2, 3, 4, 5), id);
+        }
+        cluster.runUntil("all serve", cluster::allServe);
+        cluster.ticks(50);
+        assertThat(List.of(1, 2, 3)).allMatch(id -> settled(cluster, peers(1, 2, 3), id));
+    }
+}
