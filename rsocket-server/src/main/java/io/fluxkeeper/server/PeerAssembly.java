@@ -18,7 +18,7 @@ import io.fluxkeeper.core.consensus.zab.ZabTiming;
 import io.fluxkeeper.core.journal.DataDirectoryException;
 import io.fluxkeeper.core.journal.DiskFiles;
 import io.fluxkeeper.core.journal.FileSystemPort;
-import io.fluxkeeper.core.journal.JournalApart;
+import io.fluxkeeper.core.journal.SplitDirectories;
 import io.fluxkeeper.core.journal.JournalSettings;
 import io.fluxkeeper.core.memory.MemoryBudgets;
 import io.fluxkeeper.core.memory.WatchBudget;
@@ -248,7 +248,7 @@ final class PeerAssembly implements PeerParts {
                     JournalSettings.DEFAULT,
                     SemanticsVersion.known(),
                     new SecureRandom().nextInt());
-            FileSystemPort all = JournalApart.of(files, config.journalDirectory(), PeerAssembly::inBackground);
+            FileSystemPort all = SplitDirectories.of(files, config.journalDirectory(), PeerAssembly::inBackground);
             MvStateStores states = new MvStateStores(files, config.id());
             PeerRecovery.Recovered recovered = PeerRecovery.start(all, states, options);
             directory = new RepairDirectory(

@@ -2,7 +2,7 @@ package io.fluxkeeper.server;
 
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.journal.Journal;
-import io.fluxkeeper.core.journal.ValueFiles;
+import io.fluxkeeper.core.journal.BlobFiles;
 import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.core.store.StateStores;
 import io.fluxkeeper.server.admin.Exposition;
@@ -69,7 +69,7 @@ interface PeerParts {
             Journal journal,
             StateStore store,
             StateStores stores,
-            ValueFiles values,
+            BlobFiles values,
             Zxid committed,
             Zxid applied,
             long ensembleId,

@@ -3,7 +3,7 @@ package io.fluxkeeper.server;
 import io.fluxkeeper.core.backup.Restoration;
 import io.fluxkeeper.core.journal.DataDirectoryException;
 import io.fluxkeeper.core.journal.DiskFiles;
-import io.fluxkeeper.core.journal.JournalApart;
+import io.fluxkeeper.core.journal.SplitDirectories;
 import io.fluxkeeper.core.store.MvStateStores;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.server.config.ServerConfig;
@@ -33,7 +33,7 @@ final class RestoreCommand {
         try {
             DiskFiles files = new DiskFiles(config.data());
             StateMeta meta = new Restoration(
-                            JournalApart.of(files, config.journalDirectory()),
+                            SplitDirectories.of(files, config.journalDirectory()),
                             new MvStateStores(files, config.id()),
                             options)
                     .run(new BackupFile(file));

@@ -4,7 +4,7 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.TerminalOutput;
 import io.fluxkeeper.core.journal.DiskFiles;
 import io.fluxkeeper.core.journal.FileSystemPort;
-import io.fluxkeeper.core.journal.JournalApart;
+import io.fluxkeeper.core.journal.SplitDirectories;
 import io.fluxkeeper.core.journal.JournalRecovery;
 import io.fluxkeeper.server.migration.Tool;
 import java.io.Closeable;
@@ -36,7 +36,7 @@ abstract class StoppedPeerTool extends Tool {
             throw new IOException("there is no directory " + journalDirectory);
         }
         DiskFiles data = new DiskFiles(directory);
-        FileSystemPort files = JournalApart.of(data, journalDirectory);
+        FileSystemPort files = SplitDirectories.of(data, journalDirectory);
         PeerId peer = JournalRecovery.writerOf(files);
         if (peer == null) {
             throw new IOException(directory + " is not a peer's data directory: it has no journal."

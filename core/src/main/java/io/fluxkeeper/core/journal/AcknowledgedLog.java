@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AcknowledgedLog {
 
-    private final Sidecar.@Nullable Slot slot;
+    private final SyncMarker.@Nullable Slot slot;
     /** Multi-Paxos: the votes after the last unreadable batch. No lost vote can have replaced them. */
     private final AcceptedTail votes = new AcceptedTail();
 
@@ -32,14 +32,14 @@ public final class AcknowledgedLog {
     private long durable;
     private boolean lostBatches;
 
-    private AcknowledgedLog(Sidecar.@Nullable Slot slot) {
+    private AcknowledgedLog(SyncMarker.@Nullable Slot slot) {
         this.slot = slot;
         this.state = slot == null ? HardState.first("") : slot.state();
         this.covered = slot == null ? 0 : slot.lastBatch();
     }
 
     public static AcknowledgedLog read(FileSystemPort files, PeerId self) throws IOException {
-        List<Sidecar.Slot> slots = Sidecar.read(files, self);
+        List<SyncMarker.Slot> slots = SyncMarker.read(files, self);
         AcknowledgedLog log = new AcknowledgedLog(slots.isEmpty() ? null : slots.get(0));
         for (String segment : JournalScan.segments(files)) {
             JournalScan.scan(files, segment, self, log::batch);

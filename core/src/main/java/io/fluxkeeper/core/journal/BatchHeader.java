@@ -111,7 +111,7 @@ record BatchHeader(
     }
 
     /** Whether the body after the header at offset {@code at} is complete and matches its CRC. */
-    boolean hasSoundBody(byte[] bytes, int at) {
+    boolean hasValidBody(byte[] bytes, int at) {
         return bodyLength >= 0
                 && bodyLength <= bytes.length - at - BYTES
                 && bodyCrc == crc(bytes, at + BYTES, bodyLength);

@@ -19,22 +19,22 @@ final class BatchOutput {
 
     private final int pieceBytes;
     private final SegmentWriter segment;
-    private final ValueFile values;
+    private final BlobFile values;
 
     /** The locations of large payloads that are not durable yet. */
     private final Extents unforced = new Extents();
     /** The next chunk to append to the segment. It exceeds {@code pieceBytes} only if a single record does. */
-    private final BinaryWriter piece = new BinaryWriter(64 << 10);
+    private final BinaryWriter chunk = new BinaryWriter(64 << 10);
 
     private final CRC32C bodyCrc = new CRC32C();
     /** The offset of the first byte in the chunk that {@link #bodyCrc} does not cover yet. */
-    private int unsummed;
+    private int crcOffset;
 
     /**
      * @param pieceBytes the chunk size: buffered bytes are written out before they would exceed it
      * @param values the same segment, as blob readers see it
      */
-    BatchOutput(int pieceBytes, SegmentWriter segment, ValueFile values) {
+    BatchOutput(int pieceBytes, SegmentWriter segment, BlobFile values) {
         this.values = values;
         this.pieceBytes = pieceBytes;
         this.segment = segment;
@@ -42,7 +42,7 @@ final class BatchOutput {
 
     /** Whether a batch of this size still fits. A damaged segment accepts no batches, so that it can be trimmed. */
     boolean hasRoom(long bytes) {
-        return segment.hasRoom(piece.size() + bytes) && !values.isDamagedSegment();
+        return segment.hasRoom(chunk.size() + bytes) && !values.isDamagedSegment();
     }
 
     /**
@@ -54,23 +54,23 @@ final class BatchOutput {
      */
     int add(@Nullable SegmentStart start, List<DurableRecord> records, BatchHeader header) throws IOException {
         long at = end();
-        piece.writeRaw(NO_HEADER, 0, BatchHeader.BYTES);
-        unsummed = piece.size();
+        chunk.writeRaw(NO_HEADER, 0, BatchHeader.BYTES);
+        crcOffset = chunk.size();
         bodyCrc.reset();
         if (start != null) {
-            BatchBody.writeStart(piece, start);
+            BatchBody.writeStart(chunk, start);
         }
         for (DurableRecord record : records) {
-            if (piece.size() + BatchBody.bytesMax(record) > pieceBytes) {
-                sum();
+            if (chunk.size() + BatchBody.bytesMax(record) > pieceBytes) {
+                updateCrc();
                 writeOut();
             }
-            BatchBody.writeRecord(piece, record);
+            BatchBody.writeRecord(chunk, record);
             BatchBody.addTo(unforced, record, end());
         }
-        sum();
+        updateCrc();
         int bodyLength = Math.toIntExact(end() - at - BatchHeader.BYTES);
-        piece.writeRaw(PADDING, 0, BatchHeader.padded(bodyLength) - bodyLength);
+        chunk.writeRaw(PADDING, 0, BatchHeader.padded(bodyLength) - bodyLength);
         byte[] encoded = header.encode(bodyLength, (int) bodyCrc.getValue());
         put(at, encoded);
         return BatchHeader.crcOf(encoded);
@@ -80,28 +80,28 @@ final class BatchOutput {
     void force() throws IOException {
         writeOut();
         segment.force();
-        values.grew(end(), unforced);
+        values.addExtents(end(), unforced);
         values.batchesEndAt(end());
     }
 
     private long end() {
-        return segment.position() + piece.size();
+        return segment.position() + chunk.size();
     }
 
-    private void sum() {
-        bodyCrc.update(piece.array(), unsummed, piece.size() - unsummed);
-        unsummed = piece.size();
+    private void updateCrc() {
+        bodyCrc.update(chunk.array(), crcOffset, chunk.size() - crcOffset);
+        crcOffset = chunk.size();
     }
 
     private void writeOut() throws IOException {
-        segment.write(piece.array(), piece.size());
-        piece.clear();
-        unsummed = 0;
+        segment.write(chunk.array(), chunk.size());
+        chunk.clear();
+        crcOffset = 0;
     }
 
     private void put(long at, byte[] header) throws IOException {
         if (at >= segment.position()) {
-            System.arraycopy(header, 0, piece.array(), (int) (at - segment.position()), header.length);
+            System.arraycopy(header, 0, chunk.array(), (int) (at - segment.position()), header.length);
         } else {
             segment.overwrite(at, header);
         }

@@ -102,7 +102,7 @@ public final class DamagedJournal implements FileSystemPort {
     }
 
     private static boolean isCopied(String name) {
-        return Segment.isName(name) || name.equals(Sidecar.NAME) || name.equals(EnsembleFile.NAME);
+        return Segment.isName(name) || name.equals(SyncMarker.NAME) || name.equals(EnsembleFile.NAME);
     }
 
     @Override

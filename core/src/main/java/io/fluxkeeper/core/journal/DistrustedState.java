@@ -8,20 +8,20 @@ public final class DistrustedState {
 
     private DistrustedState() {}
 
-    static void note(FileSystemPort files) throws IOException {
-        if (!isNoted(files)) {
+    static void mark(FileSystemPort files) throws IOException {
+        if (!isMarked(files)) {
             files.create(NAME).close();
             files.syncDirectory();
         }
     }
 
-    public static boolean isNoted(FileSystemPort files) throws IOException {
+    public static boolean isMarked(FileSystemPort files) throws IOException {
         return files.list().contains(NAME);
     }
 
     /** Removes the marker, once the state has been durably replaced. */
-    public static void forget(FileSystemPort files) throws IOException {
-        if (isNoted(files)) {
+    public static void clear(FileSystemPort files) throws IOException {
+        if (isMarked(files)) {
             files.delete(NAME);
             files.syncDirectory();
         }

@@ -72,7 +72,7 @@ public final class EnsembleFile {
     }
 
     /** Whether the peer has already served with {@code --accept-loss}; false if the file is damaged. */
-    public static boolean saysLossWasAccepted(FileSystemPort files) throws IOException {
+    public static boolean isLossAccepted(FileSystemPort files) throws IOException {
         return readIfIntact(files).lossAccepted();
     }
 
@@ -129,8 +129,8 @@ public final class EnsembleFile {
         return text.toString();
     }
 
-    private static void append(StringBuilder text, String word, VoterSet set) {
-        text.append(word)
+    private static void append(StringBuilder text, String keyword, VoterSet set) {
+        text.append(keyword)
                 .append(' ')
                 .append(set.leadership())
                 .append('.')
@@ -150,12 +150,12 @@ public final class EnsembleFile {
         boolean lossAccepted = false;
         boolean written = false;
         for (String line : lines) {
-            String[] words = line.split(" ");
-            switch (words[0]) {
-                case SETTLED -> settled = memberSet(words);
-                case BEGUN -> begun.add(memberSet(words));
-                case STARTS -> starts = starts(words);
-                case MET -> met.put(peer(words[1]), new Boot(Long.parseLong(words[2]), bits(words[3])));
+            String[] fields = line.split(" ");
+            switch (fields[0]) {
+                case SETTLED -> settled = memberSet(fields);
+                case BEGUN -> begun.add(memberSet(fields));
+                case STARTS -> starts = starts(fields);
+                case MET -> met.put(peer(fields[1]), new Boot(Long.parseLong(fields[2]), bits(fields[3])));
                 case LOSS -> lossAccepted = true;
                 case WRITTEN -> written = true;
                 default -> {}
@@ -168,22 +168,22 @@ public final class EnsembleFile {
         return settled == null ? null : new JointConfig(settled, begun);
     }
 
-    private static VoterSet memberSet(String[] words) {
-        int dot = words[1].indexOf('.');
+    private static VoterSet memberSet(String[] fields) {
+        int dot = fields[1].indexOf('.');
         SortedSet<PeerId> peers = new TreeSet<>();
-        for (String id : words[2].split(",")) {
+        for (String id : fields[2].split(",")) {
             peers.add(peer(id));
         }
         return new VoterSet(
-                Long.parseLong(words[1].substring(0, dot)), Integer.parseInt(words[1].substring(dot + 1)), peers);
+                Long.parseLong(fields[1].substring(0, dot)), Integer.parseInt(fields[1].substring(dot + 1)), peers);
     }
 
-    private static BootHistory starts(String[] words) {
+    private static BootHistory starts(String[] fields) {
         Collection<Integer> bits = new ArrayList<>();
-        for (int i = 3; i < words.length; i++) {
-            bits.add(bits(words[i]));
+        for (int i = 3; i < fields.length; i++) {
+            bits.add(bits(fields[i]));
         }
-        return new BootHistory(Long.parseLong(words[1]), Long.parseLong(words[2]), List.copyOf(bits));
+        return new BootHistory(Long.parseLong(fields[1]), Long.parseLong(fields[2]), List.copyOf(bits));
     }
 
     private static PeerId peer(String id) {

@@ -42,11 +42,11 @@ public final class FaultyFiles implements FileSystemPort {
             content.crash(random);
         }
         visible = new TreeMap<>(durable);
-        die();
+        killProcess();
     }
 
     /** Simulates a process crash: nothing is lost and nothing becomes durable, but open files become unusable. */
-    public void die() {
+    public void killProcess() {
         generation++;
         locked.clear();
         forcesUntilFailure = Integer.MAX_VALUE;
@@ -73,7 +73,7 @@ public final class FaultyFiles implements FileSystemPort {
     }
 
     /** Simulates a process crash just before the {@code n}-th deletion from now. */
-    public void dieBeforeDeletion(int n) {
+    public void killBeforeDeletion(int n) {
         deletionsUntilDeath = n;
     }
 
@@ -163,7 +163,7 @@ public final class FaultyFiles implements FileSystemPort {
     @Override
     public void delete(String name) throws IOException {
         if (--deletionsUntilDeath == 0) {
-            die();
+            killProcess();
             throw new IOException("killed");
         }
         visible.remove(name);

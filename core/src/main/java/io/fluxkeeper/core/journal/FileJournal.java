@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
 public final class FileJournal implements Journal {
     private final FileSystemPort files;
     private final JournalSettings settings;
-    private final ValueFiles values;
+    private final BlobFiles blobs;
     private final PeerId self;
-    private final Sidecar sidecar;
+    private final SyncMarker syncMarker;
     private final List<Segment> segments;
     private final ByteBuffer buffer = SegmentWriter.newBuffer();
-    private final ZerosAhead zeros;
+    private final Preallocation preallocation;
 
     private SegmentWriter writer;
     private BatchOutput output;
@@ -39,34 +39,34 @@ public final class FileJournal implements Journal {
     private boolean hardStateChanged;
     private boolean failed;
     /** The content of {@code peer.ensemble}. */
-    private PersistedMembership memory;
+    private PersistedMembership membership;
 
-    private FileJournal(FileSystemPort files, JournalSettings settings, JournalRecovery found, ValueFiles values)
+    private FileJournal(FileSystemPort files, JournalSettings settings, JournalRecovery found, BlobFiles blobs)
             throws IOException {
         JournalContents contents = found.contents();
         this.files = files;
-        this.values = values;
+        this.blobs = blobs;
         this.settings = settings;
-        this.zeros = new ZerosAhead(settings.aheadBytes());
+        this.preallocation = new Preallocation(settings.aheadBytes());
         this.self = found.self();
         this.segments = new ArrayList<>(contents.segments());
         this.state = found.state();
         this.format = found.format();
-        this.memory = EnsembleFile.readIfIntact(files);
+        this.membership = EnsembleFile.readIfIntact(files);
         this.lastNumber = found.highestNumber();
         this.lastCrc = contents.lastCrc();
         this.durable = contents.lastNumber();
         found.accepted().forEach(vote -> highestAccepted = Zxid.max(highestAccepted, vote.slot()));
-        segments.forEach(segment -> values.named(segment.name()).batchesEndAt(segment.readBytes()));
+        segments.forEach(segment -> blobs.named(segment.name()).batchesEndAt(segment.readBytes()));
         makeDurable(contents);
         SegmentStart start = new SegmentStart(contents.lastNumber(), found.reset(), state);
         this.writer = newSegment();
-        this.output = new BatchOutput(settings.pieceBytes(), writer, values.begun(nextSegmentName()));
+        this.output = new BatchOutput(settings.pieceBytes(), writer, blobs.addSegment(nextSegmentName()));
         add(start, List.of());
         forceBatches();
-        this.sidecar = Sidecar.open(files, found.self(), found.newestSlot());
-        writeSidecar();
-        sidecar.force();
+        this.syncMarker = SyncMarker.open(files, found.self(), found.newestSlot());
+        writeSyncMarker();
+        syncMarker.force();
         clean(contents, found.reset() || found.damageFound() != null);
         renameFilesOnce();
     }
@@ -77,7 +77,7 @@ public final class FileJournal implements Journal {
      * any point leads to the same result at the next startup.
      */
     public static FileJournal start(
-            FileSystemPort files, JournalSettings settings, JournalRecovery found, ValueFiles values)
+            FileSystemPort files, JournalSettings settings, JournalRecovery found, BlobFiles values)
             throws IOException {
         return new FileJournal(files, settings, found, values);
     }
@@ -90,40 +90,40 @@ public final class FileJournal implements Journal {
     @Override
     public void append(List<JournalBatch> batches) throws IOException {
         begin();
-        remember(batches);
+        persistMembership(batches);
         for (JournalBatch batch : batches) {
             Invariant.check(batch.number() == lastNumber + 1, "batch %s does not follow batch %s", batch.number(), lastNumber);
-            add(batch.ofJournal());
+            add(batch.journalRecordsOnly());
         }
         forceBatches();
-        writeSidecar();
+        writeSyncMarker();
         if (hardStateChanged) {
-            sidecar.force();
+            syncMarker.force();
             hardStateChanged = false;
         }
         renameFilesOnce();
         failed = false;
     }
 
-    private void writeSidecar() throws IOException {
-        sidecar.write(durable, state, Zxid.max(state.last(), highestAccepted), format);
+    private void writeSyncMarker() throws IOException {
+        syncMarker.write(durable, state, Zxid.max(state.last(), highestAccepted), format);
     }
 
     /** Fsyncs the sync marker first. It makes older releases reject the directory, where they would find no journal. */
     private void renameFilesOnce() throws IOException {
-        if (format >= SemanticsVersion.DATA_SUFFIX && !values.suffix().equals(DataFileNames.SUFFIX)) {
-            sidecar.force();
-            values.dropOldSuffix();
+        if (format >= SemanticsVersion.DATA_SUFFIX && !blobs.suffix().equals(DataFileNames.SUFFIX)) {
+            syncMarker.force();
+            blobs.dropOldSuffix();
             files.syncDirectory();
         }
     }
 
     private String nextSegmentName() {
-        return Segment.nameOf(lastNumber + 1, values.suffix());
+        return Segment.nameOf(lastNumber + 1, blobs.suffix());
     }
 
     /** Writes the membership state before the batches, which may depend on it. */
-    private void remember(List<JournalBatch> batches) throws IOException {
+    private void persistMembership(List<JournalBatch> batches) throws IOException {
         PersistedMembership newest = null;
         for (JournalBatch batch : batches) {
             for (DurableRecord record : batch.records()) {
@@ -132,7 +132,7 @@ public final class FileJournal implements Journal {
         }
         if (newest != null) {
             EnsembleFile.write(files, newest);
-            memory = newest;
+            membership = newest;
         }
     }
 
@@ -141,10 +141,10 @@ public final class FileJournal implements Journal {
         begin();
         if (committed.isAfter(state.committed())) {
             state = state.withCommitted(committed);
-            writeSidecar();
+            writeSyncMarker();
         }
-        sidecar.forceAside(files);
-        writer.prepare();
+        syncMarker.forceInBackground(files);
+        writer.preallocate();
         failed = false;
     }
 
@@ -165,7 +165,7 @@ public final class FileJournal implements Journal {
     @Override
     public void distrustState() throws IOException {
         begin();
-        DistrustedState.note(files);
+        DistrustedState.mark(files);
         failed = false;
     }
 
@@ -176,11 +176,11 @@ public final class FileJournal implements Journal {
 
     @Override
     public void close() throws IOException {
-        try (sidecar;
+        try (syncMarker;
                 SegmentWriter closing = writer) {
             if (!failed) {
-                sidecar.force();
-                closing.cut();
+                syncMarker.force();
+                closing.truncateUnused();
                 recreateDeleted();
             }
         }
@@ -188,18 +188,18 @@ public final class FileJournal implements Journal {
 
     /** The files that a running member needs besides its segments, but that are missing from the directory. */
     public static List<String> missingCompanions(FileSystemPort files) throws IOException {
-        List<String> missing = new ArrayList<>(List.of(Sidecar.NAME, EnsembleFile.NAME));
+        List<String> missing = new ArrayList<>(List.of(SyncMarker.NAME, EnsembleFile.NAME));
         missing.removeAll(files.list());
         return missing;
     }
 
     private void recreateDeleted() throws IOException {
         List<String> missing = missingCompanions(files);
-        if (missing.contains(Sidecar.NAME)) {
-            sidecar.copyTo(files);
+        if (missing.contains(SyncMarker.NAME)) {
+            syncMarker.copyTo(files);
         }
-        if (missing.contains(EnsembleFile.NAME) && !memory.equals(PersistedMembership.NONE)) {
-            EnsembleFile.write(files, memory);
+        if (missing.contains(EnsembleFile.NAME) && !membership.equals(PersistedMembership.NONE)) {
+            EnsembleFile.write(files, membership);
         }
     }
 
@@ -211,7 +211,7 @@ public final class FileJournal implements Journal {
 
     private void add(JournalBatch batch) throws IOException {
         long bytesMax = BatchBody.bytesMax(batch.records());
-        zeros.written(bytesMax, batch.records().size());
+        preallocation.written(bytesMax, batch.records().size());
         format = Math.max(format, batch.format());
         state = state.withCommitted(Zxid.max(state.committed(), batch.committed()));
         if (output.hasRoom(bytesMax)) {
@@ -220,7 +220,7 @@ public final class FileJournal implements Journal {
             forceBatches();
             writer.close();
             writer = newSegment();
-            output = new BatchOutput(settings.pieceBytes(), writer, values.begun(nextSegmentName()));
+            output = new BatchOutput(settings.pieceBytes(), writer, blobs.addSegment(nextSegmentName()));
             add(new SegmentStart(lastNumber, false, state), batch.records());
         }
     }
@@ -234,7 +234,7 @@ public final class FileJournal implements Journal {
 
     private SegmentWriter newSegment() throws IOException {
         Segment segment = new Segment(nextSegmentName(), state);
-        SegmentWriter created = SegmentWriter.create(files, segment.name(), settings, zeros, buffer);
+        SegmentWriter created = SegmentWriter.create(files, segment.name(), settings, preallocation, buffer);
         segments.add(segment);
         return created;
     }
@@ -291,8 +291,8 @@ public final class FileJournal implements Journal {
         if (!contents.segments().isEmpty()) {
             force(contents.segments().get(contents.segments().size() - 1).name());
         }
-        if (Sidecar.exists(files)) {
-            force(Sidecar.NAME);
+        if (SyncMarker.exists(files)) {
+            force(SyncMarker.NAME);
         }
     }
 
@@ -304,9 +304,9 @@ public final class FileJournal implements Journal {
 
     private void retire(String segment) throws IOException {
         if (format >= SemanticsVersion.VALUES_IN_JOURNAL) {
-            values.beginUse();
+            blobs.enableRetention();
         }
-        values.retire(segment);
+        blobs.retire(segment);
     }
 
     /** @param keepsTail whether this or another peer may need blobs located after the last readable batch */
@@ -320,7 +320,7 @@ public final class FileJournal implements Journal {
                 }
             }
         }
-        for (String name : contents.voidFiles()) {
+        for (String name : contents.obsoleteFiles()) {
             retire(name);
         }
         files.syncDirectory();

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * The file system as the journal sees it: one flat directory, with file names that have no path. The interface is
  * small, so that tests can substitute a disk that loses, tears and corrupts writes.
  *
- * <p>Each file is used by one thread at a time, except through {@link #aside}. These threads must not be interrupted,
+ * <p>Each file is used by one thread at a time, except through {@link #runInBackground}. These threads must not be interrupted,
  * because an interrupt closes a {@code FileChannel}.
  */
 public interface FileSystemPort {
@@ -42,7 +42,7 @@ public interface FileSystemPort {
     @Nullable Closeable tryLock(String name) throws IOException;
 
     /** Runs an fsync that the caller need not wait for, either inline or on another thread while writes continue. */
-    default void aside(Runnable fsync) {
+    default void runInBackground(Runnable fsync) {
         fsync.run();
     }
 

@@ -24,7 +24,7 @@ public interface Journal extends AutoCloseable {
 
     /**
      * Removes whole segments that hold no entries after {@code zxid} and no current hard state. Segments that contain
-     * blobs are handed over to {@link ValueFiles}.
+     * blobs are handed over to {@link BlobFiles}.
      */
     void trim(Zxid zxid) throws IOException;
 

@@ -19,7 +19,7 @@ public record JournalBatch(long number, int format, Zxid committed, List<Durable
     }
 
     /** Returns this batch without the records that are stored in separate files. */
-    JournalBatch ofJournal() {
+    JournalBatch journalRecordsOnly() {
         List<DurableRecord> ofJournal = records.stream()
                 .filter(record -> !(record instanceof DurableRecord.MembershipUpdate))
                 .toList();

@@ -25,7 +25,7 @@ import java.util.TreeMap;
  * @param highestNumber the highest number of any batch or segment file
  * @param lastHeader the last batch with a readable header, whether or not the batch is valid
  * @param segments the valid segments, in order
- * @param voidFiles the segment files without valid content
+ * @param obsoleteFiles the segment files without valid content
  * @param lastSegmentBytes the valid length of the last of {@code segments}
  */
 record JournalContents(
@@ -43,15 +43,15 @@ record JournalContents(
         long highestNumber,
         long lastHeader,
         List<Segment> segments,
-        List<String> voidFiles,
+        List<String> obsoleteFiles,
         long lastSegmentBytes) {
     /** Whether that batch is readable. */
-    boolean holds(long number) {
+    boolean isReadable(long number) {
         Map.Entry<Long, Long> run = runs.floorEntry(number);
         return run != null && number <= run.getValue();
     }
 
     boolean isEmpty() {
-        return segments.isEmpty() && voidFiles.isEmpty();
+        return segments.isEmpty() && obsoleteFiles.isEmpty();
     }
 }

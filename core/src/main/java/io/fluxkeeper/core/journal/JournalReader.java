@@ -24,7 +24,7 @@ final class JournalReader {
     private final PeerId self;
     private final int formatMax;
     private final List<Segment> segments = new ArrayList<>();
-    private final List<String> voidFiles = new ArrayList<>();
+    private final List<String> obsoleteFiles = new ArrayList<>();
     private final List<ReplicatedEntry> entries = new ArrayList<>();
     private final AcceptedTail accepted = new AcceptedTail();
     /** Values up to the base whose predecessors were trimmed, so that only the checkpoint has their starting hash. */
@@ -42,7 +42,7 @@ final class JournalReader {
     private long lastHeader;
     private int end;
     /** Whether the first segment read depends on a deleted one, because a crash interrupted trimming. */
-    private boolean severed;
+    private boolean startsAfterDeletedSegment;
 
     private JournalReader(FileSystemPort files, PeerId self, int formatMax) {
         this.files = files;
@@ -77,21 +77,21 @@ final class JournalReader {
             String name = names.get(i);
             highestNumber = Math.max(highestNumber, Segment.firstNumber(name));
             if (i < first) {
-                voidFiles.add(name);
+                obsoleteFiles.add(name);
                 continue;
             }
             byte[] bytes = readFile(name);
             if (isNext(bytes, i == first)) {
                 lastBytes = bytes;
                 readSegment(name, bytes);
-                if (severed) {
+                if (startsAfterDeletedSegment) {
                     return null;
                 }
             } else {
-                voidFiles.add(name);
+                obsoleteFiles.add(name);
             }
         }
-        lookBehindTheEnd(lastBytes);
+        scanPastEnd(lastBytes);
         highestNumber = Math.max(highestNumber, Math.max(lastNumber, durable));
         return new JournalContents(
                 format,
@@ -108,7 +108,7 @@ final class JournalReader {
                 highestNumber,
                 Math.max(lastNumber, lastHeader),
                 segments,
-                voidFiles,
+                obsoleteFiles,
                 end);
     }
 
@@ -124,7 +124,7 @@ final class JournalReader {
      * @param first whether this is the first segment, which continues from trimmed data and cannot be checked
      */
     private boolean isNext(byte[] bytes, boolean first) throws IOException {
-        BatchHeader header = soundHeader(bytes, 0);
+        BatchHeader header = validHeader(bytes, 0);
         if (header == null) {
             return false;
         }
@@ -140,7 +140,7 @@ final class JournalReader {
     private void readSegment(String name, byte[] bytes) throws IOException {
         int at = 0;
         Segment segment = null;
-        for (BatchHeader header = soundHeader(bytes, at); header != null; header = soundHeader(bytes, at)) {
+        for (BatchHeader header = validHeader(bytes, at); header != null; header = validHeader(bytes, at)) {
             BatchBody body = body(header, bytes, at);
             if (segment == null) {
                 segment = begin(name, body.start());
@@ -149,11 +149,11 @@ final class JournalReader {
             }
             for (DurableRecord record : body.records()) {
                 segment.note(record);
-                severed |= record instanceof DurableRecord.TruncateAfter truncate && base.isAfter(truncate.last());
-                if (severed) {
+                startsAfterDeletedSegment |= record instanceof DurableRecord.TruncateAfter truncate && base.isAfter(truncate.last());
+                if (startsAfterDeletedSegment) {
                     return;
                 }
-                take(record);
+                applyRecord(record);
             }
             state = state.withCommitted(Zxid.max(state.committed(), new Zxid(header.committed())));
             checkEnd(header);
@@ -179,7 +179,7 @@ final class JournalReader {
             beforeBase.clear();
             base = start.state().last();
             baseChain = start.state().chain();
-            severed = !start.state().chainKnown();
+            startsAfterDeletedSegment = !start.state().chainKnown();
         } else if (start.state().last().isAfter(state.last()) && !accepted.isEmpty()) {
             // An earlier recovery found more decided slots than the records show.
             decide(start.state().last(), start.state().chain());
@@ -192,7 +192,7 @@ final class JournalReader {
         return segment;
     }
 
-    private void take(DurableRecord record) throws IOException {
+    private void applyRecord(DurableRecord record) throws IOException {
         if (record instanceof DurableRecord.Append append) {
             ReplicatedEntry entry = append.entry();
             if (!entry.isChainedTo(lastEntry(), lastChain())) {
@@ -262,9 +262,9 @@ final class JournalReader {
      * Scans for readable headers after the last valid batch. They are used only to learn which batches were fsynced,
      * which distinguishes corruption from a torn tail.
      */
-    private void lookBehindTheEnd(byte[] lastSegment) throws IOException {
+    private void scanPastEnd(byte[] lastSegment) throws IOException {
         scan(lastSegment, end);
-        for (String name : voidFiles) {
+        for (String name : obsoleteFiles) {
             scan(readFile(name), 0);
         }
     }
@@ -279,7 +279,7 @@ final class JournalReader {
         }
     }
 
-    private @Nullable BatchHeader soundHeader(byte[] bytes, int at) throws IOException {
+    private @Nullable BatchHeader validHeader(byte[] bytes, int at) throws IOException {
         BatchHeader header = BatchHeader.read(bytes, at);
         if (header == null) {
             return null;
@@ -292,14 +292,14 @@ final class JournalReader {
             throw new DataDirectoryException("The journal in " + files.location() + " belongs to peer " + header.peer()
                     + ", and this is peer " + self + ": correct the peer id or the data directory.");
         }
-        return header.hasSoundBody(bytes, at) ? header : null;
+        return header.hasValidBody(bytes, at) ? header : null;
     }
 
     private static BatchBody body(BatchHeader header, byte[] bytes, int at) throws IOException {
         try {
             return BatchBody.read(bytes, at + BatchHeader.BYTES, header.bodyLength());
-        } catch (MalformedBytesException defect) {
-            throw new IOException("batch " + header.number() + " has a valid CRC but malformed records", defect);
+        } catch (MalformedBytesException malformed) {
+            throw new IOException("batch " + header.number() + " has a valid CRC but malformed records", malformed);
         }
     }
 }

@@ -25,7 +25,7 @@ public final class JournalRecovery {
     private final boolean alone;
     private final boolean acceptLoss;
     private final JournalContents contents;
-    private final List<Sidecar.Slot> slots;
+    private final List<SyncMarker.Slot> slots;
     /** The entries read from the journal, plus those that {@link #decideUpTo} adds. */
     private final List<ReplicatedEntry> entries;
 
@@ -55,7 +55,7 @@ public final class JournalRecovery {
         this.self = self;
         this.alone = alone;
         this.acceptLoss = acceptLoss;
-        this.slots = Sidecar.read(files, self);
+        this.slots = SyncMarker.read(files, self);
         this.contents = JournalReader.read(files, self, formatMax);
         this.format = contents.format();
         this.state = contents.state();
@@ -83,11 +83,11 @@ public final class JournalRecovery {
         if (segments.isEmpty()) {
             return null;
         }
-        PeerId ofSidecar = Sidecar.writerOf(files);
-        if (ofSidecar == null) {
+        PeerId ofSyncMarker = SyncMarker.writerOf(files);
+        if (ofSyncMarker == null) {
             throw new IOException(segments.get(0) + " does not start with a valid journal header");
         }
-        return ofSidecar;
+        return ofSyncMarker;
     }
 
     /**
@@ -134,7 +134,7 @@ public final class JournalRecovery {
         recovery.damageFound = damage;
         if (damage != null) {
             if (!recovery.restartAtCheckpoint(damage, checkpoints)) {
-                recovery.judge(damage);
+                recovery.handleDamage(damage);
             }
         } else if (acceptLoss && recovery.membership() == Membership.LEARNER) {
             recovery.loseVote("This peer had lost its vote");
@@ -198,7 +198,7 @@ public final class JournalRecovery {
     }
 
     /** Extends the log back to a checkpoint before {@link #base}, if the decided values in between are available. */
-    public void reachBack(Zxid applied, long chain) {
+    public void extendBackTo(Zxid applied, long chain) {
         List<ReplicatedEntry> between = contents.beforeBase().chained(applied, chain, base);
         if (!reset && between != null && leadsTo(baseChain, between)) {
             entries.addAll(0, between);
@@ -230,7 +230,7 @@ public final class JournalRecovery {
      */
     private void decideUpTo(Zxid known) {
         Zxid end = Zxid.min(known, accepted.contiguousAfter(last()));
-        takeDecided(end, accepted.chained(last(), state.chain(), end));
+        appendDecided(end, accepted.chained(last(), state.chain(), end));
     }
 
     /**
@@ -243,7 +243,7 @@ public final class JournalRecovery {
         if (decided == null || !leadsTo(chain, decided)) {
             return false;
         }
-        takeDecided(applied, decided);
+        appendDecided(applied, decided);
         return true;
     }
 
@@ -251,7 +251,7 @@ public final class JournalRecovery {
         return !entries.isEmpty() && entries.get(entries.size() - 1).chain() == chain;
     }
 
-    private void takeDecided(Zxid end, @Nullable List<ReplicatedEntry> decided) {
+    private void appendDecided(Zxid end, @Nullable List<ReplicatedEntry> decided) {
         if (decided != null && !decided.isEmpty()) {
             entries.addAll(decided);
             accepted.dropUpTo(end);
@@ -290,14 +290,14 @@ public final class JournalRecovery {
         return contents;
     }
 
-    Sidecar.@Nullable Slot newestSlot() {
+    SyncMarker.@Nullable Slot newestSlot() {
         return slots.isEmpty() ? null : slots.get(0);
     }
 
     /** The highest batch number that any file shows evidence of. */
     long highestNumber() {
         long highest = contents.highestNumber();
-        for (Sidecar.Slot slot : slots) {
+        for (SyncMarker.Slot slot : slots) {
             highest = Math.max(highest, slot.lastBatch());
         }
         return highest;
@@ -363,38 +363,38 @@ public final class JournalRecovery {
         if (contents.isEmpty() && foundedBySlot) {
             throw missing(
                     "the journal (" + Segment.PREFIX + "*)",
-                    isJournalApart()
+                    hasSeparateJournalDirectory()
                             ? "check that journal.directory is right and its disk is mounted"
                             : "if it is in a separate directory, set journal.directory");
         }
-        if (contents.state().membership() == Membership.FOUNDED && !Sidecar.exists(files)) {
+        if (contents.state().membership() == Membership.FOUNDED && !SyncMarker.exists(files)) {
             throw missing(
-                    Sidecar.NAME, isJournalApart() ? "check that " + BOTH_KEYS + " and both disks are mounted" : "");
+                    SyncMarker.NAME, hasSeparateJournalDirectory() ? "check that " + BOTH_KEYS + " and both disks are mounted" : "");
         }
     }
 
     private void refuseMixedEnsembles() throws IOException {
         long ofJournal = contents.state().ensembleId();
-        for (Sidecar.Slot slot : slots) {
+        for (SyncMarker.Slot slot : slots) {
             long ofSlot = slot.state().ensembleId();
             if (ofJournal != 0 && ofSlot != 0 && ofJournal != ofSlot) {
                 throw new DataDirectoryException("The data directory " + files.location()
-                        + " holds a journal of ensemble " + ofJournal + " and a " + Sidecar.NAME + " of ensemble "
-                        + ofSlot + ": " + (isJournalApart() ? "check that " + BOTH_KEYS + ", or " : "")
+                        + " holds a journal of ensemble " + ofJournal + " and a " + SyncMarker.NAME + " of ensemble "
+                        + ofSlot + ": " + (hasSeparateJournalDirectory() ? "check that " + BOTH_KEYS + ", or " : "")
                         + "restore the files that belong together.");
             }
         }
     }
 
-    private boolean isJournalApart() {
-        return files instanceof JournalApart;
+    private boolean hasSeparateJournalDirectory() {
+        return files instanceof SplitDirectories;
     }
 
-    /** @param harmless advice to try before any step that discards data; may be empty */
-    private DataDirectoryException missing(String part, String harmless) {
-        String directories = isJournalApart() ? "both directories" : "the directory";
+    /** @param firstAdvice advice to try before any step that discards data; may be empty */
+    private DataDirectoryException missing(String part, String firstAdvice) {
+        String directories = hasSeparateJournalDirectory() ? "both directories" : "the directory";
         return new DataDirectoryException("The data directory " + files.location() + " of an ensemble member lacks " + part
-                + (harmless.isEmpty() ? ": restore it," : ": " + harmless + ". Only if it is lost: restore it,")
+                + (firstAdvice.isEmpty() ? ": restore it," : ": " + firstAdvice + ". Only if it is lost: restore it,")
                 + (alone ? "" : " or empty " + directories + " so that the peer comes back as a learner,")
                 + " or start once with --accept-loss.");
     }
@@ -405,8 +405,8 @@ public final class JournalRecovery {
      * been decided.
      */
     private void addCommittedOfSlots() {
-        for (Sidecar.Slot slot : slots) {
-            if (contents.holds(slot.lastBatch())) {
+        for (SyncMarker.Slot slot : slots) {
+            if (contents.isReadable(slot.lastBatch())) {
                 state = state.withCommitted(
                         Zxid.max(state.committed(), slot.state().committed()));
             }
@@ -417,19 +417,19 @@ public final class JournalRecovery {
     private @Nullable String damage() throws IOException {
         long last = contents.lastNumber();
         long durable = contents.durable();
-        for (Sidecar.Slot slot : slots) {
+        for (SyncMarker.Slot slot : slots) {
             durable = Math.max(durable, slot.lastBatch());
         }
         if (durable > last) {
             return "Batch " + (last + 1) + " of the journal cannot be read, and batches up to " + durable
                     + " were acknowledged";
         }
-        if (slots.isEmpty() && contents.state().membership() == Membership.FOUNDED && Sidecar.exists(files)) {
-            return "Both slots of " + Sidecar.NAME + " are damaged, so the journal's length is unknown";
+        if (slots.isEmpty() && contents.state().membership() == Membership.FOUNDED && SyncMarker.exists(files)) {
+            return "Both slots of " + SyncMarker.NAME + " are damaged, so the journal's length is unknown";
         }
-        for (Sidecar.Slot slot : slots) {
+        for (SyncMarker.Slot slot : slots) {
             if (slot.lastBatch() == last && disagrees(slot.state())) {
-                return "The journal and " + Sidecar.NAME + " disagree about batch " + last;
+                return "The journal and " + SyncMarker.NAME + " disagree about batch " + last;
             }
         }
         return null;
@@ -450,7 +450,7 @@ public final class JournalRecovery {
      * after every batch, so it is trusted only if its batch has the last header in the segments.
      */
     private boolean restartAtCheckpoint(String damage, Checkpoints checkpoints) throws IOException {
-        Sidecar.Slot slot = newestSlot();
+        SyncMarker.Slot slot = newestSlot();
         Zxid highest = slot == null ? null : slot.highest();
         if (slot == null
                 || highest == null
@@ -472,9 +472,9 @@ public final class JournalRecovery {
         return true;
     }
 
-    private void judge(String damage) throws DataDirectoryException {
+    private void handleDamage(String damage) throws DataDirectoryException {
         // Keep any promise that survives only in the sync marker.
-        for (Sidecar.Slot slot : slots) {
+        for (SyncMarker.Slot slot : slots) {
             HardState known = slot.state();
             state = state.withEpochsAtLeast(known.accepted(), known.current());
             if (state.ensembleId() == 0) {

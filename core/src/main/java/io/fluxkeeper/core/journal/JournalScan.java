@@ -46,7 +46,7 @@ public final class JournalScan {
 
     private static @Nullable BatchBody bodyOf(BatchHeader header, byte[] bytes, int at) {
         try {
-            return header.hasSoundBody(bytes, at)
+            return header.hasValidBody(bytes, at)
                     ? BatchBody.read(bytes, at + BatchHeader.BYTES, header.bodyLength())
                     : null;
         } catch (MalformedBytesException senseless) {

@@ -6,12 +6,12 @@ import java.util.zip.CRC32C;
 public final class SegmentCheck {
     private static final int WINDOW_BYTES = 256 << 10;
 
-    private final ValueFile segment;
+    private final BlobFile segment;
     private final long end;
     private long position;
     private boolean damaged;
 
-    public SegmentCheck(ValueFile segment) {
+    public SegmentCheck(BlobFile segment) {
         this.segment = segment;
         this.end = segment.batchesEnd();
     }
@@ -41,7 +41,7 @@ public final class SegmentCheck {
         do {
             int at = (int) (position - start);
             BatchHeader header = BatchHeader.read(window, at);
-            if (header == null || !(header.hasSoundBody(window, at) || hasSoundBodyInFile(header))) {
+            if (header == null || !(header.hasValidBody(window, at) || hasValidBodyInFile(header))) {
                 return false;
             }
             position += header.batchBytes();
@@ -49,7 +49,7 @@ public final class SegmentCheck {
         return true;
     }
 
-    private boolean hasSoundBodyInFile(BatchHeader header) {
+    private boolean hasValidBodyInFile(BatchHeader header) {
         CRC32C crc = new CRC32C();
         for (int done = 0; done < header.bodyLength(); done += WINDOW_BYTES) {
             byte[] piece = new byte[Math.min(WINDOW_BYTES, header.bodyLength() - done)];

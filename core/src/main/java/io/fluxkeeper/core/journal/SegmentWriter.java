@@ -12,15 +12,15 @@ final class SegmentWriter implements AutoCloseable {
 
     private final FileSystemPort.OpenFile file;
     private final JournalSettings settings;
-    private final ZerosAhead zeros;
+    private final Preallocation preallocation;
     private final ByteBuffer buffer;
     private long position;
     private long zeroedTo;
 
-    private SegmentWriter(FileSystemPort.OpenFile file, JournalSettings settings, ZerosAhead zeros, ByteBuffer buffer) {
+    private SegmentWriter(FileSystemPort.OpenFile file, JournalSettings settings, Preallocation preallocation, ByteBuffer buffer) {
         this.file = file;
         this.settings = settings;
-        this.zeros = zeros;
+        this.preallocation = preallocation;
         this.buffer = buffer;
     }
 
@@ -35,7 +35,7 @@ final class SegmentWriter implements AutoCloseable {
      * @param zeros shared by all segments of a journal
      */
     static SegmentWriter create(
-            FileSystemPort files, String name, JournalSettings settings, ZerosAhead zeros, ByteBuffer buffer)
+            FileSystemPort files, String name, JournalSettings settings, Preallocation zeros, ByteBuffer buffer)
             throws IOException {
         SegmentWriter writer = new SegmentWriter(files.create(name), settings, zeros, buffer);
         writer.zeroTo(Math.min(zeros.bytes(), settings.segmentBytes()));
@@ -56,8 +56,8 @@ final class SegmentWriter implements AutoCloseable {
     /** Appends the bytes. They are durable after {@link #force}. */
     void write(byte[] bytes, int length) throws IOException {
         long end = position + length;
-        if (end > zeroedTo && zeros.bytes() > 0) {
-            zeroTo(Math.max(end, Math.min(settings.segmentBytes(), end + zeros.bytes())));
+        if (end > zeroedTo && preallocation.bytes() > 0) {
+            zeroTo(Math.max(end, Math.min(settings.segmentBytes(), end + preallocation.bytes())));
         }
         put(position, bytes, length);
         position = end;
@@ -81,15 +81,15 @@ final class SegmentWriter implements AutoCloseable {
     }
 
     /** Preallocates space while the journal is idle, so that later writes need not wait for it. */
-    void prepare() throws IOException {
-        if (zeroedTo - position < zeros.bytes() / 2 && zeroedTo < settings.segmentBytes()) {
-            zeroTo(Math.min(settings.segmentBytes(), position + zeros.bytes()));
+    void preallocate() throws IOException {
+        if (zeroedTo - position < preallocation.bytes() / 2 && zeroedTo < settings.segmentBytes()) {
+            zeroTo(Math.min(settings.segmentBytes(), position + preallocation.bytes()));
             file.force();
         }
     }
 
     /** Releases the unused preallocated space. */
-    void cut() throws IOException {
+    void truncateUnused() throws IOException {
         file.truncate(position);
         file.force();
     }

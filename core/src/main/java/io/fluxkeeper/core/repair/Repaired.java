@@ -13,7 +13,7 @@ import io.fluxkeeper.core.journal.JournalBatch;
 import io.fluxkeeper.core.journal.JournalRecovery;
 import io.fluxkeeper.core.journal.JournalScan;
 import io.fluxkeeper.core.journal.JournalSettings;
-import io.fluxkeeper.core.journal.ValueFiles;
+import io.fluxkeeper.core.journal.BlobFiles;
 import io.fluxkeeper.core.state.PeerRecovery;
 import io.fluxkeeper.core.store.StateMeta;
 import java.io.Closeable;
@@ -77,7 +77,7 @@ public final class Repaired {
                 new DamagedJournal(files).invalidate();
                 return false;
             }
-            try (ValueFiles values = ValueFiles.open(files, settings);
+            try (BlobFiles values = BlobFiles.open(files, settings);
                     FileJournal journal = FileJournal.start(files, settings, found, values)) {
                 // Unverified entries may belong to a fork that was never committed.
                 Zxid committed = complete

@@ -1,6 +1,6 @@
 package io.fluxkeeper.core.replica;
 
-import io.fluxkeeper.core.journal.ValueFiles;
+import io.fluxkeeper.core.journal.BlobFiles;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.value.ValueCondition;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class ValueReader {
     private record Pending(ReplicaEffect.ReadValue read, long hold) {}
 
-    private final ValueFiles values;
+    private final BlobFiles values;
     private final Consumer<ReplicaInput> mailbox;
 
     /** Guarded by its own monitor. */
@@ -27,7 +27,7 @@ public final class ValueReader {
     private boolean awaitsRepair;
 
     /** @param wakeUp called, on any thread, when {@link #readNext} may have work again */
-    public ValueReader(ValueFiles values, Consumer<ReplicaInput> mailbox, Runnable wakeUp) {
+    public ValueReader(BlobFiles values, Consumer<ReplicaInput> mailbox, Runnable wakeUp) {
         this.values = values;
         this.mailbox = mailbox;
         values.damage().reportTo((name, condition) -> {
@@ -64,7 +64,7 @@ public final class ValueReader {
         if (awaitsRepair && values.damage().conditionOf(name) == ValueCondition.DAMAGED) {
             return false;
         }
-        boolean whole = values.read(name, first.read.into()) == ValueFiles.Found.WHOLE;
+        boolean whole = values.read(name, first.read.into()) == BlobFiles.Found.WHOLE;
         awaitsRepair = !whole && values.damage().unreadable(name) == ValueCondition.DAMAGED;
         if (awaitsRepair) {
             return false;
@@ -84,7 +84,7 @@ public final class ValueReader {
             return null;
         }
         byte[] value = new byte[name.length()];
-        if (values.read(name, value) == ValueFiles.Found.WHOLE) {
+        if (values.read(name, value) == BlobFiles.Found.WHOLE) {
             return value;
         }
         if (values.damage().conditionOf(name) == ValueCondition.INTACT) {

@@ -7,7 +7,7 @@ import io.fluxkeeper.core.journal.EnsembleFile;
 import io.fluxkeeper.core.journal.FileSystemPort;
 import io.fluxkeeper.core.journal.JournalRecovery;
 import io.fluxkeeper.core.journal.JournalSettings;
-import io.fluxkeeper.core.journal.ValueFiles;
+import io.fluxkeeper.core.journal.BlobFiles;
 import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.store.DamagedStateException;
@@ -89,13 +89,13 @@ public final class DirectoryCheck {
 
     /** Checks that the journal reaches back to the checkpoint, which is useless without the transactions after it. */
     private static Result reach(String detail, StateStore store, JournalRecovery journal) {
-        journal.reachBack(store.meta().applied(), store.meta().chain());
+        journal.extendBackTo(store.meta().applied(), store.meta().chain());
         boolean gap = journal.base().isAfter(store.meta().applied());
         return new Result("state", !gap, gap ? detail + ", but the journal begins only at " + journal.base() : detail);
     }
 
     private void values(NamedValues named, ZnodeTree tree) throws IOException {
-        try (ValueFiles values = ValueFiles.open(files, JournalSettings.DEFAULT)) {
+        try (BlobFiles values = BlobFiles.open(files, JournalSettings.DEFAULT)) {
             ValueCheck check = ValueCheck.of(values, named, tree);
             long givenUp = values.damage().count(ValueCondition.LOST);
             String read = named.sorted().size() + " large values"

@@ -3,8 +3,8 @@ package io.fluxkeeper.core.scrub;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.MalformedBytesException;
 import io.fluxkeeper.core.journal.SegmentCheck;
-import io.fluxkeeper.core.journal.ValueFile;
-import io.fluxkeeper.core.journal.ValueFiles;
+import io.fluxkeeper.core.journal.BlobFile;
+import io.fluxkeeper.core.journal.BlobFiles;
 import io.fluxkeeper.core.state.StateDigest;
 import io.fluxkeeper.core.store.DamagedStateException;
 import io.fluxkeeper.core.store.StateChunk;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class Scrubber {
     private static final int STEP_BYTES = 256 << 10;
 
-    private final ValueFiles values;
+    private final BlobFiles values;
     private final Consumer<String> findings;
 
     /** The current phase; null between passes. */
@@ -36,7 +36,7 @@ public final class Scrubber {
     private volatile boolean stateDamaged;
 
     /** @param findings receives one message for the operator per damaged file */
-    public Scrubber(ValueFiles values, Consumer<String> findings) {
+    public Scrubber(BlobFiles values, Consumer<String> findings) {
         this.values = values;
         this.findings = findings;
     }
@@ -164,8 +164,8 @@ public final class Scrubber {
             long bytes = 0;
             while (bytes < STEP_BYTES && names.hasNext()) {
                 ValueName name = names.next();
-                ValueFiles.Found found = values.read(name, new byte[name.length()]);
-                if (found == ValueFiles.Found.WHOLE) {
+                BlobFiles.Found found = values.read(name, new byte[name.length()]);
+                if (found == BlobFiles.Found.WHOLE) {
                     values.damage().repaired(name); // any earlier read error was transient
                 } else if (values.shouldHave(name)) {
                     values.damage().unreadable(name);
@@ -180,7 +180,7 @@ public final class Scrubber {
     }
 
     private final class Segments implements Phase {
-        private final Iterator<ValueFile> segments = values.segments().iterator();
+        private final Iterator<BlobFile> segments = values.segments().iterator();
         private @Nullable SegmentCheck check;
         private String name = "";
 
@@ -196,7 +196,7 @@ public final class Scrubber {
                 return bytes;
             }
             if (segments.hasNext()) {
-                ValueFile segment = segments.next();
+                BlobFile segment = segments.next();
                 name = segment.name();
                 check = segment.isDamagedSegment() ? null : new SegmentCheck(segment);
             } else {

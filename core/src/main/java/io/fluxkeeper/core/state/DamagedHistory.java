@@ -55,7 +55,7 @@ record DamagedHistory(PartialState.Written state, List<ReplicatedEntry> entries)
     /** Includes undecided Multi-Paxos votes, since a peer that continues alone would decide them. */
     private static List<ReplicatedEntry> entriesAfter(StateMeta state, FileSystemPort files, PeerId self) throws IOException {
         JournalRecovery journal = JournalRecovery.read(files, self, false, true);
-        journal.reachBack(state.applied(), state.chain());
+        journal.extendBackTo(state.applied(), state.chain());
         List<ReplicatedEntry> logged = new ArrayList<>(journal.entries());
         for (DurableRecord.Accepted vote : journal.accepted()) {
             logged.add(new ReplicatedEntry(vote.slot(), AcceptedTail.previous(vote.slot()), vote.payload(), 0));

@@ -19,7 +19,7 @@ import io.fluxkeeper.core.journal.FileSystemPort;
 import io.fluxkeeper.core.journal.Journal;
 import io.fluxkeeper.core.journal.JournalRecovery;
 import io.fluxkeeper.core.journal.JournalSettings;
-import io.fluxkeeper.core.journal.ValueFiles;
+import io.fluxkeeper.core.journal.BlobFiles;
 import io.fluxkeeper.core.memory.MemoryBudgets;
 import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.store.DamagedStateException;
@@ -50,7 +50,7 @@ public final class PeerRecovery {
     private final FileSystemPort files;
     private final StateDirectory stores;
     private final JournalRecovery journal;
-    private final ValueFiles values;
+    private final BlobFiles values;
     private final boolean acceptLoss;
     private final StateSelection selection;
 
@@ -115,7 +115,7 @@ public final class PeerRecovery {
             Journal journal,
             StateStore store,
             StateStores stores,
-            ValueFiles values,
+            BlobFiles values,
             StateMachine state,
             Closeable lock)
             implements AutoCloseable {
@@ -135,7 +135,7 @@ public final class PeerRecovery {
             FileSystemPort files, StateDirectory stores, JournalRecovery journal, boolean acceptLoss, Options options)
             throws IOException {
         this.files = files;
-        this.values = ValueFiles.open(files, options.journal());
+        this.values = BlobFiles.open(files, options.journal());
         this.stores = stores;
         this.journal = journal;
         this.acceptLoss = acceptLoss;
@@ -155,7 +155,7 @@ public final class PeerRecovery {
         }
         PeerRecovery recovery = null;
         try {
-            boolean acceptLoss = options.acceptLoss() && !EnsembleFile.saysLossWasAccepted(files);
+            boolean acceptLoss = options.acceptLoss() && !EnsembleFile.isLossAccepted(files);
             boolean alone = options.alone() && !EnsembleFile.listsOtherVoters(files, options.self());
             JournalRecovery journal = JournalRecovery.read(
                     files,
@@ -169,7 +169,7 @@ public final class PeerRecovery {
             return recovery.finish(options, lock);
         } catch (IOException | RuntimeException failure) {
             try (lock;
-                    ValueFiles read = recovery == null ? null : recovery.values;
+                    BlobFiles read = recovery == null ? null : recovery.values;
                     Closeable opened = recovery == null ? null : recovery.selection::closeStore) {
                 throw failure;
             }
@@ -268,7 +268,7 @@ public final class PeerRecovery {
                 stores.keepDamaged(selection.givenUp(opened));
             }
             stores.deleteAllBut(opened.fileName());
-            DistrustedState.forget(files);
+            DistrustedState.clear(files);
             Zxid committed = Zxid.max(journal.committed(), opened.meta().applied());
             Zxid applied = execute(opened, committed);
             if (!acceptLoss && journal.membership() == Membership.FOUNDED) {

@@ -11,7 +11,7 @@ import io.fluxkeeper.core.journal.DataDirectoryException;
 import io.fluxkeeper.core.journal.DistrustedState;
 import io.fluxkeeper.core.journal.FileSystemPort;
 import io.fluxkeeper.core.journal.JournalRecovery;
-import io.fluxkeeper.core.journal.ValueFiles;
+import io.fluxkeeper.core.journal.BlobFiles;
 import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.store.DamagedStateException;
 import io.fluxkeeper.core.store.OtherVersionException;
@@ -35,7 +35,7 @@ final class StateSelection {
     private final FileSystemPort files;
     private final StateDirectory stores;
     private final JournalRecovery journal;
-    private final ValueFiles values;
+    private final BlobFiles values;
     private final PeerId self;
     private final EnsembleSettings founding;
     private final Algorithm consensus;
@@ -57,7 +57,7 @@ final class StateSelection {
             FileSystemPort files,
             StateDirectory stores,
             JournalRecovery journal,
-            ValueFiles values,
+            BlobFiles values,
             boolean acceptLoss,
             PeerRecovery.Options options) {
         this.files = files;
@@ -103,7 +103,7 @@ final class StateSelection {
             journal.useStateFile(emptyState());
             return stores.open(journal.stateFile());
         }
-        if (DistrustedState.isNoted(files)) {
+        if (DistrustedState.isMarked(files)) {
             repairable = false;
             return beginAgain("The state was found to differ from the quorum's");
         }
@@ -168,7 +168,7 @@ final class StateSelection {
             journal.restartAt(opened.fileName(), meta.applied(), meta.chain());
             return opened;
         }
-        journal.reachBack(meta.applied(), meta.chain());
+        journal.extendBackTo(meta.applied(), meta.chain());
         if (journal.base().isAfter(meta.applied())) {
             return beginAgain(
                     "The journal begins at " + journal.base() + ", after the state at " + meta.applied(), true);

@@ -1,8 +1,8 @@
 package io.fluxkeeper.core.valuestore;
 
-import io.fluxkeeper.core.journal.ValueFile;
-import io.fluxkeeper.core.journal.ValueFiles;
-import io.fluxkeeper.core.journal.ValueWriter;
+import io.fluxkeeper.core.journal.BlobFile;
+import io.fluxkeeper.core.journal.BlobFiles;
+import io.fluxkeeper.core.journal.BlobWriter;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.core.value.ValueName;
@@ -35,13 +35,13 @@ final class Sweep implements Closeable {
     }
 
     private final StateStore store;
-    private final ValueFiles values;
+    private final BlobFiles values;
     private final Commit commit;
     private final StateMeta marked;
-    private final Predicate<ValueFile> mayGo;
+    private final Predicate<BlobFile> mayGo;
     private final Marking marking;
-    private final ValueWriter writer;
-    private final Set<ValueFile> going = new HashSet<>();
+    private final BlobWriter writer;
+    private final Set<BlobFile> going = new HashSet<>();
     private List<ValueName> needed = List.of();
 
     /** The files left to compact; null during the mark phase. */
@@ -52,8 +52,8 @@ final class Sweep implements Closeable {
         this.values = stores.values;
         this.commit = commit;
         this.marked = store.meta();
-        Set<ValueFile> retired = new HashSet<>(values.retired());
-        this.mayGo = values.holds().neededByThosePresent().negate().and(retired::contains);
+        Set<BlobFile> retired = new HashSet<>(values.retired());
+        this.mayGo = values.holds().neededByCurrentReaders().negate().and(retired::contains);
         this.marking = new Marking(store, stores.states);
         this.writer = values.writer();
     }
@@ -103,11 +103,11 @@ final class Sweep implements Closeable {
      */
     private boolean save(ValueName name) throws IOException {
         byte[] bytes = new byte[name.length()];
-        ValueFiles.Found elsewhere = values.read(name, bytes, going);
-        ValueFiles.Found best = elsewhere == ValueFiles.Found.WHOLE ? elsewhere : values.read(name, bytes);
+        BlobFiles.Found elsewhere = values.read(name, bytes, going);
+        BlobFiles.Found best = elsewhere == BlobFiles.Found.WHOLE ? elsewhere : values.read(name, bytes);
         if (best != elsewhere) {
-            writer.add(name, best == ValueFiles.Found.WHOLE ? bytes : new byte[0]);
-        } else if (best == ValueFiles.Found.NOTHING && marking.isInUse(name)) {
+            writer.add(name, best == BlobFiles.Found.WHOLE ? bytes : new byte[0]);
+        } else if (best == BlobFiles.Found.NOTHING && marking.isInUse(name)) {
             values.damage().unreadable(name);
             return false;
         }

@@ -1,7 +1,7 @@
 package io.fluxkeeper.core.valuestore;
 
-import io.fluxkeeper.core.journal.ValueFile;
-import io.fluxkeeper.core.journal.ValueFiles;
+import io.fluxkeeper.core.journal.BlobFile;
+import io.fluxkeeper.core.journal.BlobFiles;
 import io.fluxkeeper.core.value.ValueName;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ final class SweepChoice {
     private static final int SMALL_SHARE = 16;
 
     /** @param needed the size of the file's live blobs that no newer file has */
-    record Use(ValueFile file, long bytes, long needed) {
+    record Use(BlobFile file, long bytes, long needed) {
         double fullness() {
             return (double) needed / bytes;
         }
@@ -43,7 +43,7 @@ final class SweepChoice {
     private SweepChoice() {}
 
     /** @return the files in the order in which to compact them */
-    static List<Use> of(ValueFiles values, Predicate<ValueFile> mayGo, List<ValueName> needed) throws IOException {
+    static List<Use> of(BlobFiles values, Predicate<BlobFile> mayGo, List<ValueName> needed) throws IOException {
         List<Use> uses = uses(values, needed).stream()
                 .filter(use -> mayGo.test(use.file))
                 .sorted(Comparator.comparingDouble(Use::fullness))
@@ -66,10 +66,10 @@ final class SweepChoice {
         return chosen;
     }
 
-    private static List<Use> uses(ValueFiles values, List<ValueName> needed) {
+    private static List<Use> uses(BlobFiles values, List<ValueName> needed) {
         List<Use> uses = new ArrayList<>();
         BitSet counted = new BitSet();
-        for (ValueFile file : values.all()) {
+        for (BlobFile file : values.all()) {
             BitSet here = file.mayHave(needed);
             here.andNot(counted);
             counted.or(here);

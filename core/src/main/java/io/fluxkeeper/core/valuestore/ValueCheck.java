@@ -1,7 +1,7 @@
 package io.fluxkeeper.core.valuestore;
 
-import io.fluxkeeper.core.journal.ValueFiles;
-import io.fluxkeeper.core.journal.ValueWriter;
+import io.fluxkeeper.core.journal.BlobFiles;
+import io.fluxkeeper.core.journal.BlobWriter;
 import io.fluxkeeper.core.tree.TreeValues;
 import io.fluxkeeper.core.tree.ZnodeTree;
 import io.fluxkeeper.core.value.ValueName;
@@ -12,26 +12,26 @@ import java.util.TreeSet;
 /** Verifies at startup that every blob referenced by a state is readable. Keeps none of them in memory. */
 public final class ValueCheck {
 
-    private final ValueFiles values;
+    private final BlobFiles values;
     private final ZnodeTree tree;
     private final SortedSet<ValueName> unreadable = new TreeSet<>();
 
-    private ValueCheck(ValueFiles values, ZnodeTree tree) {
+    private ValueCheck(BlobFiles values, ZnodeTree tree) {
         this.values = values;
         this.tree = tree;
     }
 
     /** @param tree the tree loaded from the same rows; blobs that were declared lost earlier are marked in it */
-    public static ValueCheck of(ValueFiles values, NamedValues named, ZnodeTree tree) throws IOException {
+    public static ValueCheck of(BlobFiles values, NamedValues named, ZnodeTree tree) throws IOException {
         ValueCheck check = new ValueCheck(values, tree);
         byte[] bytes = new byte[0];
         for (ValueName name : named.sorted()) {
             bytes = bytes.length == name.length() ? bytes : new byte[name.length()];
-            ValueFiles.Found found = values.read(name, bytes);
-            if (found == ValueFiles.Found.LOST) {
+            BlobFiles.Found found = values.read(name, bytes);
+            if (found == BlobFiles.Found.LOST) {
                 tree.values().lose(name);
                 values.damage().lost(name);
-            } else if (found == ValueFiles.Found.NOTHING) {
+            } else if (found == BlobFiles.Found.NOTHING) {
                 check.unreadable.add(name);
             }
         }
@@ -54,7 +54,7 @@ public final class ValueCheck {
 
     /** Durably marks the unreadable blobs as lost. Everything else stays, including their znodes. */
     public void giveUp() throws IOException {
-        try (ValueWriter writer = values.writer()) {
+        try (BlobWriter writer = values.writer()) {
             for (ValueName name : unreadable) {
                 writer.add(name, new byte[0]);
                 tree.values().lose(name);

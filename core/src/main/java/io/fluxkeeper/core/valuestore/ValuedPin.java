@@ -1,6 +1,6 @@
 package io.fluxkeeper.core.valuestore;
 
-import io.fluxkeeper.core.journal.ValueFiles;
+import io.fluxkeeper.core.journal.BlobFiles;
 import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateStore;
@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
 /** A pinned checkpoint: its rows, followed by the blobs they reference. Compaction keeps those blobs meanwhile. */
 final class ValuedPin implements StateStore.Pin {
     private final StateStore.Pin rows;
-    private final ValueFiles values;
+    private final BlobFiles values;
 
     private final long hold;
     private boolean released;
 
-    ValuedPin(StateStore.Pin rows, ValueFiles values) {
+    ValuedPin(StateStore.Pin rows, BlobFiles values) {
         this.rows = rows;
         this.values = values;
 
@@ -108,12 +108,12 @@ final class ValuedPin implements StateStore.Pin {
             while (bytes < chunkBytes && names.hasNext()) {
                 ValueName name = names.next();
                 byte[] value = new byte[name.length()];
-                ValueFiles.Found found = values.read(name, value);
-                if (found == ValueFiles.Found.NOTHING && values.damage().unreadable(name) == ValueCondition.DAMAGED) {
+                BlobFiles.Found found = values.read(name, value);
+                if (found == BlobFiles.Found.NOTHING && values.damage().unreadable(name) == ValueCondition.DAMAGED) {
                     damaged = name;
                 }
                 keys.add(name.key());
-                read.add(found == ValueFiles.Found.WHOLE ? value : new byte[0]);
+                read.add(found == BlobFiles.Found.WHOLE ? value : new byte[0]);
                 bytes += value.length;
             }
             return StateChunk.of(StateTable.VALUES, keys, read);

@@ -1,6 +1,6 @@
 package io.fluxkeeper.core.valuestore;
 
-import io.fluxkeeper.core.journal.ValueWriter;
+import io.fluxkeeper.core.journal.BlobWriter;
 import io.fluxkeeper.core.store.DamagedStateException;
 import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.store.StateMeta;
@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class ValuedReceiver implements StateStores.StateReceiver {
     private final StateStores.StateReceiver rows;
-    private final ValueWriter writer;
+    private final BlobWriter writer;
     private final NamedValues named = new NamedValues();
 
     /** The blobs still expected; null while rows are arriving. */
     private @Nullable Iterator<ValueName> expected;
 
-    ValuedReceiver(StateStores.StateReceiver rows, ValueWriter writer) {
+    ValuedReceiver(StateStores.StateReceiver rows, BlobWriter writer) {
         this.rows = rows;
         this.writer = writer;
     }

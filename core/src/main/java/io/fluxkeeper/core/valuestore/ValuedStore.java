@@ -1,6 +1,6 @@
 package io.fluxkeeper.core.valuestore;
 
-import io.fluxkeeper.core.journal.ValueFiles;
+import io.fluxkeeper.core.journal.BlobFiles;
 import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.store.StateDelta;
 import io.fluxkeeper.core.store.StateMeta;
@@ -23,7 +23,7 @@ final class ValuedStore implements StateStore {
 
     private final StateStore rows;
     private final ValuedStores stores;
-    private final ValueFiles values;
+    private final BlobFiles values;
     private final List<ValuedPin> pins = new ArrayList<>();
 
     private @Nullable Sweep sweep;

@@ -2,7 +2,7 @@ package io.fluxkeeper.core.valuestore;
 
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.binary.BinaryReader;
-import io.fluxkeeper.core.journal.ValueFiles;
+import io.fluxkeeper.core.journal.BlobFiles;
 import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.store.StateDirectory;
 import io.fluxkeeper.core.store.StateStore;
@@ -12,13 +12,13 @@ import io.fluxkeeper.core.store.StateTable;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Combines state files with their blobs in {@link ValueFiles}, so that callers see complete states. */
+/** Combines state files with their blobs in {@link BlobFiles}, so that callers see complete states. */
 public final class ValuedStores implements StateStores {
     final StateDirectory states;
-    final ValueFiles values;
+    final BlobFiles values;
     private volatile boolean healing;
 
-    public ValuedStores(StateDirectory states, ValueFiles values) {
+    public ValuedStores(StateDirectory states, BlobFiles values) {
         this.states = states;
         this.values = values;
     }
@@ -29,7 +29,7 @@ public final class ValuedStores implements StateStores {
         StateChunk settings = rows.read(StateTable.SETTINGS, SemanticsVersion.SETTING, 1);
         if (settings.keys().contains(SemanticsVersion.SETTING)
                 && new BinaryReader(settings.values().get(0)).readLong() >= SemanticsVersion.VALUES_IN_JOURNAL) {
-            values.beginUse(); // the entries after this state may be in journal batches of an older format
+            values.enableRetention(); // the entries after this state may be in journal batches of an older format
         }
         return with(rows);
     }

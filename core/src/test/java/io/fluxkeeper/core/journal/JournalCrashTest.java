@@ -60,7 +60,7 @@ class JournalCrashTest {
                     files.failForce(1 + random.nextInt(6));
                 }
                 if (random.nextInt(3) == 0) {
-                    files.dieBeforeDeletion(1 + random.nextInt(3));
+                    files.killBeforeDeletion(1 + random.nextInt(3));
                 }
                 try {
                     TestJournal journal = begun ? TestJournal.open(files) : TestJournal.founded(files);
@@ -104,7 +104,7 @@ class JournalCrashTest {
             } else if (dice == 2 && !undecided.isEmpty()) {
                 trimmed = undecided.get(random.nextInt(undecided.size())).zxid();
                 if (random.nextBoolean()) {
-                    files.dieBeforeDeletion(1 + random.nextInt(4));
+                    files.killBeforeDeletion(1 + random.nextInt(4));
                 }
                 journal.journal.trim(trimmed);
                 return;

@@ -48,7 +48,7 @@ class JournalFaultTest {
         long position = used(files.bytes(segments(files).get(0)));
         files.failForce(1);
         assertThatThrownBy(() -> journal.appendEntry("never acknowledged")).hasMessage("Input/output error");
-        files.die();
+        files.killProcess();
         return position;
     }
 
@@ -95,7 +95,7 @@ class JournalFaultTest {
             for (int seed = 0; seed < 50; seed++) {
                 FaultyFiles disk = new FaultyFiles();
                 TestJournal.founded(disk).appendEntries(3);
-                disk.die();
+                disk.killProcess();
                 disk.failForce(force);
                 assertThatThrownBy(() -> TestJournal.open(disk)).isInstanceOf(IOException.class);
                 disk.crash(new SplittableRandom(seed));
@@ -245,7 +245,7 @@ class JournalFaultTest {
     }
 
     private void damageSlot(int index) {
-        files.flipBit(Sidecar.NAME, (long) index * Sidecar.SLOT_STRIDE + 20, 1);
+        files.flipBit(SyncMarker.NAME, (long) index * SyncMarker.SLOT_STRIDE + 20, 1);
     }
 
     @Test
@@ -256,7 +256,7 @@ class JournalFaultTest {
                 journal.appendEntries(3);
                 journal.journal.idle(Zxid.ZERO);
             }
-            disk.flipBit(Sidecar.NAME, (long) slot * Sidecar.SLOT_STRIDE + 20, 1);
+            disk.flipBit(SyncMarker.NAME, (long) slot * SyncMarker.SLOT_STRIDE + 20, 1);
             assertThat(TestJournal.read(disk).note()).isEmpty();
         }
     }
@@ -287,8 +287,8 @@ class JournalFaultTest {
     @Test
     void aFoundedPeerRefusesToStartWithoutItsJournalOrSidecar() throws IOException {
         TestJournal.founded(files).close();
-        byte[] sidecar = files.bytes(Sidecar.NAME);
-        files.delete(Sidecar.NAME);
+        byte[] sidecar = files.bytes(SyncMarker.NAME);
+        files.delete(SyncMarker.NAME);
         assertThatThrownBy(() -> TestJournal.read(files))
                 .isInstanceOf(DataDirectoryException.class)
                 .hasMessage("The data directory memory of an ensemble member lacks journal.state: restore it, or empty the"
@@ -299,7 +299,7 @@ class JournalFaultTest {
                 .hasMessage("The data directory memory of an ensemble member lacks journal.state: restore it, or start once"
                         + " with --accept-loss.");
         FaultyFiles other = new FaultyFiles();
-        try (FileSystemPort.OpenFile file = other.create(Sidecar.NAME)) {
+        try (FileSystemPort.OpenFile file = other.create(SyncMarker.NAME)) {
             file.write(0, ByteBuffer.wrap(sidecar));
         }
         assertThatThrownBy(() -> TestJournal.read(other))
@@ -316,7 +316,7 @@ class JournalFaultTest {
                 .isInstanceOf(DataDirectoryException.class)
                 .hasMessage("The data directory memory belongs to peer 1, and this is peer 2:"
                         + " correct the peer id or the data directory.");
-        files.delete(Sidecar.NAME);
+        files.delete(SyncMarker.NAME);
         assertThatThrownBy(() -> JournalRecovery.read(files, new PeerId(2), false, false))
                 .isInstanceOf(DataDirectoryException.class)
                 .hasMessage("The journal in memory belongs to peer 1, and this is peer 2:"
@@ -330,9 +330,9 @@ class JournalFaultTest {
         try (TestJournal journal = TestJournal.open(other)) {
             journal.append(List.of(new DurableRecord.MembershipMark(Membership.FOUNDED, 78)));
         }
-        files.delete(Sidecar.NAME);
-        try (FileSystemPort.OpenFile file = files.create(Sidecar.NAME)) {
-            file.write(0, ByteBuffer.wrap(other.bytes(Sidecar.NAME)));
+        files.delete(SyncMarker.NAME);
+        try (FileSystemPort.OpenFile file = files.create(SyncMarker.NAME)) {
+            file.write(0, ByteBuffer.wrap(other.bytes(SyncMarker.NAME)));
         }
         assertThatThrownBy(() -> TestJournal.read(files))
                 .isInstanceOf(DataDirectoryException.class)
@@ -378,7 +378,7 @@ class JournalFaultTest {
         assertThat(journal.journal.freeBytes()).isEqualTo(100);
         assertThatThrownBy(() -> journal.appendEntries(500)).hasMessage("No space left on device");
         List<String> written = texts(journal.history);
-        files.die();
+        files.killProcess();
         JournalRecovery found = TestJournal.read(files);
         assertThat(found.note()).isEmpty();
         assertThat(texts(found.entries())).isEqualTo(written.subList(0, written.size() - 1));

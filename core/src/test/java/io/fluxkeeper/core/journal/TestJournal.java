@@ -30,7 +30,7 @@ public final class TestJournal implements AutoCloseable {
         if (found.stateFile().isEmpty()) {
             found.useStateFile("state-0.mv");
         }
-        this.journal = FileJournal.start(files, settings, found, ValueFiles.open(files, settings));
+        this.journal = FileJournal.start(files, settings, found, BlobFiles.open(files, settings));
         this.history.addAll(found.entries());
         this.last = found.last();
         this.chain = history.isEmpty()

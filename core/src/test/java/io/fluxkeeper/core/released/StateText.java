@@ -3,7 +3,7 @@ package io.fluxkeeper.core.released;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.RecoveredLog;
-import io.fluxkeeper.core.journal.ValueFiles;
+import io.fluxkeeper.core.journal.BlobFiles;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.ServerReply;
@@ -89,11 +89,11 @@ public final class StateText {
         }
     }
 
-    private static byte[] read(ValueFiles files, ValueName name) {
+    private static byte[] read(BlobFiles files, ValueName name) {
         byte[] value = new byte[name.length()];
         try {
-            ValueFiles.Found found = files.read(name, value);
-            if (found != ValueFiles.Found.WHOLE) {
+            BlobFiles.Found found = files.read(name, value);
+            if (found != BlobFiles.Found.WHOLE) {
                 throw new IOException(name + ": " + found);
             }
         } catch (IOException unreadable) {

@@ -12,7 +12,7 @@ import io.fluxkeeper.core.consensus.zab.ZabLimits;
 import io.fluxkeeper.core.consensus.zab.ZabTiming;
 import io.fluxkeeper.core.journal.FaultyFiles;
 import io.fluxkeeper.core.journal.JournalSettings;
-import io.fluxkeeper.core.journal.ValueFiles;
+import io.fluxkeeper.core.journal.BlobFiles;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ReadStamp;
@@ -136,11 +136,11 @@ final class LoneDisk {
         } else if (effect instanceof ReplicaEffect.TrimJournal trim) {
             recovered.journal().trim(trim.zxid());
         } else if (effect instanceof ReplicaEffect.EntriesForgotten forgotten) {
-            recovered.values().holds().entriesForgotten(forgotten.upTo());
+            recovered.values().holds().logTrimmed(forgotten.upTo());
         } else if (effect instanceof ReplicaEffect.ReadValue read) {
             unread.add(read);
         } else if (effect instanceof ReplicaEffect.GiveUpValues lost) {
-            lost.names().forEach(recovered.values().damage()::giveUp);
+            lost.names().forEach(recovered.values().damage()::markLostIfDamaged);
         } else {
             told.add(effect);
         }
@@ -151,7 +151,7 @@ final class LoneDisk {
         for (ReplicaEffect.ReadValue read = unread.poll(); read != null; read = unread.poll()) {
             assertThat(recovered.values().read(read.name(), read.into()))
                     .as("%s", read.name())
-                    .isEqualTo(ValueFiles.Found.WHOLE);
+                    .isEqualTo(BlobFiles.Found.WHOLE);
             take(new ReplicaInput.ValuesRead(read.number()));
         }
     }

@@ -6,15 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.consensus.DurableRecord;
-import io.fluxkeeper.core.journal.DamagedValues;
+import io.fluxkeeper.core.journal.DamagedBlobs;
 import io.fluxkeeper.core.journal.DataDirectoryException;
 import io.fluxkeeper.core.journal.FaultyFiles;
 import io.fluxkeeper.core.journal.FileJournal;
 import io.fluxkeeper.core.journal.FileSystemPort;
 import io.fluxkeeper.core.journal.JournalBatch;
 import io.fluxkeeper.core.journal.JournalRecovery;
-import io.fluxkeeper.core.journal.ValueFile;
-import io.fluxkeeper.core.journal.ValueWriter;
+import io.fluxkeeper.core.journal.BlobFile;
+import io.fluxkeeper.core.journal.BlobWriter;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.scrub.Scrubber;
 import io.fluxkeeper.core.store.StateChunk;
@@ -126,7 +126,7 @@ class ValuesOnDiskTest {
             if (seed % 2 == 0) {
                 sweeping.files.failForce(1 + seed / 2);
             } else {
-                sweeping.files.dieBeforeDeletion(1 + seed / 2);
+                sweeping.files.killBeforeDeletion(1 + seed / 2);
             }
             try {
                 sweeping.clean();
@@ -151,7 +151,7 @@ class ValuesOnDiskTest {
             LoneDisk killed = new LoneDisk(files.copy(), false);
             killed.files.failForce(seed);
             assertThatThrownBy(killed::clean).isInstanceOf(IOException.class);
-            killed.files.die();
+            killed.files.killProcess();
             new LoneDisk(killed.files, false).clean();
             killed.files.crash(new SplittableRandom(seed));
 
@@ -177,7 +177,7 @@ class ValuesOnDiskTest {
     @ValueSource(strings = {"altered", "torn", "lost"})
     void aPeerThatIsAloneSaysWhichValuesItLacksAndChangesNoFile(String damage) throws IOException {
         String file = filesWith(written.get("/kept-3")).get(0);
-        files.die();
+        files.killProcess();
         switch (damage) {
             case "altered" -> flipABitOf("/kept-3");
             case "torn" -> files.cut(file, indexOf(written.get("/kept-3"), files.bytes(file)) + 10L);
@@ -207,13 +207,13 @@ class ValuesOnDiskTest {
         put("/only-in-the-journal");
         flipABitOf("/kept-3");
         written.remove("/kept-3");
-        files.die();
+        files.killProcess();
 
         peer = new LoneDisk(files, true);
         assertThat(peer.recovered.log().note()).contains("the data of /kept-3:");
         files.setFreeBytes(20 * LoneDisk.SEGMENT_BYTES); // so that compaction also moves the record of the loss
         peer.clean();
-        files.die();
+        files.killProcess();
         peer = new LoneDisk(files, false);
 
         assertHas(peer, written);
@@ -309,15 +309,15 @@ class ValuesOnDiskTest {
     void aCopyOfTheStateFailsUntilItsDamagedValuesAreRepairedOrGivenUp() throws IOException {
         flipABitOf("/kept-3");
         flipABitOf("/kept-20");
-        DamagedValues damage = peer.recovered.values().damage();
+        DamagedBlobs damage = peer.recovered.values().damage();
         StateStore.Pin pin = peer.recovered.store().pin();
         assertThatThrownBy(() -> copyOf(pin)).hasCauseInstanceOf(UnreadableValueException.class);
         assertThat(damage.count(ValueCondition.DAMAGED))
                 .as("one attempt finds both")
                 .isEqualTo(2);
 
-        damage.giveUp(nameOf("/kept-3"));
-        try (ValueWriter repair = peer.recovered.values().writer()) {
+        damage.markLostIfDamaged(nameOf("/kept-3"));
+        try (BlobWriter repair = peer.recovered.values().writer()) {
             repair.add(nameOf("/kept-20"), written.get("/kept-20"));
             repair.publish();
         }
@@ -349,7 +349,7 @@ class ValuesOnDiskTest {
     @Test
     void theScrubberFindsDamagedValuesAndForgetsThoseThatAreOverwritten() throws IOException {
         assertThat(scrub()).isEmpty();
-        DamagedValues damage = peer.recovered.values().damage();
+        DamagedBlobs damage = peer.recovered.values().damage();
         assertThat(damage.count(ValueCondition.DAMAGED)).isZero();
         flipABitOf("/kept-3");
         scrub();
@@ -397,7 +397,7 @@ class ValuesOnDiskTest {
             peer.put("/small", new byte[] {(byte) i});
             peer.commit();
         }
-        assertThat(peer.recovered.values().segments()).noneMatch(ValueFile::isDamagedSegment);
+        assertThat(peer.recovered.values().segments()).noneMatch(BlobFile::isDamagedSegment);
         peer.put("/small", new byte[] {5});
         assertThat(JournalRecovery.read(files, new PeerId(1), true, false).damageFound())
                 .isNull();
@@ -443,7 +443,7 @@ class ValuesOnDiskTest {
         FaultyFiles disk = new FaultyFiles();
         peer = new LoneDisk(disk, false, older, 0);
         overwriteAll();
-        disk.die();
+        disk.killProcess();
         peer = new LoneDisk(disk, false);
         assertThat(disk.list()).noneMatch(name -> name.endsWith(".dat"));
         FaultyFiles before = disk.copy();
@@ -475,7 +475,7 @@ class ValuesOnDiskTest {
         FaultyFiles disk = new FaultyFiles();
         peer = new LoneDisk(disk, false, older, 0);
         overwriteAll();
-        disk.die();
+        disk.killProcess();
         peer = new LoneDisk(disk, false);
         overwriteAll();
         assertThat(disk.list()).noneMatch(name -> name.startsWith("values-"));

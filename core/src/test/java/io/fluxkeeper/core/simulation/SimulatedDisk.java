@@ -267,7 +267,7 @@ final class SimulatedDisk implements Disk {
         idle(committed);
         failed = true; // the journal accepts no more writes
         open.journal().close();
-        files.die();
+        files.killProcess();
     }
 
     /** Simulates a crash in the middle of writing these batches, so only a part is written. */
@@ -289,7 +289,7 @@ final class SimulatedDisk implements Disk {
         if (power) {
             files.crash(random);
         } else {
-            files.die();
+            files.killProcess();
         }
         states.crash(random);
     }

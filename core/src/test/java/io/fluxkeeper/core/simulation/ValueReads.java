@@ -1,8 +1,8 @@
 package io.fluxkeeper.core.simulation;
 
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.journal.ValueFiles;
-import io.fluxkeeper.core.journal.ValueWriter;
+import io.fluxkeeper.core.journal.BlobFiles;
+import io.fluxkeeper.core.journal.BlobWriter;
 import io.fluxkeeper.core.replica.ValueReader;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
@@ -16,12 +16,12 @@ import java.util.SplittableRandom;
 final class ValueReads {
     private final Simulation simulation;
     private final SimulatedPeer peer;
-    private final ValueFiles values;
+    private final BlobFiles values;
     private final SplittableRandom random;
     private final ValueReader reader;
     private boolean scheduled;
 
-    ValueReads(Simulation simulation, SimulatedPeer peer, ValueFiles values, SplittableRandom random) {
+    ValueReads(Simulation simulation, SimulatedPeer peer, BlobFiles values, SplittableRandom random) {
         this.simulation = simulation;
         this.peer = peer;
         this.values = values;
@@ -29,7 +29,7 @@ final class ValueReads {
         this.reader = new ValueReader(values, this::report, this::schedule);
     }
 
-    ValueFiles files() {
+    BlobFiles files() {
         return values;
     }
 
@@ -59,7 +59,7 @@ final class ValueReads {
     }
 
     void entriesForgotten(Zxid upTo) {
-        values.holds().entriesForgotten(upTo);
+        values.holds().logTrimmed(upTo);
     }
 
     private void schedule() {
@@ -87,7 +87,7 @@ final class ValueReads {
     }
 
     private void copy(ReplicaEffect.FetchValues fetch, ValueReader from) throws IOException {
-        try (ValueWriter writer = values.writer()) {
+        try (BlobWriter writer = values.writer()) {
             for (ValueName name : fetch.names()) {
                 byte[] value = from.readForPeer(name);
                 if (value != null) {
@@ -99,6 +99,6 @@ final class ValueReads {
     }
 
     void giveUp(ReplicaEffect.GiveUpValues lost) {
-        peer.later(random.nextInt(2), () -> lost.names().forEach(values.damage()::giveUp));
+        peer.later(random.nextInt(2), () -> lost.names().forEach(values.damage()::markLostIfDamaged));
     }
 }

@@ -1,7 +1,7 @@
 package io.fluxkeeper.server.loop;
 
-import io.fluxkeeper.core.journal.ValueFile;
-import io.fluxkeeper.core.journal.ValueFiles;
+import io.fluxkeeper.core.journal.BlobFile;
+import io.fluxkeeper.core.journal.BlobFiles;
 import io.fluxkeeper.core.scrub.Scrubber;
 import io.fluxkeeper.core.store.StateStore;
 import io.micrometer.core.instrument.Timer;
@@ -43,7 +43,7 @@ public final class ScrubSchedule {
     /** Whether a file has vanished, or a transfer has found damage, since the last pass began. */
     private boolean passDue;
 
-    public ScrubSchedule(StoreTasks store, ValueFiles values, Settings settings, PeerMeters meters) {
+    public ScrubSchedule(StoreTasks store, BlobFiles values, Settings settings, PeerMeters meters) {
         this.store = store;
         this.settings = settings;
         this.scrubber = new Scrubber(values, finding -> LOG.error("{}", finding));
@@ -56,7 +56,7 @@ public final class ScrubSchedule {
                 "fluxkeeper.journal.damaged",
                 "Damaged journal segments that are not trimmed yet",
                 () -> values.segments().stream()
-                        .filter(ValueFile::isDamagedSegment)
+                        .filter(BlobFile::isDamagedSegment)
                         .count());
     }
 

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.loop;
 
-import io.fluxkeeper.core.journal.ValueWriter;
+import io.fluxkeeper.core.journal.BlobWriter;
 import io.fluxkeeper.core.value.ValueName;
 import java.io.IOException;
 import java.util.concurrent.Executor;
@@ -14,5 +14,5 @@ public interface ValueTasks extends Executor {
     /** Null if this peer has no intact copy. */
     byte @Nullable [] readForPeer(ValueName name) throws IOException;
 
-    ValueWriter writer();
+    BlobWriter writer();
 }

@@ -1,9 +1,9 @@
 package io.fluxkeeper.server.loop;
 
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.journal.DamagedValues;
-import io.fluxkeeper.core.journal.ValueFiles;
-import io.fluxkeeper.core.journal.ValueWriter;
+import io.fluxkeeper.core.journal.DamagedBlobs;
+import io.fluxkeeper.core.journal.BlobFiles;
+import io.fluxkeeper.core.journal.BlobWriter;
 import io.fluxkeeper.core.replica.ValueReader;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.value.ValueCondition;
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 public final class ValueThread implements ValueTasks, PlainThread.Work {
     private static final Logger LOG = LoggerFactory.getLogger(ValueThread.class);
 
-    private final ValueFiles values;
+    private final BlobFiles values;
     private final ValueReader reader;
     private final Timer reads;
     private final PlainThread thread;
@@ -29,14 +29,14 @@ public final class ValueThread implements ValueTasks, PlainThread.Work {
     /** Bounded by the demand of one fetch per link, in each direction. */
     private final ConcurrentLinkedQueue<Runnable> tasks = new ConcurrentLinkedQueue<>();
 
-    public ValueThread(ValueFiles values, Mailbox mailbox, PeerMeters meters, PeerFailure failure) {
+    public ValueThread(BlobFiles values, Mailbox mailbox, PeerMeters meters, PeerFailure failure) {
         this.values = values;
         this.reads = meters.timer("fluxkeeper.values.read", "Reading a large value that was not in the cache");
         meters.gauge(
                 "fluxkeeper.values.bytes",
                 "Disk space used by files of large values, in addition to the journal",
                 values::retiredBytes);
-        DamagedValues damage = values.damage();
+        DamagedBlobs damage = values.damage();
         meters.gauge(
                 "fluxkeeper.values.damaged",
                 "Large values that are being fetched from other peers",
@@ -65,13 +65,13 @@ public final class ValueThread implements ValueTasks, PlainThread.Work {
 
     /** Called on the replica's thread; never blocks. */
     void entriesForgotten(Zxid upTo) {
-        values.holds().entriesForgotten(upTo);
+        values.holds().logTrimmed(upTo);
     }
 
     /** Called on the replica's thread; never blocks. */
     void giveUp(ReplicaEffect.GiveUpValues lost) {
         execute(() -> {
-            lost.names().forEach(values.damage()::giveUp);
+            lost.names().forEach(values.damage()::markLostIfDamaged);
             LOG.error(
                     "No reachable peer has an intact copy of {}. Start the peers that are down; otherwise set or delete"
                             + " these znodes, or recover them from a backup",
@@ -91,7 +91,7 @@ public final class ValueThread implements ValueTasks, PlainThread.Work {
     }
 
     @Override
-    public ValueWriter writer() {
+    public BlobWriter writer() {
         return values.writer();
     }
 

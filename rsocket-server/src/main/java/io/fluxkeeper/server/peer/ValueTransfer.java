@@ -3,7 +3,7 @@ package io.fluxkeeper.server.peer;
 import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.binary.MalformedBytesException;
-import io.fluxkeeper.core.journal.ValueWriter;
+import io.fluxkeeper.core.journal.BlobWriter;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.value.ValueName;
@@ -120,7 +120,7 @@ final class ValueTransfer {
     /** Assembles and verifies the blobs of one fetch, on the blob thread. */
     private final class Receiver {
         private final ReplicaEffect.FetchValues wanted;
-        private final ValueWriter writer = values.writer();
+        private final BlobWriter writer = values.writer();
         private byte[] value = {};
         private int filled;
         private int received;

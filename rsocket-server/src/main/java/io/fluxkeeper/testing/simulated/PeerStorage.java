@@ -5,7 +5,7 @@ import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.journal.Journal;
 import io.fluxkeeper.core.journal.JournalBatch;
-import io.fluxkeeper.core.journal.ValueFiles;
+import io.fluxkeeper.core.journal.BlobFiles;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.session.EnsembleSettings;
@@ -47,7 +47,7 @@ final class PeerStorage {
     private final Journal journal;
     private final VersionedStateFiles states;
     private final StateStores stores;
-    private final ValueFiles values;
+    private final BlobFiles values;
     private final List<JournalBatch> unsynced = new ArrayList<>();
 
     /** The snapshots that other peers may fetch, by transfer id. */
@@ -123,7 +123,7 @@ final class PeerStorage {
 
     void readValue(ReplicaEffect.ReadValue asked) {
         now(() -> {
-            if (values.read(asked.name(), asked.into()) != ValueFiles.Found.WHOLE) {
+            if (values.read(asked.name(), asked.into()) != BlobFiles.Found.WHOLE) {
                 throw new UnreadableValueException(asked.name());
             }
         });
@@ -131,7 +131,7 @@ final class PeerStorage {
     }
 
     void entriesForgotten(Zxid upTo) {
-        values.holds().entriesForgotten(upTo);
+        values.holds().logTrimmed(upTo);
     }
 
     /** @param partners returns the storage at the other end of a link, or null if that peer is unreachable */

@@ -8,7 +8,7 @@ import io.fluxkeeper.core.consensus.Role;
 import io.fluxkeeper.core.journal.FaultyFiles;
 import io.fluxkeeper.core.journal.JournalBatch;
 import io.fluxkeeper.core.journal.JournalSettings;
-import io.fluxkeeper.core.journal.ValueFiles;
+import io.fluxkeeper.core.journal.BlobFiles;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WatchItem;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
@@ -63,7 +63,7 @@ final class FakeParts implements PeerParts {
                 journal,
                 store,
                 store,
-                ValueFiles.open(new FaultyFiles(), JournalSettings.DEFAULT),
+                BlobFiles.open(new FaultyFiles(), JournalSettings.DEFAULT),
                 Zxid.of(1, 2),
                 Zxid.of(1, 2),
                 0,

@@ -64,7 +64,7 @@ final class MembersMutants {
                             "--accept-loss counts at every start",
                             "loss is accepted once",
                             "state/PeerRecovery",
-                            "options.acceptLoss() && !EnsembleFile.saysLossWasAccepted(files)",
+                            "options.acceptLoss() && !EnsembleFile.isLossAccepted(files)",
                             "options.acceptLoss()")
                     .whereLossIsAccepted(),
             Mutant.of(

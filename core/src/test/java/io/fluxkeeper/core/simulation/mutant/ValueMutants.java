@@ -12,8 +12,8 @@ final class ValueMutants {
                     Mutant.of(
                             "a trimmed segment goes with its values",
                             LOST,
-                            "journal/ValueFiles",
-                            "inUse && !file.ask(Extents::isEmpty)",
+                            "journal/BlobFiles",
+                            "inUse && !file.queryExtents(Extents::isEmpty)",
                             "false"),
                     Mutant.of(
                             "the cleaner forgets the values of the change log",
@@ -24,13 +24,13 @@ final class ValueMutants {
                     Mutant.of(
                             "the cleaner forgets the entries of the history",
                             LOST,
-                            "journal/ValueHolds",
+                            "journal/BlobHolds",
                             "file.wasSegment &&",
                             "false &&"),
                     Mutant.of(
                             "values that came with a state are not synced",
                             LOST,
-                            "journal/ValueWriter",
+                            "journal/BlobWriter",
                             "file.open.force();",
                             ""),
                     Mutant.of(

@@ -5,7 +5,7 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Ensemble;
 import io.fluxkeeper.core.consensus.PeerMessage;
-import io.fluxkeeper.core.journal.ValueWriter;
+import io.fluxkeeper.core.journal.BlobWriter;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.store.DamagedStateException;
@@ -179,7 +179,7 @@ final class TestPeer implements AutoCloseable {
         }
 
         @Override
-        public ValueWriter writer() {
+        public BlobWriter writer() {
             throw new UnsupportedOperationException("nothing is damaged here");
         }
     }

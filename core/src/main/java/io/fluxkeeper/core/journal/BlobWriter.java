@@ -11,30 +11,30 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Writes blobs to dedicated files: those that compaction moves, and those received from another peer. */
-public final class ValueWriter implements Closeable {
+public final class BlobWriter implements Closeable {
     private static final int PIECE_BYTES = 256 << 10;
     private static final byte[] PADDING = new byte[8];
 
     /** A file being written, with its unpublished blobs. */
-    private static final class Begun {
-        final ValueFile file;
+    private static final class OpenBlobFile {
+        final BlobFile file;
         final FileSystemPort.OpenFile open;
         final Extents extents = new Extents();
         long written;
         boolean published;
 
-        Begun(ValueFile file, FileSystemPort.OpenFile open) {
+        OpenBlobFile(BlobFile file, FileSystemPort.OpenFile open) {
             this.file = file;
             this.open = open;
         }
     }
 
     private final FileSystemPort files;
-    private final ValueFiles values;
-    private final BinaryWriter piece = new BinaryWriter();
+    private final BlobFiles values;
+    private final BinaryWriter chunk = new BinaryWriter();
 
     /** The files being written. All but the last are durable and closed. */
-    private final ArrayDeque<Begun> begun = new ArrayDeque<>();
+    private final ArrayDeque<OpenBlobFile> openFiles = new ArrayDeque<>();
 
     private boolean unpublished;
 
@@ -44,24 +44,24 @@ public final class ValueWriter implements Closeable {
     /** Unpublished markers for lost blobs. */
     private final List<ValueName> losses = new ArrayList<>();
 
-    ValueWriter(FileSystemPort files, ValueFiles values) {
+    BlobWriter(FileSystemPort files, BlobFiles values) {
         this.files = files;
         this.values = values;
     }
 
     /** @param value the blob's bytes; empty to mark the blob as lost */
     public void add(ValueName name, byte[] value) throws IOException {
-        Begun into = withRoom();
-        ValueHeader header = new ValueHeader(name, value.length == 0);
-        header.addTo(into.extents, into.written + piece.size());
-        header.writeTo(piece);
+        OpenBlobFile into = fileWithSpace();
+        BlobHeader header = new BlobHeader(name, value.length == 0);
+        header.addTo(into.extents, into.written + chunk.size());
+        header.writeTo(chunk);
         for (int from = 0; from < value.length; from += PIECE_BYTES) {
-            piece.writeRaw(value, from, Math.min(PIECE_BYTES, value.length - from));
-            if (piece.size() >= PIECE_BYTES) {
+            chunk.writeRaw(value, from, Math.min(PIECE_BYTES, value.length - from));
+            if (chunk.size() >= PIECE_BYTES) {
                 writeOut(into);
             }
         }
-        piece.writeRaw(PADDING, 0, BatchHeader.padded(value.length) - value.length);
+        chunk.writeRaw(PADDING, 0, BatchHeader.padded(value.length) - value.length);
         unpublished = true;
         if (header.lost()) {
             losses.add(name);
@@ -75,17 +75,17 @@ public final class ValueWriter implements Closeable {
         if (!unpublished) {
             return;
         }
-        Begun last = begun.getLast();
+        OpenBlobFile last = openFiles.getLast();
         force(last);
         files.syncDirectory();
-        for (Begun each : begun) {
-            each.file.grew(each.written, each.extents);
+        for (OpenBlobFile each : openFiles) {
+            each.file.addExtents(each.written, each.extents);
             if (!each.published) {
                 values.publish(each.file);
                 each.published = true;
             }
         }
-        begun.removeIf(each -> each != last);
+        openFiles.removeIf(each -> each != last);
         unpublished = false;
         updateDamage();
     }
@@ -93,7 +93,7 @@ public final class ValueWriter implements Closeable {
     private void updateDamage() throws IOException {
         repairs.forEach(values.damage()::repaired);
         for (ValueName name : losses) {
-            if (values.read(name, new byte[name.length()]) != ValueFiles.Found.WHOLE) {
+            if (values.read(name, new byte[name.length()]) != BlobFiles.Found.WHOLE) {
                 values.damage().lost(name);
             }
         }
@@ -104,7 +104,7 @@ public final class ValueWriter implements Closeable {
     /** Deletes the files that were never published. */
     @Override
     public void close() throws IOException {
-        for (Begun each = begun.pollLast(); each != null; each = begun.pollLast()) {
+        for (OpenBlobFile each = openFiles.pollLast(); each != null; each = openFiles.pollLast()) {
             each.open.close();
             if (!each.published) {
                 each.file.delete();
@@ -112,28 +112,28 @@ public final class ValueWriter implements Closeable {
         }
     }
 
-    private Begun withRoom() throws IOException {
-        Begun last = begun.peekLast();
-        if (last != null && last.written + piece.size() < values.fileBytes()) {
+    private OpenBlobFile fileWithSpace() throws IOException {
+        OpenBlobFile last = openFiles.peekLast();
+        if (last != null && last.written + chunk.size() < values.fileBytes()) {
             return last;
         }
         if (last != null) {
             force(last);
             last.open.close();
         }
-        String name = values.freeName();
-        begun.add(new Begun(new ValueFile(files, name), files.create(name)));
-        return begun.getLast();
+        String name = values.nextFileName();
+        openFiles.add(new OpenBlobFile(new BlobFile(files, name), files.create(name)));
+        return openFiles.getLast();
     }
 
-    private void force(Begun file) throws IOException {
+    private void force(OpenBlobFile file) throws IOException {
         writeOut(file);
         file.open.force();
     }
 
-    private void writeOut(Begun into) throws IOException {
-        into.open.write(into.written, ByteBuffer.wrap(piece.array(), 0, piece.size()));
-        into.written += piece.size();
-        piece.clear();
+    private void writeOut(OpenBlobFile into) throws IOException {
+        into.open.write(into.written, ByteBuffer.wrap(chunk.array(), 0, chunk.size()));
+        into.written += chunk.size();
+        chunk.clear();
     }
 }

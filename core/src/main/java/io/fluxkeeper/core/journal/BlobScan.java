@@ -10,7 +10,7 @@ import java.io.IOException;
  * Finds the blobs in a file by reading only headers. After damage it resumes at the next header, so one bad block loses
  * few blobs. A blob's contents are verified only when it is read.
  */
-final class ValueScan {
+final class BlobScan {
     private static final int WINDOW_BYTES = 8 << 10;
 
     /** An upper bound on the size of a header, or of a record without its payload. */
@@ -24,13 +24,13 @@ final class ValueScan {
     private byte[] window = new byte[0];
     private long windowAt;
 
-    private ValueScan(FileSystemPort.OpenFile file) throws IOException {
+    private BlobScan(FileSystemPort.OpenFile file) throws IOException {
         this.file = file;
         this.size = file.size();
     }
 
     static Extents of(FileSystemPort.OpenFile file) throws IOException {
-        ValueScan scan = new ValueScan(file);
+        BlobScan scan = new BlobScan(file);
         long position = 0;
         while (position < scan.size) {
             position = scan.next(position);
@@ -39,21 +39,21 @@ final class ValueScan {
     }
 
     private long next(long position) throws IOException {
-        int at = show(position);
+        int at = moveWindowTo(position);
         BatchHeader batch = BatchHeader.read(window, at);
         if (batch != null && batch.bodyLength() >= 0 && batch.batchBytes() > 0) {
             long body = position + BatchHeader.BYTES;
             readRecords(body, Math.min(size, body + batch.bodyLength()));
             return position + batch.batchBytes();
         }
-        ValueHeader value = ValueHeader.read(window, at);
+        BlobHeader value = BlobHeader.read(window, at);
         return value == null ? position + ALIGNMENT : value.addTo(found, position);
     }
 
     private void readRecords(long from, long end) throws IOException {
         long position = from;
         while (end - position > ValueName.LENGTH_MIN) {
-            int at = show(position);
+            int at = moveWindowTo(position);
             BinaryReader in = new BinaryReader(window, at, window.length - at);
             try {
                 Zxid zxid = BatchBody.skipToPayload(in);
@@ -69,7 +69,7 @@ final class ValueScan {
     }
 
     /** Moves the read window to cover {@code position}, and returns the position's offset within the window. */
-    private int show(long position) throws IOException {
+    private int moveWindowTo(long position) throws IOException {
         if (position < windowAt || Math.min(size, position + HEAD_BYTES_MAX) > windowAt + window.length) {
             window = file.read(position, WINDOW_BYTES);
             windowAt = position;

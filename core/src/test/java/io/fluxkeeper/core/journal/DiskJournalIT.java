@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The journal on a real disk. */
-class DiskJournalTest implements JournalContract {
+class DiskJournalIT implements JournalContract {
     @TempDir
     Path directory;
 

@@ -11,7 +11,7 @@ import java.util.function.Predicate;
  * The blobs that this peer's state or log needs but that cannot be read. Nothing here is persisted, because every
  * startup checks all blobs. Thread-safe, and never blocks on disk I/O.
  */
-public final class DamagedValues {
+public final class DamagedBlobs {
     private final TreeMap<ValueName, ValueCondition> conditions = new TreeMap<>();
     private BiConsumer<ValueName, ValueCondition> listener = (name, condition) -> {};
     private long repaired;
@@ -35,7 +35,7 @@ public final class DamagedValues {
     }
 
     /** Marks a blob as lost because no reachable peer has it. Has no effect if it has been repaired meanwhile. */
-    public synchronized void giveUp(ValueName name) {
+    public synchronized void markLostIfDamaged(ValueName name) {
         if (conditionOf(name) == ValueCondition.DAMAGED) {
             set(name, ValueCondition.LOST);
         }

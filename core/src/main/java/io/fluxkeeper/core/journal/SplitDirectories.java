@@ -10,10 +10,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Presents a data directory and a journal directory on a dedicated disk as one directory. The {@link Sidecar} stays in
+ * Presents a data directory and a journal directory on a dedicated disk as one directory. The {@link SyncMarker} stays in
  * the data directory, where it reveals a lost or rolled-back journal disk.
  */
-public final class JournalApart implements FileSystemPort {
+public final class SplitDirectories implements FileSystemPort {
     private final FileSystemPort data;
     private final FileSystemPort journal;
     private final Consumer<Runnable> background;
@@ -25,7 +25,7 @@ public final class JournalApart implements FileSystemPort {
 
     private long dataChangesSynced;
 
-    JournalApart(FileSystemPort data, FileSystemPort journal, Consumer<Runnable> background) {
+    SplitDirectories(FileSystemPort data, FileSystemPort journal, Consumer<Runnable> background) {
         this.data = data;
         this.journal = journal;
         this.background = background;
@@ -52,31 +52,31 @@ public final class JournalApart implements FileSystemPort {
                         .equals(Path.of(data.location()).toAbsolutePath().normalize())) {
             return data;
         }
-        if (data.list().stream().anyMatch(JournalApart::isOfJournal)) {
+        if (data.list().stream().anyMatch(SplitDirectories::isJournalFile)) {
             throw new DataDirectoryException("The data directory " + data.location()
                     + " has a journal, but journal.directory is " + journal + ": move the files "
-                    + Segment.PREFIX + "* and " + ValueFiles.PREFIX + "*"
+                    + Segment.PREFIX + "* and " + BlobFiles.PREFIX + "*"
                     + " to that directory, unless it has newer ones.");
         }
-        if (Files.notExists(journal) && Sidecar.exists(data)) {
+        if (Files.notExists(journal) && SyncMarker.exists(data)) {
             throw new DataDirectoryException(
                     "The data directory " + data.location()
                             + " belongs to a peer with an existing journal, but journal.directory " + journal
                             + " does not exist: mount its disk, or correct the setting. If the journal is lost, create the directory.");
         }
-        return new JournalApart(data, new DiskFiles(journal), background);
+        return new SplitDirectories(data, new DiskFiles(journal), background);
     }
 
-    private static boolean isOfJournal(String name) {
-        return Segment.isName(name) || ValueFiles.isName(name);
+    private static boolean isJournalFile(String name) {
+        return Segment.isName(name) || BlobFiles.isName(name);
     }
 
-    private FileSystemPort placeOf(String name) {
-        return isOfJournal(name) ? journal : data;
+    private FileSystemPort directoryOf(String name) {
+        return isJournalFile(name) ? journal : data;
     }
 
     private synchronized void changed(String name) {
-        if (!isOfJournal(name)) {
+        if (!isJournalFile(name)) {
             dataChanges++;
         }
     }
@@ -88,35 +88,35 @@ public final class JournalApart implements FileSystemPort {
 
     @Override
     public List<String> list() throws IOException {
-        return Stream.concat(data.list().stream(), journal.list().stream().filter(JournalApart::isOfJournal))
+        return Stream.concat(data.list().stream(), journal.list().stream().filter(SplitDirectories::isJournalFile))
                 .sorted()
                 .toList();
     }
 
     @Override
     public OpenFile open(String name) throws IOException {
-        return placeOf(name).open(name);
+        return directoryOf(name).open(name);
     }
 
     @Override
     public OpenFile create(String name) throws IOException {
-        OpenFile created = placeOf(name).create(name);
+        OpenFile created = directoryOf(name).create(name);
         changed(name);
         return created;
     }
 
     @Override
     public void rename(String from, String to) throws IOException {
-        if (isOfJournal(from) != isOfJournal(to)) {
+        if (isJournalFile(from) != isJournalFile(to)) {
             throw new IOException(from + " cannot be renamed to " + to + ", which belongs on another disk");
         }
-        placeOf(from).rename(from, to);
+        directoryOf(from).rename(from, to);
         changed(from);
     }
 
     @Override
     public void delete(String name) throws IOException {
-        placeOf(name).delete(name);
+        directoryOf(name).delete(name);
         changed(name);
     }
 
@@ -140,7 +140,7 @@ public final class JournalApart implements FileSystemPort {
     }
 
     @Override
-    public void aside(Runnable fsync) {
+    public void runInBackground(Runnable fsync) {
         background.accept(fsync);
     }
 

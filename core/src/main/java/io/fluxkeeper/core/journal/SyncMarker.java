@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The sync marker: a small, separate file that records how far the journal was fsynced. Without it, corruption at the
  * end of the journal would look like a torn write. It has two slots, and the last one fsynced is never overwritten, so
- * one always survives a crash. Used by one thread, plus the background thread of {@link #forceAside}.
+ * one always survives a crash. Used by one thread, plus the background thread of {@link #forceInBackground}.
  */
-final class Sidecar implements AutoCloseable {
+final class SyncMarker implements AutoCloseable {
     static final String NAME = "journal.state";
     /** Makes older releases reject a directory with the new journal suffix, rather than assume the journal is lost. */
     static final int FORMAT = 2;
@@ -66,7 +66,7 @@ final class Sidecar implements AutoCloseable {
             HardState state,
             @Nullable Zxid highest) {}
 
-    private Sidecar(FileSystemPort.OpenFile file, PeerId self, @Nullable Slot newest) {
+    private SyncMarker(FileSystemPort.OpenFile file, PeerId self, @Nullable Slot newest) {
         this.file = file;
         this.self = self;
         this.slotToWrite = newest == null ? 0 : 1 - newest.index();
@@ -124,11 +124,11 @@ final class Sidecar implements AutoCloseable {
      *
      * @param newest the newest slot from {@link #read}; null if there is none
      */
-    static Sidecar open(FileSystemPort files, PeerId self, @Nullable Slot newest) throws IOException {
+    static SyncMarker open(FileSystemPort files, PeerId self, @Nullable Slot newest) throws IOException {
         if (exists(files)) {
-            return new Sidecar(files.open(NAME), self, newest);
+            return new SyncMarker(files.open(NAME), self, newest);
         }
-        Sidecar sidecar = new Sidecar(files.create(NAME), self, null);
+        SyncMarker sidecar = new SyncMarker(files.create(NAME), self, null);
         files.syncDirectory();
         return sidecar;
     }
@@ -170,9 +170,9 @@ final class Sidecar implements AutoCloseable {
     }
 
     /** Like {@link #force}, but runs in the background if this file is not on the journal's disk. */
-    void forceAside(FileSystemPort files) throws IOException {
+    void forceInBackground(FileSystemPort files) throws IOException {
         if (needsAnotherForce()) {
-            files.aside(this::forceOrNoteFailure);
+            files.runInBackground(this::forceOrNoteFailure);
         }
         throwFailure();
     }

@@ -4,27 +4,27 @@ package io.fluxkeeper.core.journal;
  * Decides how much of a segment to preallocate with zeros. For small records, an fsync costs half as much if the file
  * does not grow. For large records the cost depends on the bytes written, which preallocation would double.
  */
-final class ZerosAhead {
+final class Preallocation {
     /** Above this average record size, preallocation costs more than it saves. */
     static final int LARGE_BYTES = 512;
 
     /** The smoothing divisor of the moving average of record sizes. */
-    private static final int SHARE = 8;
+    private static final int SMOOTHING = 8;
 
     private final int bytesMax;
-    private long usualBytes;
+    private long averageRecordBytes;
 
-    ZerosAhead(int bytesMax) {
+    Preallocation(int bytesMax) {
         this.bytesMax = bytesMax;
     }
 
     /** The number of bytes to preallocate; 0 while records are large. */
     int bytes() {
-        return usualBytes > LARGE_BYTES ? 0 : bytesMax;
+        return averageRecordBytes > LARGE_BYTES ? 0 : bytesMax;
     }
 
     /** Updates the average record size after a batch was written. */
     void written(long bytes, int records) {
-        usualBytes += (bytes / Math.max(1, records) - usualBytes) / SHARE;
+        averageRecordBytes += (bytes / Math.max(1, records) - averageRecordBytes) / SMOOTHING;
     }
 }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * moving a blob changes no state. Thread-safe: the journal adds and retires segments, the store's thread moves blobs
  * during compaction, and any thread that may block on disk I/O can read.
  */
-public final class ValueFiles implements Closeable {
+public final class BlobFiles implements Closeable {
     static final String PREFIX = "values-";
 
     private static final Pattern NAME = Pattern.compile(PREFIX + "([0-7][0-9a-f]{15})(?:"
@@ -38,14 +38,14 @@ public final class ValueFiles implements Closeable {
 
     private final FileSystemPort files;
     private final long fileBytes;
-    private final ValueHolds holds = new ValueHolds();
-    private final DamagedValues damage = new DamagedValues();
+    private final BlobHolds holds = new BlobHolds();
+    private final DamagedBlobs damage = new DamagedBlobs();
 
     /** Newest first; copy-on-write. Writes to this field and the next three are guarded by {@code this}. */
-    private volatile List<ValueFile> all = List.of();
+    private volatile List<BlobFile> all = List.of();
 
     /** The open files, least recently read first. */
-    private final Set<ValueFile> open = new LinkedHashSet<>();
+    private final Set<BlobFile> open = new LinkedHashSet<>();
 
     private long lastNumber;
     private long deletions;
@@ -57,20 +57,20 @@ public final class ValueFiles implements Closeable {
 
     private volatile String suffix = DataFileNames.OLD_SUFFIX;
 
-    private ValueFiles(FileSystemPort files, long fileBytes) {
+    private BlobFiles(FileSystemPort files, long fileBytes) {
         this.files = files;
         this.fileBytes = fileBytes;
     }
 
     /** Scans the directory without modifying it. */
-    public static ValueFiles open(FileSystemPort files, JournalSettings settings) throws IOException {
-        ValueFiles values = new ValueFiles(files, settings.segmentBytes());
+    public static BlobFiles open(FileSystemPort files, JournalSettings settings) throws IOException {
+        BlobFiles values = new BlobFiles(files, settings.segmentBytes());
         List<String> names = files.list();
         for (String name : names) {
             Matcher numbered = NAME.matcher(name);
             if (numbered.matches()) {
                 values.lastNumber = HexFormat.fromHexDigitsToLong(numbered.group(1));
-                values.beginUse();
+                values.enableRetention();
                 values.scan(name);
             }
         }
@@ -87,49 +87,49 @@ public final class ValueFiles implements Closeable {
     }
 
     private void scan(String name) throws IOException {
-        ValueFile file = new ValueFile(files, name);
+        BlobFile file = new BlobFile(files, name);
         try (FileSystemPort.OpenFile content = files.open(name)) {
-            Extents found = ValueScan.of(content);
+            Extents found = BlobScan.of(content);
             if (!found.isEmpty()) {
                 content.force(); // a killed process may have left this copy only in the page cache
             }
-            file.grew(content.size(), found);
+            file.addExtents(content.size(), found);
         }
         add(file);
     }
 
     /** From now on, keeps trimmed segments that contain blobs. */
-    public void beginUse() {
+    public void enableRetention() {
         inUse = true;
     }
 
-    public ValueHolds holds() {
+    public BlobHolds holds() {
         return holds;
     }
 
-    public DamagedValues damage() {
+    public DamagedBlobs damage() {
         return damage;
     }
 
     /** Whether any file's index lists the blob. If none does, compaction has deleted it or this peer never had it. */
     public boolean shouldHave(ValueName name) {
         return all.stream()
-                .anyMatch(file -> !file.ask(extents -> extents.offsetsOf(name)).isEmpty());
+                .anyMatch(file -> !file.queryExtents(extents -> extents.offsetsOf(name)).isEmpty());
     }
 
     /** All files, newest first. */
-    public List<ValueFile> all() {
+    public List<BlobFile> all() {
         return all;
     }
 
     /** The files that are not part of the journal, newest first. */
-    public List<ValueFile> retired() {
+    public List<BlobFile> retired() {
         return all.stream().filter(file -> !Segment.isName(file.name())).toList();
     }
 
     /** The total size of the {@link #retired} files. */
     public long retiredBytes() {
-        return retired().stream().mapToLong(ValueFile::bytes).sum();
+        return retired().stream().mapToLong(BlobFile::bytes).sum();
     }
 
     /** The target size of a file. */
@@ -141,8 +141,8 @@ public final class ValueFiles implements Closeable {
         return files.freeBytes();
     }
 
-    public ValueWriter writer() {
-        return new ValueWriter(files, this);
+    public BlobWriter writer() {
+        return new BlobWriter(files, this);
     }
 
     /**
@@ -161,13 +161,13 @@ public final class ValueFiles implements Closeable {
     }
 
     /** Reads a blob while ignoring some files. For the thread that is about to delete them. */
-    public Found read(ValueName name, byte[] into, Set<ValueFile> without) throws IOException {
+    public Found read(ValueName name, byte[] into, Set<BlobFile> without) throws IOException {
         Found found = Found.NOTHING;
-        for (ValueFile file : all) {
+        for (BlobFile file : all) {
             if (without.contains(file)) {
                 continue;
             }
-            for (long offset : file.ask(extents -> extents.offsetsOf(name))) {
+            for (long offset : file.queryExtents(extents -> extents.offsetsOf(name))) {
                 if (offset == Extents.NOWHERE) {
                     found = Found.LOST;
                 } else if (readAt(file, offset, into) && name.names(into)) {
@@ -178,9 +178,9 @@ public final class ValueFiles implements Closeable {
         return found;
     }
 
-    private boolean readAt(ValueFile file, long offset, byte[] into) throws IOException {
+    private boolean readAt(BlobFile file, long offset, byte[] into) throws IOException {
         boolean complete = file.read(offset, into);
-        ValueFile idle = used(file);
+        BlobFile idle = used(file);
         if (idle != null) {
             idle.close();
         }
@@ -188,10 +188,10 @@ public final class ValueFiles implements Closeable {
     }
 
     /** Marks the file as recently used, and returns the file to close to stay within the limit, or null. */
-    private synchronized @Nullable ValueFile used(ValueFile file) {
+    private synchronized @Nullable BlobFile used(BlobFile file) {
         open.remove(file);
         open.add(file);
-        ValueFile idle = open.size() > OPEN_MAX ? open.iterator().next() : null;
+        BlobFile idle = open.size() > OPEN_MAX ? open.iterator().next() : null;
         open.remove(idle);
         return idle;
     }
@@ -204,13 +204,13 @@ public final class ValueFiles implements Closeable {
     /** Switches existing and future files to the current suffix. Durable after the next directory sync. */
     void dropOldSuffix() throws IOException {
         suffix = DataFileNames.SUFFIX;
-        for (ValueFile file : all) {
+        for (BlobFile file : all) {
             file.dropOldSuffix();
         }
     }
 
     /** Registers a complete file, renaming it if it was created before the suffix changed. */
-    void publish(ValueFile file) throws IOException {
+    void publish(BlobFile file) throws IOException {
         add(file);
         if (suffix.equals(DataFileNames.SUFFIX)) {
             file.dropOldSuffix();
@@ -221,7 +221,7 @@ public final class ValueFiles implements Closeable {
     public List<String> findVanished() throws IOException {
         Set<String> present = Set.copyOf(files.list());
         List<String> vanished = new ArrayList<>();
-        for (ValueFile file : all) {
+        for (BlobFile file : all) {
             if (!present.contains(file.name()) && file.hasJustVanished()) {
                 vanished.add(file.name());
             }
@@ -230,11 +230,11 @@ public final class ValueFiles implements Closeable {
     }
 
     /** The files that are part of the journal, newest first. */
-    public List<ValueFile> segments() {
+    public List<BlobFile> segments() {
         return all.stream().filter(file -> Segment.isName(file.name())).toList();
     }
 
-    ValueFile named(String name) {
+    BlobFile named(String name) {
         String stem = DataFileNames.stemOf(name);
         return all.stream()
                 .filter(each -> DataFileNames.stemOf(each.name()).equals(stem))
@@ -243,24 +243,24 @@ public final class ValueFiles implements Closeable {
     }
 
     /** Registers a new journal segment. */
-    ValueFile begun(String segment) {
-        ValueFile file = new ValueFile(files, segment);
+    BlobFile addSegment(String segment) {
+        BlobFile file = new BlobFile(files, segment);
         add(file);
         return file;
     }
 
     /** Deletes a trimmed segment, or renames it if it contains blobs. Durable after the next directory sync. */
     void retire(String segment) throws IOException {
-        ValueFile file = named(segment);
-        if (inUse && !file.ask(Extents::isEmpty)) {
-            file.rename(freeName());
+        BlobFile file = named(segment);
+        if (inUse && !file.queryExtents(Extents::isEmpty)) {
+            file.rename(nextFileName());
         } else {
             delete(file);
         }
     }
 
     /** Deletes a file. Any of its blobs that are still needed must be durable elsewhere. */
-    public void delete(ValueFile file) throws IOException {
+    public void delete(BlobFile file) throws IOException {
         synchronized (this) {
             all = all.stream().filter(each -> each != file).toList();
             open.remove(file);
@@ -273,17 +273,17 @@ public final class ValueFiles implements Closeable {
         return deletions;
     }
 
-    private synchronized void add(ValueFile file) {
+    private synchronized void add(BlobFile file) {
         all = Stream.concat(Stream.of(file), all.stream()).toList();
     }
 
-    synchronized String freeName() {
+    synchronized String nextFileName() {
         return PREFIX + HexFormat.of().toHexDigits(++lastNumber) + suffix;
     }
 
     @Override
     public void close() throws IOException {
-        for (ValueFile file : all) {
+        for (BlobFile file : all) {
             file.close();
         }
     }

@@ -12,30 +12,30 @@ import org.jspecify.annotations.Nullable;
  *
  * @param lost whether the blob was given up as lost, so that no bytes follow
  */
-record ValueHeader(ValueName name, boolean lost) {
+record BlobHeader(ValueName name, boolean lost) {
     static final int BYTES = 32;
 
     private static final int MAGIC = 0x464b5656;
-    private static final int MAGIC_OF_LOST = 0x464b564c;
+    private static final int LOST_MAGIC = 0x464b564c;
     private static final int CRC_AT = BYTES - Integer.BYTES;
 
     void writeTo(BinaryWriter out) {
         int at = out.size();
-        name.writeTo(out.writeInt(lost ? MAGIC_OF_LOST : MAGIC));
+        name.writeTo(out.writeInt(lost ? LOST_MAGIC : MAGIC));
         out.writeInt(BatchHeader.crc(out.array(), at, CRC_AT));
     }
 
     /** Reads the header at offset {@code at}; null if it is missing or damaged. */
-    static @Nullable ValueHeader read(byte[] bytes, int at) {
+    static @Nullable BlobHeader read(byte[] bytes, int at) {
         int magic = at > bytes.length - BYTES ? 0 : (int) BigEndian.INT.get(bytes, at);
-        if (magic != MAGIC && magic != MAGIC_OF_LOST
+        if (magic != MAGIC && magic != LOST_MAGIC
                 || (int) BigEndian.INT.get(bytes, at + CRC_AT) != BatchHeader.crc(bytes, at, CRC_AT)) {
             return null;
         }
         try {
-            return new ValueHeader(
+            return new BlobHeader(
                     ValueName.read(new BinaryReader(bytes, at + Integer.BYTES, ValueName.BYTES)),
-                    magic == MAGIC_OF_LOST);
+                    magic == LOST_MAGIC);
         } catch (MalformedBytesException partOfAValue) {
             return null;
         }

@@ -15,13 +15,13 @@ import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
 
 /** How a journal on a separate disk uses the data disk. The test runs the background fsyncs itself. */
-class JournalApartTest {
+class SplitDirectoriesTest {
     private final FaultyFiles data = new FaultyFiles();
     private final FaultyFiles journal = new FaultyFiles();
     private final Queue<Runnable> background = new ArrayDeque<>();
     private final Queue<Callable<?>> duringFsync = new ArrayDeque<>();
     private final FileSystemPort files =
-            new JournalApart(watched(FileSystemPort.class, data), journal, background::add);
+            new SplitDirectories(watched(FileSystemPort.class, data), journal, background::add);
 
     /** Wraps the target so that the test can act after a file's fsync but before the call returns. */
     private <T> T watched(Class<T> type, T target) {
@@ -47,8 +47,8 @@ class JournalApartTest {
         peer.journal.idle(peer.last());
     }
 
-    private List<Sidecar.Slot> slots() throws IOException {
-        return Sidecar.read(data, TestJournal.SELF);
+    private List<SyncMarker.Slot> slots() throws IOException {
+        return SyncMarker.read(data, TestJournal.SELF);
     }
 
     @Test
@@ -73,7 +73,7 @@ class JournalApartTest {
     void promisesAndNewFilesOfTheDataAreDurableAtOnce() throws IOException {
         for (int seed = 0; seed < 10; seed++) {
             FaultyFiles disk = new FaultyFiles();
-            FileSystemPort both = new JournalApart(disk, new FaultyFiles(), background::add);
+            FileSystemPort both = new SplitDirectories(disk, new FaultyFiles(), background::add);
             TestJournal peer = TestJournal.founded(both);
             writeAndRest(peer);
 
@@ -81,7 +81,7 @@ class JournalApartTest {
             peer.journal.distrustState();
             disk.crash(new SplittableRandom(seed));
 
-            assertThat(Sidecar.read(disk, TestJournal.SELF).get(0).state().accepted())
+            assertThat(SyncMarker.read(disk, TestJournal.SELF).get(0).state().accepted())
                     .isEqualTo(7);
             assertThat(disk.list()).contains("state.distrusted");
         }
@@ -93,9 +93,9 @@ class JournalApartTest {
         peer.appendEntries(3);
         FaultyFiles older = journal.copy();
         peer.appendEntries(1);
-        data.die();
+        data.killProcess();
 
-        assertThat(TestJournal.read(new JournalApart(data, older, background::add))
+        assertThat(TestJournal.read(new SplitDirectories(data, older, background::add))
                         .membership())
                 .isEqualTo(Membership.LEARNER);
     }
@@ -104,7 +104,7 @@ class JournalApartTest {
     void aSlotThatIsWrittenDuringItsFsyncLeavesTheOtherAlone() throws IOException {
         TestJournal peer = TestJournal.founded(files);
         writeAndRest(peer);
-        Sidecar.Slot safe = slots().get(1);
+        SyncMarker.Slot safe = slots().get(1);
         duringFsync.add(() -> peer.appendEntry("meanwhile"));
         background.remove().run();
 

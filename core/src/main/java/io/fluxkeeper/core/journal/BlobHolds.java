@@ -8,7 +8,7 @@ import java.util.function.Predicate;
  * Protects blobs from compaction while readers need them, even if the current state no longer refers to them.
  * Thread-safe, and never blocks on disk I/O.
  */
-public final class ValueHolds {
+public final class BlobHolds {
     /** By hold id, the zxid up to which blobs are protected. */
     private final TreeMap<Long, Long> holds = new TreeMap<>();
 
@@ -30,16 +30,16 @@ public final class ValueHolds {
     }
 
     /** Records that the in-memory log was trimmed up to this zxid, and will not read those payloads again. */
-    public synchronized void entriesForgotten(Zxid upTo) {
+    public synchronized void logTrimmed(Zxid upTo) {
         historyBase = upTo;
     }
 
     /** Returns a test of whether the log or any current holder needs a file. Later holders read a newer state. */
-    public synchronized Predicate<ValueFile> neededByThosePresent() {
+    public synchronized Predicate<BlobFile> neededByCurrentReaders() {
         long present = last;
         long base = historyBase.value();
         return file ->
-                file.wasSegment && file.ask(Extents::highest) > base || file.ask(Extents::lowest) <= heldBy(present);
+                file.wasSegment && file.queryExtents(Extents::highest) > base || file.queryExtents(Extents::lowest) <= heldBy(present);
     }
 
     private synchronized long heldBy(long lastNumber) {

@@ -9,7 +9,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A file that contains blobs: a journal segment, a trimmed segment, or a dedicated blob file. Thread-safe. */
-public final class ValueFile {
+public final class BlobFile {
     private final FileSystemPort files;
 
     /** The durable blobs. Has its own lock, so that the journal never waits for a reader's disk I/O to add some. */
@@ -33,7 +33,7 @@ public final class ValueFile {
 
     private volatile boolean hasDamagedBatch;
 
-    ValueFile(FileSystemPort files, String name) {
+    BlobFile(FileSystemPort files, String name) {
         this.files = files;
         this.name = name;
         this.wasSegment = Segment.isName(name);
@@ -81,7 +81,7 @@ public final class ValueFile {
     }
 
     /** Records the file's new size, and moves the newly durable extents from {@code durable} into this file's index. */
-    void grew(long size, Extents durable) {
+    void addExtents(long size, Extents durable) {
         bytes = size;
         synchronized (extents) {
             durable.moveTo(extents);
@@ -90,10 +90,10 @@ public final class ValueFile {
 
     /** The indexes in {@code sorted} of the blobs that this file may contain. Only reading them gives certainty. */
     public BitSet mayHave(List<ValueName> sorted) {
-        return ask(known -> known.among(sorted));
+        return queryExtents(known -> known.among(sorted));
     }
 
-    <T> T ask(Function<Extents, T> question) {
+    <T> T queryExtents(Function<Extents, T> question) {
         synchronized (extents) {
             return question.apply(extents);
         }
