@@ -10,7 +10,7 @@ import io.fluxkeeper.core.journal.EnsembleFile;
 import io.fluxkeeper.core.journal.FileSystemPort;
 import io.fluxkeeper.core.journal.JournalRecovery;
 import io.fluxkeeper.core.protocol.Operation;
-import io.fluxkeeper.core.protocol.StrangersText;
+import io.fluxkeeper.core.protocol.LogSanitizer;
 import io.fluxkeeper.core.state.Transaction;
 import io.fluxkeeper.core.state.TransactionCodec;
 import io.fluxkeeper.core.store.MvStateStores;
@@ -136,7 +136,7 @@ final class InspectCommand extends StoppedPeerTool {
                         ? transaction.body().getClass().getSimpleName()
                         : operations.stream()
                                 .map(operation -> operation.getClass().getSimpleName() + " "
-                                        + StrangersText.safe(operation.target(), TEXT_MAX))
+                                        + LogSanitizer.sanitize(operation.target(), TEXT_MAX))
                                 .collect(Collectors.joining(", ")))
                 + " => " + inWords(outcome);
     }
@@ -156,7 +156,7 @@ final class InspectCommand extends StoppedPeerTool {
                 .sorted(Comparator.comparing(change -> !isWanted(change.path())))
                 .limit(CHANGES_MAX)
                 .map(change -> change.type().name().toLowerCase(Locale.ROOT).replace('_', ' ') + " "
-                        + StrangersText.safe(change.path(), TEXT_MAX))
+                        + LogSanitizer.sanitize(change.path(), TEXT_MAX))
                 .collect(Collectors.joining(", ", "", more > 0 ? ", and " + more + " more" : ""));
     }
 
@@ -170,7 +170,7 @@ final class InspectCommand extends StoppedPeerTool {
     private static String who(List<Identity> identities) {
         return identities.stream()
                 .map(Identity::withoutSecret)
-                .map(identity -> StrangersText.safe(IdentityFormat.format(identity), TEXT_MAX))
+                .map(identity -> LogSanitizer.sanitize(IdentityFormat.format(identity), TEXT_MAX))
                 .collect(Collectors.joining(",", "[", "]"));
     }
 }

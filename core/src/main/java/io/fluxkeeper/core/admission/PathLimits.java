@@ -3,7 +3,7 @@ package io.fluxkeeper.core.admission;
 import io.fluxkeeper.core.admission.Verdict.Rejection;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
-import io.fluxkeeper.core.protocol.StrangersText;
+import io.fluxkeeper.core.protocol.LogSanitizer;
 import io.fluxkeeper.core.tree.ZnodeTree;
 import io.fluxkeeper.core.znode.QuotaPaths;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +41,7 @@ public final class PathLimits {
 
     /** Sanitizes and shortens a path for use in a message. */
     static String shown(String path) {
-        return StrangersText.safe(path, SHOWN_CHARACTERS_MAX);
+        return LogSanitizer.sanitize(path, SHOWN_CHARACTERS_MAX);
     }
 
     private static @Nullable String violation(String path) {

@@ -2,7 +2,7 @@ package io.fluxkeeper.core.replica;
 
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ClientRequest.ReadRequest;
-import io.fluxkeeper.core.protocol.StrangersText;
+import io.fluxkeeper.core.protocol.LogSanitizer;
 import io.fluxkeeper.core.tree.Standing;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
@@ -104,7 +104,7 @@ final class AccessTrial {
     void denied(String what, List<Identity> who) {
         String client = who.stream()
                 .map(Identity::withoutSecret)
-                .map(identity -> StrangersText.safe(identity.scheme() + ":" + identity.id(), LOGGED_CHARACTERS_MAX))
+                .map(identity -> LogSanitizer.sanitize(identity.scheme() + ":" + identity.id(), LOGGED_CHARACTERS_MAX))
                 .collect(Collectors.joining(", "));
         boolean first = told.size() < TOLD_MAX && told.add(client + " " + what);
         context.output.wouldRefuse(client, what, first);

@@ -2,7 +2,7 @@ package io.fluxkeeper.core.replica;
 
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
-import io.fluxkeeper.core.protocol.StrangersText;
+import io.fluxkeeper.core.protocol.LogSanitizer;
 import io.fluxkeeper.core.state.Applied;
 import io.fluxkeeper.core.tree.Quotas;
 import io.fluxkeeper.core.znode.QuotaUse;
@@ -85,7 +85,7 @@ final class QuotaDesk implements Desk {
         String key = what.substring(0, what.indexOf(':')) + " " + quota.path();
         if (quietUntilTick.size() < TOLD_MAX && !quietUntilTick.containsKey(key)) {
             quietUntilTick.put(key, context.tick + ticks(REPEAT_MILLIS));
-            context.output.quotaReached(StrangersText.safe(quota.path(), LOGGED_CHARACTERS_MAX), what);
+            context.output.quotaReached(LogSanitizer.sanitize(quota.path(), LOGGED_CHARACTERS_MAX), what);
         }
     }
 

@@ -184,8 +184,8 @@ public final class TransactionCodec {
             OperationCodec.writeStamp(out, choice.stamp());
             out.writeLong(choice.generation());
             ConditionCodec.write(out, choice.when());
-            OperationCodec.writePossibly(out, choice.then());
-            OperationCodec.writePossibly(out, choice.otherwise());
+            OperationCodec.writeOptionalOperations(out, choice.then());
+            OperationCodec.writeOptionalOperations(out, choice.otherwise());
             writeIdentities(out, choice.identities());
         } else if (body instanceof OpenSession open) {
             out.writeInt(open.timeoutMillis()).writeBytes(open.passwordHash());
@@ -226,8 +226,8 @@ public final class TransactionCodec {
                         OperationCodec.readStamp(in),
                         in.readLong(),
                         ConditionCodec.read(in),
-                        OperationCodec.readPossibly(in),
-                        OperationCodec.readPossibly(in),
+                        OperationCodec.readOptionalOperations(in),
+                        OperationCodec.readOptionalOperations(in),
                         WRITERS.read(in));
             case OPEN_SESSION -> new OpenSession(in.readInt(), in.readBytes());
             case ATTACH_SESSION -> new AttachSession(new SessionId(in.readLong()), in.readBytes());

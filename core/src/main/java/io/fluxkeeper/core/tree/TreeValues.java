@@ -1,6 +1,6 @@
 package io.fluxkeeper.core.tree;
 
-import io.fluxkeeper.core.protocol.StrangersText;
+import io.fluxkeeper.core.protocol.LogSanitizer;
 import io.fluxkeeper.core.value.ValueName;
 import io.fluxkeeper.core.value.ValueSource;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -52,7 +52,7 @@ public final class TreeValues {
         for (String path = root; path != null; path = tree.next(root, path, Integer.MAX_VALUE)) {
             ValueName name = Objects.requireNonNull(tree.get(path)).valueName();
             if (name != null && names.contains(name) && ++count <= DESCRIBED_PATHS_MAX) {
-                paths.add(StrangersText.safe(path, PATH_CHARACTERS_MAX));
+                paths.add(LogSanitizer.sanitize(path, PATH_CHARACTERS_MAX));
             }
         }
         return paths.isEmpty()

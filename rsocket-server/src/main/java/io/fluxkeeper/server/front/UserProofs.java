@@ -7,7 +7,7 @@ import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
-import io.fluxkeeper.core.protocol.StrangersText;
+import io.fluxkeeper.core.protocol.LogSanitizer;
 import io.fluxkeeper.core.replica.contract.AnswerSize;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.replica.contract.ReplyHandle;
@@ -232,7 +232,7 @@ public final class UserProofs {
             LOG.warn(
                     "the client at {} failed to authenticate as user:{}: wrong password or token, or no such user",
                     connection.channel().remoteAddress(),
-                    StrangersText.safe(user, LOGGED_CHARS_MAX));
+                    LogSanitizer.sanitize(user, LOGGED_CHARS_MAX));
             Refused refused = Refusals.noAuth("there is no user with this name and password or token");
             long wait = REFUSAL_NANOS_MIN - (System.nanoTime() - startNanos);
             Future<?> unused =

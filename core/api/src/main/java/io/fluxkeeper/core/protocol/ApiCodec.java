@@ -136,20 +136,20 @@ public final class ApiCodec implements MessageCodec {
             }
             return type.cast(request);
         } catch (IOException notReadable) {
-            throw WhatIsWrong.with(notReadable, format);
+            throw JacksonErrorMessages.translate(notReadable, format);
         }
     }
 
     /** Parses a transaction written by a user. An error message names the invalid field or line. */
-    public Instructions readInstructions(byte[] bytes) throws MalformedRequestException {
+    public TransactionScript readInstructions(byte[] bytes) throws MalformedRequestException {
         try {
-            Object instructions = read(Instructions.class, bytes, 0, bytes.length);
+            Object instructions = read(TransactionScript.class, bytes, 0, bytes.length);
             if (instructions == null) {
                 throw new MalformedRequestException(ErrorCode.MALFORMED, "the data is null, not an object");
             }
-            return (Instructions) instructions;
+            return (TransactionScript) instructions;
         } catch (IOException notReadable) {
-            throw WhatIsWrong.with(notReadable, format);
+            throw JacksonErrorMessages.translate(notReadable, format);
         }
     }
 
@@ -186,7 +186,7 @@ public final class ApiCodec implements MessageCodec {
         } catch (IOException notReadable) {
             throw new IllegalArgumentException(
                     "not a " + type.getSimpleName() + ": "
-                            + WhatIsWrong.with(notReadable, format).getMessage(),
+                            + JacksonErrorMessages.translate(notReadable, format).getMessage(),
                     notReadable);
         }
         if (reply == null) {
@@ -227,7 +227,7 @@ public final class ApiCodec implements MessageCodec {
         try (JsonParser parser = reader.createParser(bytes, offset, length)) {
             Object value = reader.readValue(parser);
             if (parser.nextToken() != null) {
-                throw new WhatIsWrong.MoreFollows();
+                throw new JacksonErrorMessages.TrailingDataException();
             }
             return value;
         }
@@ -243,7 +243,7 @@ public final class ApiCodec implements MessageCodec {
             readers.put(route.request(), strict.forType(route.request()));
             readers.put(route.reply(), lenient.forType(route.reply()));
         }
-        readers.put(Instructions.class, strict.forType(Instructions.class));
+        readers.put(TransactionScript.class, strict.forType(TransactionScript.class));
         readers.put(ServerReply.Refused.class, lenient.forType(ServerReply.Refused.class));
         return Map.copyOf(readers);
     }

@@ -72,7 +72,7 @@ final class ApiScalars extends SimpleModule {
         }
 
         final T mismatch(JsonParser parser, DeserializationContext context) throws IOException {
-            return WhatIsWrong.mismatch(handledType(), parser, context);
+            return JacksonErrorMessages.mismatch(handledType(), parser, context);
         }
 
         /** Treats null like a missing field, which is 0 for a primitive. */
@@ -148,7 +148,7 @@ final class ApiScalars extends SimpleModule {
         public String deserialize(JsonParser parser, DeserializationContext context) throws IOException {
             return parser.hasToken(JsonToken.VALUE_STRING)
                     ? parser.getText()
-                    : WhatIsWrong.mismatch(String.class, parser, context);
+                    : JacksonErrorMessages.mismatch(String.class, parser, context);
         }
     }
 
@@ -162,7 +162,7 @@ final class ApiScalars extends SimpleModule {
         @Override
         public ZnodePath deserialize(JsonParser parser, DeserializationContext context) throws IOException {
             if (!parser.hasToken(JsonToken.VALUE_STRING)) {
-                return WhatIsWrong.mismatch(ZnodePath.class, parser, context);
+                return JacksonErrorMessages.mismatch(ZnodePath.class, parser, context);
             }
             try {
                 return new ZnodePath(parser.getText());
@@ -186,12 +186,12 @@ final class ApiScalars extends SimpleModule {
         @Override
         public byte[] deserialize(JsonParser parser, DeserializationContext context) throws IOException {
             if (!parser.hasToken(form)) {
-                return WhatIsWrong.mismatch(byte[].class, parser, context);
+                return JacksonErrorMessages.mismatch(byte[].class, parser, context);
             }
             try {
                 return parser.getBinaryValue();
             } catch (StreamReadException | IllegalArgumentException notBase64) {
-                return WhatIsWrong.mismatch(byte[].class, parser, context);
+                return JacksonErrorMessages.mismatch(byte[].class, parser, context);
             }
         }
     }

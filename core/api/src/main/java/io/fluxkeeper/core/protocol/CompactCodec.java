@@ -78,7 +78,7 @@ public final class CompactCodec implements MessageCodec {
         }
         BinaryWriter bytes = new BinaryWriter(BYTES_TYPICAL);
         if (message instanceof ClientRequest.WriteRequest write) {
-            putWrite(bytes, write);
+            encodeWrite(bytes, write);
         } else if (message instanceof ClientRequest.ReadRequest read) {
             CompactReads.writeRequest(bytes, read);
         } else if (message instanceof ClientRequest.Heartbeat heartbeat) {
@@ -93,14 +93,14 @@ public final class CompactCodec implements MessageCodec {
         out.write(bytes.array(), 0, bytes.size());
     }
 
-    private static void putWrite(BinaryWriter out, ClientRequest.WriteRequest write) {
+    private static void encodeWrite(BinaryWriter out, ClientRequest.WriteRequest write) {
         OperationCodec.writeStamp(out, write.stamp());
         if (write instanceof ClientRequest.Multi multi) {
             OperationCodec.writeOperations(out, multi.operations());
         } else if (write instanceof ClientRequest.When choice) {
             ConditionCodec.write(out, choice.when());
-            OperationCodec.writePossibly(out, choice.then());
-            OperationCodec.writePossibly(out, choice.otherwise());
+            OperationCodec.writeOptionalOperations(out, choice.then());
+            OperationCodec.writeOptionalOperations(out, choice.otherwise());
         } else if (write instanceof ClientRequest.TreeWrite one) {
             OperationCodec.writeOperation(out, one.operations().get(0));
         }
@@ -116,7 +116,7 @@ public final class CompactCodec implements MessageCodec {
         }
         BinaryReader in = new BinaryReader(bytes, offset, length);
         try {
-            ClientRequest request = take(type, in);
+            ClientRequest request = decodeRequest(type, in);
             in.requireEnd();
             return type.cast(request);
         } catch (MalformedBytesException malformed) {
@@ -127,9 +127,9 @@ public final class CompactCodec implements MessageCodec {
         }
     }
 
-    private static ClientRequest take(Class<?> type, BinaryReader in) {
+    private static ClientRequest decodeRequest(Class<?> type, BinaryReader in) {
         if (ClientRequest.WriteRequest.class.isAssignableFrom(type)) {
-            return takeWrite(type, in);
+            return decodeWrite(type, in);
         } else if (type == ClientRequest.Heartbeat.class) {
             return new ClientRequest.Heartbeat(new SessionId(in.readLong()));
         } else if (type == ClientRequest.Unpin.class) {
@@ -138,24 +138,24 @@ public final class CompactCodec implements MessageCodec {
         return CompactReads.readRequest(type, in);
     }
 
-    private static ClientRequest takeWrite(Class<?> type, BinaryReader in) {
+    private static ClientRequest decodeWrite(Class<?> type, BinaryReader in) {
         WriteStamp stamp = OperationCodec.readStamp(in);
         if (type == ClientRequest.Multi.class) {
             return new ClientRequest.Multi(OperationCodec.readOperations(in), stamp);
         } else if (type == ClientRequest.When.class) {
             return new ClientRequest.When(
-                    ConditionCodec.read(in), OperationCodec.readPossibly(in), OperationCodec.readPossibly(in), stamp);
+                    ConditionCodec.read(in), OperationCodec.readOptionalOperations(in), OperationCodec.readOptionalOperations(in), stamp);
         } else if (type == ClientRequest.CloseSession.class) {
-            return closing(stamp);
+            return closeSessionRequest(stamp);
         }
-        ClientRequest request = alone(OperationCodec.readOperation(in), stamp);
+        ClientRequest request = toStandaloneRequest(OperationCodec.readOperation(in), stamp);
         if (!type.isInstance(request)) {
             throw new MalformedBytesException("the operation is not that of the route");
         }
         return request;
     }
 
-    private static ClientRequest closing(@Nullable WriteStamp stamp) {
+    private static ClientRequest closeSessionRequest(@Nullable WriteStamp stamp) {
         if (stamp == null) {
             throw new IllegalArgumentException("stamp is missing");
         }
@@ -163,7 +163,7 @@ public final class CompactCodec implements MessageCodec {
     }
 
     /** Wraps an operation in its standalone request; returns null for one that is only valid in a multi. */
-    private static @Nullable ClientRequest alone(Operation operation, @Nullable WriteStamp stamp) {
+    private static @Nullable ClientRequest toStandaloneRequest(Operation operation, @Nullable WriteStamp stamp) {
         if (operation instanceof Operation.SetData set) {
             return new ClientRequest.SetData(set.path(), set.data(), set.version(), set.previous(), stamp);
         } else if (operation instanceof Operation.Create create) {

@@ -82,7 +82,7 @@ public final class OperationCodec {
     }
 
     /** Like {@link #writeOperations}, but allows an empty list. */
-    public static void writePossibly(BinaryWriter out, List<Operation> operations) {
+    public static void writeOptionalOperations(BinaryWriter out, List<Operation> operations) {
         out.writeBoolean(!operations.isEmpty());
         if (!operations.isEmpty()) {
             writeOperations(out, operations);
@@ -90,7 +90,7 @@ public final class OperationCodec {
     }
 
     /** @throws IllegalArgumentException if a path or version is invalid */
-    public static List<Operation> readPossibly(BinaryReader in) {
+    public static List<Operation> readOptionalOperations(BinaryReader in) {
         return in.readBoolean() ? readOperations(in) : List.of();
     }
 

@@ -5,7 +5,7 @@ import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ApiCodec;
 import io.fluxkeeper.core.protocol.Condition;
-import io.fluxkeeper.core.protocol.Instructions;
+import io.fluxkeeper.core.protocol.TransactionScript;
 import io.fluxkeeper.core.protocol.MalformedRequestException;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.OperationResult;
@@ -52,7 +52,7 @@ final class MultiCommand extends ServiceCommand {
         if (!source.isGiven(json)) {
             throw wrong("Missing required parameter: 'JSON', or --file FILE");
         }
-        Instructions instructions = read(source.bytes(json, environment()));
+        TransactionScript instructions = read(source.bytes(json, environment()));
         service.begin(); // the time spent reading does not count
         FluxkeeperClient client = service.forWrites();
         List<Operation> operations = instructions.operations();
@@ -74,7 +74,7 @@ final class MultiCommand extends ServiceCommand {
         }
     }
 
-    private void choose(Instructions instructions, FluxkeeperClient client, BlockingClient service)
+    private void choose(TransactionScript instructions, FluxkeeperClient client, BlockingClient service)
             throws InterruptedException {
         Condition[] when = Objects.requireNonNull(instructions.when()).toArray(Condition[]::new);
         ServerReply.Chosen chosen = service.awaitWrite(client.when(when)
@@ -89,8 +89,8 @@ final class MultiCommand extends ServiceCommand {
         chosen.results().forEach(result -> print(result, chosen.zxid()));
     }
 
-    private Instructions read(byte @Nullable [] bytes) {
-        Instructions instructions;
+    private TransactionScript read(byte @Nullable [] bytes) {
+        TransactionScript instructions;
         try {
             instructions = ApiCodec.of(ApiCodec.Format.JSON).readInstructions(Objects.requireNonNull(bytes));
         } catch (MalformedRequestException malformed) {

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.zookeeper.sasl;
 
-import io.fluxkeeper.core.protocol.StrangersText;
+import io.fluxkeeper.core.protocol.LogSanitizer;
 import io.fluxkeeper.core.znode.Identity;
 import java.net.InetSocketAddress;
 import java.util.function.Consumer;
@@ -77,14 +77,14 @@ public final class SaslExchange {
 
     private SaslStep proved(String name, byte @Nullable [] answer) {
         end();
-        LOG.info("the client at {} authenticated as sasl:{}", client, StrangersText.safe(name, LOGGED_CHARS_MAX));
+        LOG.info("the client at {} authenticated as sasl:{}", client, LogSanitizer.sanitize(name, LOGGED_CHARS_MAX));
         return new SaslStep(false, answer, new Identity("sasl", name));
     }
 
     private SaslStep refused(String why) {
         end();
-        String name = claimed.isEmpty() ? "" : " as sasl:" + StrangersText.safe(claimed, LOGGED_CHARS_MAX);
-        LOG.warn("the client at {} failed SASL authentication{}: {}", client, name, StrangersText.safe(why, LOGGED_CHARS_MAX));
+        String name = claimed.isEmpty() ? "" : " as sasl:" + LogSanitizer.sanitize(claimed, LOGGED_CHARS_MAX);
+        LOG.warn("the client at {} failed SASL authentication{}: {}", client, name, LogSanitizer.sanitize(why, LOGGED_CHARS_MAX));
         return SaslStep.REFUSED;
     }
 

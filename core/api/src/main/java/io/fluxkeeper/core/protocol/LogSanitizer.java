@@ -1,11 +1,11 @@
 package io.fluxkeeper.core.protocol;
 
 /** Sanitizes untrusted text for messages and log lines, to prevent log flooding and log injection. */
-public final class StrangersText {
-    private StrangersText() {}
+public final class LogSanitizer {
+    private LogSanitizer() {}
 
     /** Replaces each non-printable character with a question mark, and truncates the text if it is too long. */
-    public static String safe(String text, int charactersMax) {
+    public static String sanitize(String text, int charactersMax) {
         StringBuilder safe = new StringBuilder();
         text.codePoints()
                 .limit(charactersMax)

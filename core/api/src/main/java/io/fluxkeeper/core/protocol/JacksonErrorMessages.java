@@ -25,18 +25,18 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Translates Jackson exceptions into one sentence that names the field and the allowed values. */
-final class WhatIsWrong {
+final class JacksonErrorMessages {
     /** The maximum number of characters of untrusted input to quote in a message. */
     private static final int QUOTED_LENGTH_MAX = 60;
 
-    private WhatIsWrong() {}
+    private JacksonErrorMessages() {}
 
     /** The input has trailing data after the message. */
-    static final class MoreFollows extends IOException {
+    static final class TrailingDataException extends IOException {
         private static final long serialVersionUID = 1L;
     }
 
-    static MalformedRequestException with(IOException notReadable, ApiCodec.Format format) {
+    static MalformedRequestException translate(IOException notReadable, ApiCodec.Format format) {
         if (notReadable instanceof StreamConstraintsException
                 || notReadable.getCause() instanceof StreamConstraintsException) {
             return malformed("the data exceeds a limit: nesting " + ApiCodec.NESTING_DEPTH_MAX + ", field names of "
@@ -50,7 +50,7 @@ final class WhatIsWrong {
             return syntax(syntax, format);
         }
         return malformed(
-                notReadable instanceof MoreFollows
+                notReadable instanceof TrailingDataException
                         ? "something follows behind the end of the object"
                         : "the data is not " + format);
     }
@@ -169,7 +169,7 @@ final class WhatIsWrong {
     }
 
     private static String safe(String text) {
-        return StrangersText.safe(text, QUOTED_LENGTH_MAX);
+        return LogSanitizer.sanitize(text, QUOTED_LENGTH_MAX);
     }
 
     private static MalformedRequestException malformed(String message) {

@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
  * @param when the conditions; null for a multi
  * @param then may be null for no operations, and so may {@code otherwise}
  */
-public record Instructions(
+public record TransactionScript(
         @Nullable List<Operation> operations,
         @Nullable List<Condition> when,
         @Nullable List<Operation> then,
         @Nullable List<Operation> otherwise) {
-    public Instructions {
+    public TransactionScript {
         if ((operations == null) == (when == null)) {
             throw new IllegalArgumentException("exactly one of the fields operations and when must be given");
         }
