@@ -1,7 +1,7 @@
 package io.fluxkeeper.server;
 
 import io.fluxkeeper.core.journal.JournalSettings;
-import io.fluxkeeper.core.repair.Repaired;
+import io.fluxkeeper.core.repair.RepairResult;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -72,7 +72,7 @@ final class PeerSupervisor {
         });
     }
 
-    private void restart(@Nullable Repaired repaired) {
+    private void restart(@Nullable RepairResult repaired) {
         try {
             countRestart();
             if (repaired != null && !repaired.install(JournalSettings.DEFAULT)) {

@@ -6,7 +6,7 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.JointConfig;
 import io.fluxkeeper.core.consensus.Membership;
-import io.fluxkeeper.core.repair.Repaired;
+import io.fluxkeeper.core.repair.RepairResult;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.store.DamagedStateException;
 import io.fluxkeeper.server.admin.Exposition;
@@ -557,7 +557,7 @@ final class RunningPeer implements ReplicaListener {
     }
 
     /** @param repaired the repair to install before the restart; null if there is none */
-    record Restart(@Nullable Repaired repaired) {}
+    record Restart(@Nullable RepairResult repaired) {}
 
     private final class Repairs implements RepairThread.Peer {
 
@@ -593,7 +593,7 @@ final class RunningPeer implements ReplicaListener {
         }
 
         @Override
-        public void restart(@Nullable Repaired repaired) {
+        public void restart(@Nullable RepairResult repaired) {
             restart = new Restart(repaired);
             stop();
         }

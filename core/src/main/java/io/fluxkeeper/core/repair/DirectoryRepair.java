@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Searches this peer and the others for a checkpoint that can be completed, with a log that reaches the last entry this
- * peer acknowledged. Runs alongside the peer and changes nothing that the peer uses. {@link Repaired#install} installs
+ * peer acknowledged. Runs alongside the peer and changes nothing that the peer uses. {@link RepairResult#install} installs
  * the result after the peer has stopped.
  */
 public final class DirectoryRepair {
@@ -61,7 +61,7 @@ public final class DirectoryRepair {
      * @return null if some row or entry is not intact in any source
      * @throws IOException if a source fails; another attempt may succeed
      */
-    public @Nullable Repaired attempt(List<RepairSource> sources) throws IOException {
+    public @Nullable RepairResult attempt(List<RepairSource> sources) throws IOException {
         List<StateCopy> copies = statesOf(sources);
         for (StateCopy base : copies) {
             StateMeta meta = base.meta();
@@ -71,7 +71,7 @@ public final class DirectoryRepair {
             List<DurableRecord> log = new LogRebuild(acknowledged, algorithm, meta).from(sources);
             String file = log == null ? null : new StateRebuild(base, meta, copies).into(stores);
             if (log != null && file != null) {
-                return new Repaired(files, self, algorithm, acknowledged, file, meta, log, true);
+                return new RepairResult(files, self, algorithm, acknowledged, file, meta, log, true);
             }
         }
         return null;

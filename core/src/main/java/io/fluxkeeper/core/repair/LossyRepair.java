@@ -45,7 +45,7 @@ public final class LossyRepair {
      * @param report receives a message for the operator about what is lost
      * @return null unless this peer has lost its vote through damage and a newer state can be salvaged
      */
-    public @Nullable Repaired attempt(List<RepairSource> sources, Zxid applied, Consumer<String> report)
+    public @Nullable RepairResult attempt(List<RepairSource> sources, Zxid applied, Consumer<String> report)
             throws IOException {
         DamagedJournal damaged = new DamagedJournal(files);
         if (!damaged.isCurrent()) {
@@ -62,7 +62,7 @@ public final class LossyRepair {
         PartialState.Written state = salvaged.state();
         report.accept("History continues at " + end + " with what is intact at any peer. Lost: " + state.losses()
                 + (acknowledged.last().isAfter(end) ? "; the transactions up to " + acknowledged.last() : ""));
-        return new Repaired(
+        return new RepairResult(
                 files,
                 self,
                 algorithm,

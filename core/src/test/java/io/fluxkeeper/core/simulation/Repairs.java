@@ -8,7 +8,7 @@ import io.fluxkeeper.core.journal.DamagedJournal;
 import io.fluxkeeper.core.repair.DirectoryRepair;
 import io.fluxkeeper.core.repair.RepairResponder;
 import io.fluxkeeper.core.repair.RepairSource;
-import io.fluxkeeper.core.repair.Repaired;
+import io.fluxkeeper.core.repair.RepairResult;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -36,7 +36,7 @@ final class Repairs {
     }
 
     /** @return the repair to install when the peer restarts; null if no restart is needed */
-    @Nullable Repaired tick(Effect.Status status, Collection<PeerId> linked) throws IOException {
+    @Nullable RepairResult tick(Effect.Status status, Collection<PeerId> linked) throws IOException {
         SimulatedDisk disk = peer.disk();
         if (status.membership() == Membership.FOUNDED && status.serving() && mayHaveDamagedJournal) {
             new DamagedJournal(disk.files()).discard();

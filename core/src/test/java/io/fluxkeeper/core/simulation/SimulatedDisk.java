@@ -13,7 +13,7 @@ import io.fluxkeeper.core.consensus.RecoveredLog;
 import io.fluxkeeper.core.journal.FaultyFiles;
 import io.fluxkeeper.core.journal.JournalBatch;
 import io.fluxkeeper.core.journal.JournalSettings;
-import io.fluxkeeper.core.repair.Repaired;
+import io.fluxkeeper.core.repair.RepairResult;
 import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.simulation.DamageTally.Kind;
 import io.fluxkeeper.core.simulation.check.Disk;
@@ -163,7 +163,7 @@ final class SimulatedDisk implements Disk {
      * Installs a repair while the peer is down. Its next start must have everything that was durable when it lost its
      * vote.
      */
-    boolean install(Repaired repair) throws IOException {
+    boolean install(RepairResult repair) throws IOException {
         files.failForce(Integer.MAX_VALUE);
         repaired = repair.install(settings);
         return repaired;

@@ -12,7 +12,7 @@ import io.fluxkeeper.core.consensus.PeerMessage;
 import io.fluxkeeper.core.consensus.Role;
 import io.fluxkeeper.core.journal.DataDirectoryException;
 import io.fluxkeeper.core.journal.JournalBatch;
-import io.fluxkeeper.core.repair.Repaired;
+import io.fluxkeeper.core.repair.RepairResult;
 import io.fluxkeeper.core.replica.Replica;
 import io.fluxkeeper.core.replica.contract.FoldBounds;
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
@@ -367,7 +367,7 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         }
     }
 
-    private void restartWith(@Nullable Repaired repaired) throws IOException {
+    private void restartWith(@Nullable RepairResult repaired) throws IOException {
         if (repaired != null) {
             simulation.faults().restart(id, 1);
             boolean installed = disk.install(repaired);

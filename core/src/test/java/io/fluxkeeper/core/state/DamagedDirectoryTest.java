@@ -17,7 +17,7 @@ import io.fluxkeeper.core.repair.DirectoryRepair;
 import io.fluxkeeper.core.repair.LossyRepair;
 import io.fluxkeeper.core.repair.RepairResponder;
 import io.fluxkeeper.core.repair.RepairSource;
-import io.fluxkeeper.core.repair.Repaired;
+import io.fluxkeeper.core.repair.RepairResult;
 import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.store.StateTable;
 import io.fluxkeeper.core.store.VersionedStateFiles;
@@ -103,7 +103,7 @@ class DamagedDirectoryTest {
 
     @Test
     void aRepairedPeerVotesWithAllThatItHadAndKeepsLaterPromises() throws IOException {
-        Repaired repaired = Objects.requireNonNull(repairedWhile(peer -> peer.append(new DurableRecord.Epochs(5, 1))));
+        RepairResult repaired = Objects.requireNonNull(repairedWhile(peer -> peer.append(new DurableRecord.Epochs(5, 1))));
 
         assertThat(repaired.install(TestJournal.SMALL)).isTrue();
 
@@ -167,7 +167,7 @@ class DamagedDirectoryTest {
         damaged.damage(StateTable.ZNODES, "/c");
         intact.damage(StateTable.ZNODES, "/b");
         List<String> reports = new ArrayList<>();
-        Repaired partial;
+        RepairResult partial;
         try (StartedPeer peer = damaged.start(true);
                 StartedPeer other = intact.start(false)) {
             List<RepairSource> sources = List.of(damaged.source(peer), intact.source(other));
@@ -227,7 +227,7 @@ class DamagedDirectoryTest {
     }
 
     private void assertNotInstalledAfter(UnaryOperator<PersistedMembership> change) throws IOException {
-        Repaired repaired = Objects.requireNonNull(repairedWhile(peer ->
+        RepairResult repaired = Objects.requireNonNull(repairedWhile(peer ->
                 peer.append(new DurableRecord.MembershipUpdate(change.apply(peer.log().memory())))));
 
         assertThat(repaired.install(TestJournal.SMALL)).isFalse();
@@ -239,14 +239,14 @@ class DamagedDirectoryTest {
     }
 
     /** @param meanwhile what the peer does between the repair and its installation */
-    private @Nullable Repaired repairedWhile(Step meanwhile) throws IOException {
+    private @Nullable RepairResult repairedWhile(Step meanwhile) throws IOException {
         damaged.fill();
         intact.fill();
         damaged.damage(StateTable.ZNODES, "/b");
         try (StartedPeer peer = damaged.start(false);
                 StartedPeer other = intact.start(false)) {
             assertThat(peer.log().membership()).isEqualTo(Membership.LEARNER);
-            Repaired repaired =
+            RepairResult repaired =
                     Objects.requireNonNull(repair()).attempt(List.of(damaged.source(peer), intact.source(other)));
             meanwhile.run(peer);
             return repaired;

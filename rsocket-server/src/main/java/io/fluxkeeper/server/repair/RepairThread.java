@@ -10,7 +10,7 @@ import io.fluxkeeper.core.journal.JournalScan;
 import io.fluxkeeper.core.repair.DirectoryRepair;
 import io.fluxkeeper.core.repair.LossyRepair;
 import io.fluxkeeper.core.repair.RepairSource;
-import io.fluxkeeper.core.repair.Repaired;
+import io.fluxkeeper.core.repair.RepairResult;
 import io.fluxkeeper.server.loop.PeerFailure;
 import io.fluxkeeper.server.loop.PlainThread;
 import java.io.IOException;
@@ -68,7 +68,7 @@ public final class RepairThread implements PlainThread.Work {
         boolean isStateDamaged();
 
         /** @param repaired the repaired state to install between stop and start, or null for a plain restart */
-        void restart(@Nullable Repaired repaired);
+        void restart(@Nullable RepairResult repaired);
     }
 
     private final RepairDirectory directory;
@@ -201,7 +201,7 @@ public final class RepairThread implements PlainThread.Work {
         sources.addAll(others);
         DirectoryRepair exact =
                 DirectoryRepair.of(directory.files(), directory.states(), directory.self(), directory.algorithm());
-        Repaired repaired = exact == null ? null : exact.attempt(sources);
+        RepairResult repaired = exact == null ? null : exact.attempt(sources);
         if (repaired != null) {
             install(repaired, "Repaired the state file and journal with copies from peers " + linked);
             return;
@@ -209,7 +209,7 @@ public final class RepairThread implements PlainThread.Work {
         boolean allLinked = areAllLinked(linked);
         if (directory.acceptsLoss() && (allLinked || leaderlessChecks > ABSENT_PEER_CHECKS)) {
             StringBuilder report = new StringBuilder();
-            Repaired partial = new LossyRepair(
+            RepairResult partial = new LossyRepair(
                             directory.files(), directory.states(), directory.self(), directory.algorithm())
                     .attempt(sources, peer.applied(), report::append);
             if (partial != null) {
@@ -224,7 +224,7 @@ public final class RepairThread implements PlainThread.Work {
         }
     }
 
-    private void install(Repaired repaired, String what) throws IOException {
+    private void install(RepairResult repaired, String what) throws IOException {
         if (peer.hasLeader()) {
             directory.states().delete(repaired.stateFile());
         } else {
@@ -256,7 +256,7 @@ public final class RepairThread implements PlainThread.Work {
         }
     }
 
-    private void restart(@Nullable Repaired repaired) {
+    private void restart(@Nullable RepairResult repaired) {
         stopping = true;
         peer.restart(repaired);
     }

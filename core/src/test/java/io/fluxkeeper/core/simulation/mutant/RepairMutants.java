@@ -31,7 +31,7 @@ final class RepairMutants {
                     Mutant.of(
                             "repair: a peer votes with only a checkpoint",
                             KEPT,
-                            "repair/Repaired",
+                            "repair/RepairResult",
                             "records.addAll(log);",
                             ""))
             .map(Mutant::whereAMajorityIsDamaged)

@@ -22,7 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The result of a repair: a new state file and the log after it. Neither takes effect until it is installed. */
-public final class Repaired {
+public final class RepairResult {
 
     private final FileSystemPort files;
     private final PeerId self;
@@ -36,7 +36,7 @@ public final class Repaired {
      */
     private final boolean complete;
 
-    Repaired(
+    RepairResult(
             FileSystemPort files,
             PeerId self,
             Algorithm algorithm,
