@@ -24,7 +24,7 @@ import io.fluxkeeper.core.memory.MemoryBudgets;
 import io.fluxkeeper.core.memory.WatchBudget;
 import io.fluxkeeper.core.replica.Replica;
 import io.fluxkeeper.core.replica.contract.AddressAnnouncementCodec;
-import io.fluxkeeper.core.replica.contract.FoldBounds;
+import io.fluxkeeper.core.replica.contract.CheckpointBounds;
 import io.fluxkeeper.core.replica.contract.PeerAccess;
 import io.fluxkeeper.core.replica.contract.PeerFrameCodec;
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
@@ -167,7 +167,7 @@ final class PeerAssembly implements PeerParts {
                 config.replica(),
                 Flags.version(),
                 true,
-                FoldBounds.DEFAULT,
+                CheckpointBounds.DEFAULT,
                 new PeerAccess(config.access().isRestricted(), isPeerPortExposed(config)));
         watchBudget = new WatchBudget(clientLimits(config).watchBytesMax(), new AtomicLong()::addAndGet);
         Replica replica = new Replica(

@@ -31,15 +31,15 @@ final class DiskReserve {
     }
 
     /** @return whether the transaction may be proposed; if so, it has been charged to its budget */
-    boolean admit(Draft draft) {
+    boolean admit(Draft encoded) {
         Transaction.Body body;
         try {
-            body = draft.decode().body();
+            body = encoded.decode().body();
         } catch (MalformedBytesException unreadable) {
             return false;
         }
-        long cost = (long) draft.length() + ENTRY_OVERHEAD_BYTES;
-        if (draft.isWrite()) {
+        long cost = (long) encoded.length() + ENTRY_OVERHEAD_BYTES;
+        if (encoded.isWrite()) {
             boolean admitted = deleteBytes > 0 && onlyDeletes(body);
             deleteBytes -= admitted ? cost : 0;
             return admitted;

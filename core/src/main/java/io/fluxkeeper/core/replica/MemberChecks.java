@@ -3,7 +3,7 @@ package io.fluxkeeper.core.replica;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
-import io.fluxkeeper.core.replica.WriteChecks.Refusal;
+import io.fluxkeeper.core.replica.WriteChecks.WriteRejection;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.MemberList;
@@ -14,33 +14,33 @@ final class MemberChecks {
     private MemberChecks() {}
 
     /** Returns null for a valid change, and for an operation on any other znode. */
-    static @Nullable Refusal whyNot(Operation operation, StateMachine state) {
+    static @Nullable WriteRejection check(Operation operation, StateMachine state) {
         String path = operation.target();
         if (!path.startsWith(MemberList.PATH)) {
             return null; // the common case
         }
         if (path.length() > MemberList.PATH.length()) {
             return path.charAt(MemberList.PATH.length()) == '/'
-                    ? new Refusal(ErrorCode.BAD_ARGUMENTS, path, MemberList.PATH + " has no children")
+                    ? new WriteRejection(ErrorCode.BAD_ARGUMENTS, path, MemberList.PATH + " has no children")
                     : null;
         }
         boolean creates = operation instanceof Operation.Create;
         if (state.semanticsVersion() < SemanticsVersion.MEMBERS) { // an ordinary znode at this path must stay deletable
             return creates
-                    ? new Refusal(
+                    ? new WriteRejection(
                             ErrorCode.UNIMPLEMENTED,
                             path,
                             "members can be written down from semantics version " + SemanticsVersion.MEMBERS
                                     + " on, and this ensemble has " + state.semanticsVersion())
                     : null;
         }
-        String wrong = whatIsWrong(operation);
-        return wrong == null ? null : new Refusal(ErrorCode.BAD_ARGUMENTS, path, wrong);
+        String wrong = validate(operation);
+        return wrong == null ? null : new WriteRejection(ErrorCode.BAD_ARGUMENTS, path, wrong);
     }
 
     /** The list that an operation on the member list writes; null if it writes none, or an invalid one. */
     static @Nullable MemberList listIn(Operation operation) {
-        if (whatIsWrong(operation) != null) {
+        if (validate(operation) != null) {
             return null;
         }
         if (operation instanceof Operation.SetData set) {
@@ -49,7 +49,7 @@ final class MemberChecks {
         return operation instanceof Operation.Create create ? MemberList.of(create.data()) : null;
     }
 
-    private static @Nullable String whatIsWrong(Operation operation) {
+    private static @Nullable String validate(Operation operation) {
         byte[] data;
         if (operation instanceof Operation.SetData set) {
             data = set.data();

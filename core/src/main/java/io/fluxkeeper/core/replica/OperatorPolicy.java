@@ -67,8 +67,8 @@ final class OperatorPolicy {
     }
 
     /** Returns null if a client with these identities may perform the action. */
-    @Nullable Denial whyNot(Action action, List<Identity> who) {
-        if (AccessRules.isSuper(who)) {
+    @Nullable Denial check(Action action, List<Identity> identities) {
+        if (AccessRules.isSuper(identities)) {
             return null;
         }
         if (action.reserved == Reserved.ALWAYS) {
@@ -88,8 +88,8 @@ final class OperatorPolicy {
                                 + "; try another peer");
     }
 
-    boolean allows(Action action, List<Identity> who) {
-        return whyNot(action, who) == null;
+    boolean allows(Action action, List<Identity> identities) {
+        return check(action, identities) == null;
     }
 
     /** Returns a warning if access control is in use but the peer port bypasses it; otherwise null. */

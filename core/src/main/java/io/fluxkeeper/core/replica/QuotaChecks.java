@@ -17,7 +17,7 @@ final class QuotaChecks {
     private QuotaChecks() {}
 
     /** Returns null if the operation sets valid limits or none. */
-    static WriteChecks.@Nullable Refusal whyNot(Operation operation, StateMachine state) {
+    static WriteChecks.@Nullable WriteRejection check(Operation operation, StateMachine state) {
         String path = operation.target();
         if (!QuotaPaths.isLimits(path)) {
             return null; // the common case
@@ -32,19 +32,19 @@ final class QuotaChecks {
             return null;
         }
         if (state.semanticsVersion() < SemanticsVersion.QUOTAS) {
-            return new WriteChecks.Refusal(
+            return new WriteChecks.WriteRejection(
                     ErrorCode.UNIMPLEMENTED,
                     path,
                     "there are quotas from semantics version " + SemanticsVersion.QUOTAS + " on, and this ensemble has "
                             + state.semanticsVersion());
         }
         if (QuotaPaths.limitedBy(path) == null) {
-            return new WriteChecks.Refusal(
+            return new WriteChecks.WriteRejection(
                     ErrorCode.BAD_ARGUMENTS, path, "neither / nor anything in /zookeeper can have a quota");
         }
         return QuotaLimits.parse(data) != null
                 ? null
-                : new WriteChecks.Refusal(
+                : new WriteChecks.WriteRejection(
                         ErrorCode.BAD_ARGUMENTS,
                         path,
                         "the data of " + path + " are like " + EXAMPLE + ", -1 for no limit");

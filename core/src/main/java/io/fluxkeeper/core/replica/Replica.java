@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * The core of one peer: an atomic broadcast that orders transactions, the state they are applied to, and the processors
  * that handle client requests. It is a deterministic state machine without threads, clocks, sockets or disks, so the
  * same inputs give the same effects. The host (the server or the simulator) calls {@link #handle} for each input of a
- * batch, and then {@link #endOfDrain} once.
+ * batch, and then {@link #endOfBatch} once.
  */
 public final class Replica {
     /** How long a connection may leave watch items unread while other connections wait for that memory. */
@@ -46,28 +46,28 @@ public final class Replica {
 
     private final ReplicaContext context;
     private final DurabilityGate gate;
-    private final VersionDesk versions;
+    private final FeatureVersionGate versions;
     private final Attachments attachments = new Attachments();
-    private final LeaderDesk leaderDesk;
-    private final WriteDesk writes;
-    private final ValueDesk values;
-    private final ValueRepair repair;
-    private final AnswerRoom room;
-    private final ReadDesk reads;
-    private final SessionDesk sessions;
-    private final PeerDesk peer;
-    private final FrontDesk front;
-    private final LineDesk lines;
+    private final LeaderSequencer sequencer;
+    private final WriteProcessor writes;
+    private final BlobLoader values;
+    private final BlobRepair repair;
+    private final ResponseBudget responseBudget;
+    private final ReadProcessor reads;
+    private final SessionProcessor sessions;
+    private final PeerAdminProcessor peer;
+    private final RequestDispatcher dispatcher;
+    private final FifoProcessor fifo;
     private final Watches watches;
-    private final DigestDesk digests;
-    private final MembersDesk members;
-    private final Folds folds;
-    private final Deliveries deliveries;
+    private final ConsistencyChecker digests;
+    private final MembershipProcessor members;
+    private final Checkpointer checkpointer;
+    private final Applier applier;
 
     /** All processors, in the order in which their lifecycle hooks are called. */
-    private final List<Desk> desks;
+    private final List<ReplicaProcessor> processors;
 
-    private final PeerMail mail;
+    private final PeerMessageDispatcher peerMessages;
     private final Inputs inputs = new Inputs();
     private final Map<Long, StateMachine> fetched = new HashMap<>();
 
@@ -103,26 +103,26 @@ public final class Replica {
             WatchBudget watchBudget) {
         gate = new DurabilityGate(lastBatch);
         context = new ReplicaContext(config, broadcast, new Sink(), new Output(), state);
-        versions = new VersionDesk(context, versionNeeded);
-        leaderDesk = new LeaderDesk(broadcast, new TreeSizeLimit(config.bounds().treeBytesMax()), versions);
-        ForwardDesk forwards = new ForwardDesk(context, leaderDesk);
-        writes = new WriteDesk(context, attachments, leaderDesk, versions);
-        values = new ValueDesk(context, effect -> effects.add(effect));
-        repair = new ValueRepair(context, effect -> effects.add(effect));
-        room = new AnswerRoom(context, values);
-        reads = new ReadDesk(context, room);
-        sessions = new SessionDesk(context, attachments, leaderDesk, reads);
-        members = new MembersDesk(context, effect -> effects.add(effect));
-        peer = new PeerDesk(context, attachments);
-        front = new FrontDesk(context, attachments, writes, reads, sessions, this::status, versions, members, peer);
-        lines = new LineDesk(
+        versions = new FeatureVersionGate(context, versionNeeded);
+        sequencer = new LeaderSequencer(broadcast, new TreeSizeLimit(config.bounds().treeBytesMax()), versions);
+        ForwardedWriteProcessor forwards = new ForwardedWriteProcessor(context, sequencer);
+        writes = new WriteProcessor(context, attachments, sequencer, versions);
+        values = new BlobLoader(context, effect -> effects.add(effect));
+        repair = new BlobRepair(context, effect -> effects.add(effect));
+        responseBudget = new ResponseBudget(context, values);
+        reads = new ReadProcessor(context, responseBudget);
+        sessions = new SessionProcessor(context, attachments, sequencer, reads);
+        members = new MembershipProcessor(context, effect -> effects.add(effect));
+        peer = new PeerAdminProcessor(context, attachments);
+        dispatcher = new RequestDispatcher(context, attachments, writes, reads, sessions, this::status, versions, members, peer);
+        fifo = new FifoProcessor(
                 context,
-                front,
-                room,
+                dispatcher,
+                responseBudget,
                 this::overview,
                 watchBudget,
                 (connection, events) ->
-                        values.toConnection(connection, new ReplicaEffect.TellEvent(connection, events)));
+                        values.sendToConnection(connection, new ReplicaEffect.SendEvents(connection, events)));
         ReplicaConfig.Bounds bounds = config.bounds();
         watches = new Watches(
                 new Watches.Bounds(
@@ -137,13 +137,13 @@ public final class Replica {
                 state.applied(),
                 new Output());
         watches.enforcesAcls(state.enforcesAcls());
-        peer.count(watches, lines::watchesOf);
-        digests = new DigestDesk(context, effect -> effects.add(effect));
-        folds = new Folds(context);
-        deliveries =
-                new Deliveries(context, leaderDesk, writes, reads, sessions, watches, lines, digests, values, folds);
-        mail = new PeerMail(context, forwards, writes, reads, sessions, digests);
-        desks = List.of(
+        peer.setWatchSources(watches, fifo::watchesOf);
+        digests = new ConsistencyChecker(context, effect -> effects.add(effect));
+        checkpointer = new Checkpointer(context);
+        applier =
+                new Applier(context, sequencer, writes, reads, sessions, watches, fifo, digests, values, checkpointer);
+        peerMessages = new PeerMessageDispatcher(context, forwards, writes, reads, sessions, digests);
+        processors = List.of(
                 values,
                 repair,
                 sessions,
@@ -151,13 +151,13 @@ public final class Replica {
                 writes,
                 reads,
                 digests,
-                lines,
-                room,
+                fifo,
+                responseBudget,
                 context.quotas,
                 members,
-                new ContainerDesk(context, leaderDesk),
-                new ExpiryDesk(context, leaderDesk),
-                new SpaceReclaimer(context, leaderDesk),
+                new ContainerReaper(context, sequencer),
+                new TtlReaper(context, sequencer),
+                new SpaceReclaimer(context, sequencer),
                 new StallEvictor(context, attachments, watches));
     }
 
@@ -177,17 +177,17 @@ public final class Replica {
      * Ends an input batch. Applies the entries committed in the previous batch, then emits the accumulated peer
      * messages, journal records, dirty rows and replies.
      */
-    public void endOfDrain(List<ReplicaEffect> effects) {
+    public void endOfBatch(List<ReplicaEffect> effects) {
         this.effects = effects;
-        deliveries.executeDue(effects);
-        desks.forEach(Desk::endOfDrain);
+        applier.executeDue(effects);
+        processors.forEach(ReplicaProcessor::endOfBatch);
         context.broadcast.handle(new Input.EndOfBatch(), context.effects);
         reads.applied();
-        lines.flushEvents();
+        fifo.flushEvents();
         watches.catchUp(context.config.bounds().sliceMax());
         gate.flush(context.broadcast.lastCommitted(), versions.needed(), effects);
-        versions.endOfDrain(effects);
-        deliveries.endOfDrain(effects);
+        versions.endOfBatch(effects);
+        applier.endOfBatch(effects);
         if (trimmable != null) {
             effects.add(new ReplicaEffect.TrimJournal(trimmable));
             trimmable = null;
@@ -196,7 +196,7 @@ public final class Replica {
 
     /** Whether the host must run another batch even without input: applying and watch fan-out work in slices. */
     public boolean hasMoreToDo() {
-        return deliveries.areDue() || watches.hasMoreToDo() || context.broadcast.hasMoreToDo();
+        return applier.hasDueEntries() || watches.hasMoreToDo() || context.broadcast.hasMoreToDo();
     }
 
     public long znodes() {
@@ -236,7 +236,7 @@ public final class Replica {
                 writes.size(),
                 reads.size(),
                 watches.size(),
-                lines.watches());
+                fifo.watches());
     }
 
     /** Throws if the state is inconsistent. Scans the whole state, so it is meant for tests. */
@@ -258,7 +258,7 @@ public final class Replica {
                 context.broadcast.lastLogged(),
                 attachments.size(),
                 0,
-                watches.size() + lines.watches(),
+                watches.size() + fifo.watches(),
                 context.state.znodeCount(),
                 context.config.version(),
                 withWarning(withWarning(status.note(), membershipWarning()), securityWarning()));
@@ -286,7 +286,7 @@ public final class Replica {
         return context.operators.warning();
     }
 
-    private ServerReply.Overview overview(List<Identity> who) {
+    private ServerReply.Overview overview(List<Identity> identities) {
         StateMachine state = context.state;
         ServerReply.Status status = status();
         return new ServerReply.Overview(
@@ -298,7 +298,7 @@ public final class Replica {
                 context.broadcast.servingFollowers(),
                 state.settings().zooKeeperTimeoutMillisMin(),
                 state.settings().zooKeeperTimeoutMillisMax(),
-                context.operators.allows(OperatorPolicy.Action.LIST_CLIENTS, who));
+                context.operators.allows(OperatorPolicy.Action.LIST_CLIENTS, identities));
     }
 
     private void consensus(Input input) {
@@ -308,7 +308,7 @@ public final class Replica {
         }
         if (input instanceof Input.Received received && received.message() instanceof ReplicaMessage message) {
             if (gate.isUp(received.from(), received.link())) { // ignore messages from a closed link
-                message.handledBy(received.from(), received.link(), mail);
+                message.handledBy(received.from(), received.link(), peerMessages);
             }
             return;
         }
@@ -340,10 +340,10 @@ public final class Replica {
 
     private void tick() {
         context.tick++;
-        leaderDesk.tick();
-        desks.forEach(Desk::tick);
+        sequencer.tick();
+        processors.forEach(ReplicaProcessor::tick);
         watches.tick(context.tick);
-        versions.tick(leaderDesk);
+        versions.tick(sequencer);
     }
 
     /**
@@ -360,9 +360,9 @@ public final class Replica {
 
     private void storeBehind(boolean behind) {
         storeBehind = behind;
-        leaderDesk.storeBehind(behind);
+        sequencer.storeBehind(behind);
         context.broadcast.storeBehind(behind);
-        deliveries.storeBehind(behind);
+        applier.storeBehind(behind);
         if (!behind && heldBackBatch != 0) {
             long batch = heldBackBatch;
             heldBackBatch = 0;
@@ -378,7 +378,7 @@ public final class Replica {
                     Refused.of(context.state.applied(), code, "this peer is not serving; try another peer")));
         } else {
             if (subscribed.request() instanceof ClientRequest.Watch watch) {
-                context.accessTrial.watches(watch.path().value(), subscribed.identities());
+                context.aclDryRun.checkWatch(watch.path().value(), subscribed.identities());
             }
             watches.subscribe(
                     subscribed.connection(),
@@ -392,7 +392,7 @@ public final class Replica {
     private void connectionClosed(long connection) {
         attachments.connectionClosed(connection);
         watches.connectionClosed(connection);
-        desks.forEach(desk -> desk.connectionClosed(connection));
+        processors.forEach(processor -> processor.connectionClosed(connection));
     }
 
     private void statusChanged(Effect.Status next) {
@@ -403,7 +403,7 @@ public final class Replica {
                 && before.epoch() == next.epoch()
                 && before.link() == next.link();
         if (!sameTerm) {
-            deliveries.executeSlice(effects); // or committed writes would fail with "leader lost"
+            applier.executeSlice(effects); // or committed writes would fail with "leader lost"
         }
         context.status = next;
         effects.add(new ReplicaEffect.StatusChanged(next));
@@ -411,18 +411,18 @@ public final class Replica {
             return;
         }
         if (before.serving()) {
-            leaderDesk.close();
-            desks.forEach(Desk::leaderLost);
+            sequencer.close();
+            processors.forEach(ReplicaProcessor::leaderLost);
             context.notServingSinceTick = context.tick;
         }
         if (next.serving()) {
             context.everServed = true;
             if (context.isLeading()) {
-                leaderDesk.established(context.broadcast.lastLogged());
+                sequencer.established(context.broadcast.lastLogged());
                 versions.leading(context.broadcast.lastLogged());
-                versions.tick(leaderDesk); // raise a new ensemble's version before its first session opens
+                versions.tick(sequencer); // raise a new ensemble's version before its first session opens
             }
-            desks.forEach(Desk::leaderFound);
+            processors.forEach(ReplicaProcessor::leaderFound);
         }
     }
 
@@ -432,14 +432,14 @@ public final class Replica {
     }
 
     private void stateFetched(Input.SnapshotFetched input, StateMachine state) {
-        deliveries.executeAll(effects);
+        applier.executeAll(effects);
         fetched.put(input.transfer(), state);
         consensus(input.of(state.lineageSince(context.state)));
     }
 
     /** Replaces this peer's state with the fetched snapshot. */
     private void installState(Effect.InstallSnapshot install) {
-        deliveries.executeAll(effects);
+        applier.executeAll(effects);
         StateMachine state = Invariant.present(
                 fetched.remove(install.transfer()),
                 "snapshot %s cannot be installed: it was never fetched",
@@ -450,15 +450,15 @@ public final class Replica {
                 state.applied(),
                 install.zxid());
         if (install.keepOld()) {
-            folds.tellAll(effects); // the old state file is kept, so it must be complete
+            checkpointer.flushAll(effects); // the old state file is kept, so it must be complete
         }
         context.state = state;
         versions.stateReplaced(gate, effects);
         transfer(install); // must precede any effect that exposes the new state
-        folds.stateReplaced();
+        checkpointer.stateReplaced();
         watches.stateReplaced(state.changes(), state.tree(), state.applied());
         watches.enforcesAcls(state.enforcesAcls());
-        desks.forEach(Desk::stateReplaced);
+        processors.forEach(ReplicaProcessor::stateReplaced);
     }
 
     /** Dispatches each input to its processor. */
@@ -470,12 +470,12 @@ public final class Replica {
 
         @Override
         public void onRequested(ReplicaInput.Requested input) {
-            front.requested(input);
+            dispatcher.dispatch(input);
         }
 
         @Override
-        public void onInLine(ReplicaInput.InLine input) {
-            lines.requested(input);
+        public void onFifoRequested(ReplicaInput.FifoRequested input) {
+            fifo.requested(input);
         }
 
         @Override
@@ -485,7 +485,7 @@ public final class Replica {
 
         @Override
         public void onInvalidWrite(ReplicaInput.InvalidWrite input) {
-            front.invalidWrite(input);
+            dispatcher.invalidWrite(input);
         }
 
         @Override
@@ -525,8 +525,8 @@ public final class Replica {
         }
 
         @Override
-        public void onAnswersTaken(ReplicaInput.AnswersTaken input) {
-            room.taken(input.connection(), input.bytes());
+        public void onResponsesSent(ReplicaInput.ResponsesSent input) {
+            responseBudget.release(input.connection(), input.bytes());
         }
 
         @Override
@@ -542,7 +542,7 @@ public final class Replica {
         }
 
         @Override
-        public void onValuesRead(ReplicaInput.ValuesRead input) {
+        public void onBlobsRead(ReplicaInput.BlobsRead input) {
             readEnded(input.number());
         }
 
@@ -557,11 +557,11 @@ public final class Replica {
         private void readEnded(long number) {
             values.filled(number).forEach(watches::valuesSent);
             gate.filled(number);
-            room.letIn();
+            responseBudget.resume();
         }
 
         @Override
-        public void onValueChecked(ReplicaInput.ValueChecked input) {
+        public void onBlobChecked(ReplicaInput.BlobChecked input) {
             repair.checked(input.name(), input.condition());
         }
 
@@ -617,7 +617,7 @@ public final class Replica {
 
         @Override
         public void onDeliver(Effect.Deliver deliver) {
-            deliveries.add(deliver.entry());
+            applier.add(deliver.entry());
         }
 
         @Override
@@ -652,8 +652,8 @@ public final class Replica {
 
         @Override
         public void onLeaderTransferDone(Effect.LeaderTransferDone done) {
-            deliveries.executeAll(effects); // answer committed writes before the peer stops
-            peer.handedOver();
+            applier.executeAll(effects); // answer committed writes before the peer stops
+            peer.onTransferDone();
             if (context.shuttingDown) {
                 writes.shutDown();
                 effects.add(new ReplicaEffect.ReadyToStop());
@@ -662,7 +662,7 @@ public final class Replica {
 
         @Override
         public void onPinSnapshot(Effect.PinSnapshot offer) {
-            folds.stopWaiting(effects);
+            checkpointer.flushForSnapshot(effects);
             transfer(offer);
         }
 
@@ -673,7 +673,7 @@ public final class Replica {
 
         @Override
         public void onFetchSnapshot(Effect.FetchSnapshot fetch) {
-            deliveries.executeAll(effects); // the snapshot must cover every entry known to be committed
+            applier.executeAll(effects); // the snapshot must cover every entry known to be committed
             transfer(fetch);
         }
 
@@ -693,35 +693,35 @@ public final class Replica {
     private final class Output implements ReplicaOutput, WatchOutput {
         @Override
         public void reply(ReplyHandle handle, ServerReply reply) {
-            if (handle instanceof InnerHandle inner) {
+            if (handle instanceof InternalReplyHandle inner) {
                 inner.deliver(reply, context.state.applied());
             } else {
-                values.toAnybody(new ReplicaEffect.Reply(handle, reply));
+                values.sendUnordered(new ReplicaEffect.Reply(handle, reply));
             }
         }
 
         @Override
         public void answer(Caller to, ServerReply reply) {
-            if (to.handle() instanceof InnerHandle) {
+            if (to.handle() instanceof InternalReplyHandle) {
                 reply(to.handle(), reply);
             } else {
-                values.toConnection(to.connection(), new ReplicaEffect.Reply(to.handle(), reply));
+                values.sendToConnection(to.connection(), new ReplicaEffect.Reply(to.handle(), reply));
             }
         }
 
         @Override
-        public void replyInLine(long connection, ReplyHandle handle, ServerReply reply, Zxid applied) {
-            values.toConnection(connection, new ReplicaEffect.ReplyInLine(handle, reply, applied));
+        public void replyInOrder(long connection, ReplyHandle handle, ServerReply reply, Zxid applied) {
+            values.sendToConnection(connection, new ReplicaEffect.FifoReply(handle, reply, applied));
         }
 
         @Override
-        public void tell(PeerId to, long link, ReplicaMessage message) {
+        public void send(PeerId to, long link, ReplicaMessage message) {
             gate.send(to, link, message, Effect.When.NOW);
         }
 
         @Override
-        public void wouldRefuse(String who, String what, boolean first) {
-            effects.add(new ReplicaEffect.WouldRefuse(who, what, first));
+        public void wouldRefuse(String identities, String what, boolean first) {
+            effects.add(new ReplicaEffect.WouldRefuse(identities, what, first));
         }
 
         @Override
@@ -741,12 +741,12 @@ public final class Replica {
 
         @Override
         public void closeConnection(long connection, String reason) {
-            values.toConnection(connection, new ReplicaEffect.CloseConnection(connection, reason));
+            values.sendToConnection(connection, new ReplicaEffect.CloseConnection(connection, reason));
         }
 
         @Override
         public void emit(long connection, long subscription, List<WatchItem> items) {
-            values.toSubscription(subscription, new ReplicaEffect.Emit(connection, subscription, items));
+            values.sendToSubscription(subscription, new ReplicaEffect.Emit(connection, subscription, items));
         }
 
         @Override
@@ -766,12 +766,12 @@ public final class Replica {
 
         @Override
         public void end(long subscription, Refused why) {
-            values.toSubscription(subscription, new ReplicaEffect.EndSubscription(subscription, why));
+            values.sendToSubscription(subscription, new ReplicaEffect.EndSubscription(subscription, why));
         }
 
         @Override
-        public void wouldHide(ZnodePath path, List<Identity> who) {
-            context.accessTrial.shown(path.value(), who);
+        public void wouldHide(ZnodePath path, List<Identity> identities) {
+            context.aclDryRun.reportExposed(path.value(), identities);
         }
 
         @Override

@@ -16,8 +16,8 @@ final class ReplicaContext {
     final AtomicBroadcast broadcast;
     final Effects effects;
     final ReplicaOutput output;
-    final AccessTrial accessTrial = new AccessTrial(this);
-    final QuotaDesk quotas = new QuotaDesk(this);
+    final AclDryRun aclDryRun = new AclDryRun(this);
+    final QuotaMonitor quotas = new QuotaMonitor(this);
     final OperatorPolicy operators;
 
     /** Replaced when a snapshot is installed. */
@@ -73,18 +73,18 @@ final class ReplicaContext {
     }
 
     /** Whether waiting for a leader election is pointless, so that clients must go to another peer at once. */
-    boolean sendsClientsAway() {
+    boolean shouldRedirectClients() {
         return status.stalled() || hasLeft();
     }
 
     /** How long a client's request waits for a leader before the client is sent elsewhere. */
     int leaderWaitTicks() {
-        return sendsClientsAway() ? 0 : config.bounds().readWaitTicks();
+        return shouldRedirectClients() ? 0 : config.bounds().readWaitTicks();
     }
 
     /** Whether local reads are allowed: while serving, and for a grace period afterwards. */
     boolean mayRead() {
-        return status.serving() || everServed && !sendsClientsAway() && tick - notServingSinceTick <= leaderWaitTicks();
+        return status.serving() || everServed && !shouldRedirectClients() && tick - notServingSinceTick <= leaderWaitTicks();
     }
 
     /** The origin for transactions that this peer proposes itself, with no client waiting. */
@@ -92,10 +92,10 @@ final class ReplicaContext {
         return new Transaction.Origin(config.ensemble().self(), config.incarnation(), 0);
     }
 
-    void tellLeader(ReplicaMessage message) {
+    void sendToLeader(ReplicaMessage message) {
         PeerId leader = status.leader();
         if (leader != null) {
-            output.tell(leader, status.link(), message);
+            output.send(leader, status.link(), message);
         }
     }
 }

@@ -16,10 +16,10 @@ interface ReplicaOutput {
     void answer(Caller to, ServerReply reply);
 
     /** @param applied the newest zxid that the client may be shown */
-    void replyInLine(long connection, ReplyHandle handle, ServerReply reply, Zxid applied);
+    void replyInOrder(long connection, ReplyHandle handle, ServerReply reply, Zxid applied);
 
     /** Sends a message to a peer over that link, without waiting for the journal to sync. */
-    void tell(PeerId to, long link, ReplicaMessage message);
+    void send(PeerId to, long link, ReplicaMessage message);
 
     /** See {@link io.fluxkeeper.core.replica.contract.ReplicaEffect.WouldRefuse}. */
     void wouldRefuse(String who, String what, boolean first);

@@ -29,7 +29,7 @@ final class ScanThrottle {
 
     void record(long connection, ServerReply reply) {
         int znodes = reply instanceof ServerReply.Counted counted
-                ? Math.min(counted.count(), LookUps.COUNTED_MAX)
+                ? Math.min(counted.count(), ZooKeeperQueries.COUNTED_MAX)
                 : hasAbandonedScan(reply) ? ABANDONED_SCAN_ZNODES : 0;
         if (znodes > 0) {
             scannedByConnection.merge(connection, znodes, Integer::sum);

@@ -25,18 +25,18 @@ final class SessionKeys {
      *
      * @param semanticsVersion a version that every peer supports
      */
-    static byte[] toOpen(byte[] password, List<Identity> who, int semanticsVersion) {
-        return owners(who, semanticsVersion)
+    static byte[] toOpen(byte[] password, List<Identity> identities, int semanticsVersion) {
+        return owners(identities, semanticsVersion)
                 .findFirst()
                 .map(owner -> ofOwner(password, owner))
                 .orElseGet(() -> ofPassword(password));
     }
 
     /** All candidate keys for an existing session, concatenated, since this peer does not know who opened it. */
-    static byte[] toAttach(byte[] password, List<Identity> who, int semanticsVersion) {
+    static byte[] toAttach(byte[] password, List<Identity> identities, int semanticsVersion) {
         ByteArrayOutputStream keys = new ByteArrayOutputStream();
         keys.writeBytes(ofPassword(password));
-        owners(who, semanticsVersion).forEach(owner -> keys.writeBytes(ofOwner(password, owner)));
+        owners(identities, semanticsVersion).forEach(owner -> keys.writeBytes(ofOwner(password, owner)));
         return keys.toByteArray();
     }
 
@@ -45,13 +45,13 @@ final class SessionKeys {
      * certificates depend on the version. Users do not: none can exist until every peer supports them, even if this
      * peer has not yet applied the upgrade.
      */
-    private static Stream<Identity> owners(List<Identity> who, int semanticsVersion) {
-        Stream<Identity> users = withScheme(who, Users.SCHEME);
-        return semanticsVersion < SemanticsVersion.USERS ? users : Stream.concat(users, withScheme(who, CERTIFICATE));
+    private static Stream<Identity> owners(List<Identity> identities, int semanticsVersion) {
+        Stream<Identity> users = withScheme(identities, Users.SCHEME);
+        return semanticsVersion < SemanticsVersion.USERS ? users : Stream.concat(users, withScheme(identities, CERTIFICATE));
     }
 
-    private static Stream<Identity> withScheme(List<Identity> who, String scheme) {
-        return who.stream().filter(identity -> identity.scheme().equals(scheme));
+    private static Stream<Identity> withScheme(List<Identity> identities, String scheme) {
+        return identities.stream().filter(identity -> identity.scheme().equals(scheme));
     }
 
     private static byte[] ofPassword(byte[] password) {

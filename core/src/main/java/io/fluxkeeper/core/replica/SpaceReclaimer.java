@@ -8,7 +8,7 @@ import io.fluxkeeper.core.state.Transaction;
  * On the leader, makes deletes free disk space while the disks are full. The change log keeps the values of deleted
  * znodes on disk, and without new writes they would never age out, so the leader proposes truncating it.
  */
-final class SpaceReclaimer implements Desk {
+final class SpaceReclaimer implements ReplicaProcessor {
 
     /**
      * The journal is trimmed one checkpoint late, and only a transaction triggers a checkpoint. A delete is therefore
@@ -20,14 +20,14 @@ final class SpaceReclaimer implements Desk {
     private static final int INTERVAL_MILLIS = 12_000;
 
     private final ReplicaContext context;
-    private final LeaderDesk leaderDesk;
+    private final LeaderSequencer sequencer;
     private long znodes;
     private int pending;
     private long dueTick;
 
-    SpaceReclaimer(ReplicaContext context, LeaderDesk leaderDesk) {
+    SpaceReclaimer(ReplicaContext context, LeaderSequencer sequencer) {
         this.context = context;
-        this.leaderDesk = leaderDesk;
+        this.sequencer = sequencer;
     }
 
     @Override
@@ -48,10 +48,10 @@ final class SpaceReclaimer implements Desk {
     }
 
     private boolean truncate() {
-        if (!leaderDesk.isOpen(context.state) || !context.broadcast.hasDiskReserve()) {
+        if (!sequencer.isOpen(context.state) || !context.broadcast.hasDiskReserve()) {
             return false;
         }
-        Draft draft = Draft.of(context.ownOrigin(), new Transaction.TruncateChangeLog());
-        return leaderDesk.propose(draft, context.nowMillis, context.state, context.effects) != null;
+        Draft encoded = Draft.of(context.ownOrigin(), new Transaction.TruncateChangeLog());
+        return sequencer.propose(encoded, context.nowMillis, context.state, context.effects) != null;
     }
 }

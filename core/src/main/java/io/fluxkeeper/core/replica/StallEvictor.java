@@ -7,7 +7,7 @@ import java.util.TreeSet;
  * Closes the connections that have sessions or watches when this peer's disk stalls. A client that only watches sends no request that
  * could be refused, and would otherwise not notice that events have stopped.
  */
-final class StallEvictor implements Desk {
+final class StallEvictor implements ReplicaProcessor {
 
     static final String REASON = "the disk of this peer is stalled; try another peer";
 

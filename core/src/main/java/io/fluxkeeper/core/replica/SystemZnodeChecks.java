@@ -26,7 +26,7 @@ final class SystemZnodeChecks {
     private SystemZnodeChecks() {}
 
     /** Returns null for an operation that is governed by ACLs alone. */
-    static @Nullable Action actionOf(Operation operation, StateMachine state, List<Identity> who) {
+    static @Nullable Action actionOf(Operation operation, StateMachine state, List<Identity> identities) {
         String path = operation.target();
         if (!isAtOrBelow(path, TOP)) {
             return null;
@@ -44,7 +44,7 @@ final class SystemZnodeChecks {
         if (path.equals(MemberList.PATH)) {
             return Action.CHANGE_MEMBERS;
         }
-        return QuotaPaths.isBelowTop(path) && managesOwnQuota(operation, state, who)
+        return QuotaPaths.isBelowTop(path) && managesOwnQuota(operation, state, identities)
                 ? null
                 : Action.WRITE_SYSTEM_ZNODES;
     }
@@ -72,7 +72,7 @@ final class SystemZnodeChecks {
      * Whether the operation is a step in setting or removing a quota that the client administers. The parent znodes of
      * a quota are shared, so no client may give them an ACL, an ephemeral owner or a TTL.
      */
-    private static boolean managesOwnQuota(Operation operation, StateMachine state, List<Identity> who) {
+    private static boolean managesOwnQuota(Operation operation, StateMachine state, List<Identity> identities) {
         if (operation instanceof Operation.SetAcl || !OperatorPolicy.isOpen(operation.newAcl())) {
             return false;
         }
@@ -89,7 +89,7 @@ final class SystemZnodeChecks {
             return true; // creates a parent of a quota, or prunes an empty one
         }
         String subject = limited == null ? path.substring(QuotaPaths.TOP.length()) : limited;
-        List<Identity> current = Standing.of(who, state.tree());
+        List<Identity> current = Standing.of(identities, state.tree());
         return AccessRules.allow(nearest(state.tree(), subject).acl(), Acl.ADMIN, current, state.enforcesAcls());
     }
 

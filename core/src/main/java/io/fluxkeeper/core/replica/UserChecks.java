@@ -3,7 +3,7 @@ package io.fluxkeeper.core.replica;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
-import io.fluxkeeper.core.replica.WriteChecks.Refusal;
+import io.fluxkeeper.core.replica.WriteChecks.WriteRejection;
 import io.fluxkeeper.core.znode.Account;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Users;
@@ -14,7 +14,7 @@ final class UserChecks {
     private UserChecks() {}
 
     /** Returns why the operation is rejected; null if it is valid. */
-    static @Nullable Refusal whyNot(Operation operation, int semanticsVersion) {
+    static @Nullable WriteRejection check(Operation operation, int semanticsVersion) {
         if (semanticsVersion < SemanticsVersion.USERS) { // an ordinary znode here must stay deletable
             return operation instanceof Operation.Create
                     ? refusal(
@@ -24,24 +24,24 @@ final class UserChecks {
                                     + " on, and this ensemble has " + semanticsVersion)
                     : null;
         }
-        String wrong = whatIsWrong(operation);
+        String wrong = validate(operation);
         return wrong == null ? null : refusal(ErrorCode.BAD_ARGUMENTS, operation, wrong);
     }
 
-    private static @Nullable String whatIsWrong(Operation operation) {
+    private static @Nullable String validate(Operation operation) {
         if (operation instanceof Operation.SetAcl) {
             return "operators alone read and write users, and no ACL changes that";
         } else if (operation instanceof Operation.SetData set) {
-            return whatIsWrong(set.target(), set.data());
+            return validate(set.target(), set.data());
         } else if (operation instanceof Operation.Create create) {
             return create.mode() != CreateMode.PERSISTENT || create.ttl() != null
                     ? "a user is a persistent znode without a time to live"
-                    : whatIsWrong(create.target(), create.data());
+                    : validate(create.target(), create.data());
         }
         return null;
     }
 
-    private static @Nullable String whatIsWrong(String path, byte @Nullable [] data) {
+    private static @Nullable String validate(String path, byte @Nullable [] data) {
         String name = Users.nameAt(path);
         String wrong = name == null ? null : Users.whatIsWrongWithName(name);
         if (name == null || wrong != null) {
@@ -55,7 +55,7 @@ final class UserChecks {
         }
     }
 
-    private static Refusal refusal(ErrorCode code, Operation operation, String why) {
-        return new Refusal(code, operation.target(), why);
+    private static WriteRejection refusal(ErrorCode code, Operation operation, String why) {
+        return new WriteRejection(code, operation.target(), why);
     }
 }

@@ -57,7 +57,7 @@ final class WaitingReads {
     }
 
     /** The number of reads indexed by zxid or by session; for tests. */
-    int filed() {
+    int indexedCount() {
         return byZxid.values().stream().mapToInt(Set::size).sum()
                 + bySession.values().stream().mapToInt(Set::size).sum();
     }
@@ -75,7 +75,7 @@ final class WaitingReads {
         byDeadline
                 .computeIfAbsent(read.deadlineTick, tick -> new LinkedHashSet<>())
                 .add(read);
-        file(read, state);
+        index(read, state);
     }
 
     /** Passes the reads that the applied zxid now satisfies to {@code ready}. */
@@ -85,7 +85,7 @@ final class WaitingReads {
                 if (isAfterOwnWrites(state, read.request.stamp())) {
                     finish(read, ready);
                 } else {
-                    file(read, state);
+                    index(read, state);
                 }
             }
         }
@@ -101,7 +101,7 @@ final class WaitingReads {
             if (isAfterOwnWrites(state, read.request.stamp())) {
                 finish(read, ready);
             } else {
-                file(read, state);
+                index(read, state);
             }
         }
     }
@@ -121,7 +121,7 @@ final class WaitingReads {
         }
     }
 
-    private void file(WaitingRead read, StateMachine state) {
+    private void index(WaitingRead read, StateMachine state) {
         if (state.applied().compareTo(read.atLeast) < 0) {
             byZxid.computeIfAbsent(read.atLeast, z -> new LinkedHashSet<>()).add(read);
         } else {

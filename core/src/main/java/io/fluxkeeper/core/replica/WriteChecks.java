@@ -21,36 +21,36 @@ import org.jspecify.annotations.Nullable;
  */
 final class WriteChecks {
     /** Why a write is rejected. */
-    record Refusal(ErrorCode code, String path, String message) {}
+    record WriteRejection(ErrorCode code, String path, String message) {}
 
     /** The most that fits in one peer frame. Releases with earlier semantics versions accept no more. */
     private static final int ONE_FRAME_BYTES_MAX = 1_920 << 10;
 
     private final StateMachine state;
     private final OperatorPolicy operators;
-    private final List<Identity> who;
+    private final List<Identity> identities;
 
     private @Nullable String invalidOnceEnforced;
 
-    /** @param who the writer's authenticated identities */
-    WriteChecks(StateMachine state, OperatorPolicy operators, List<Identity> who) {
+    /** @param identities the writer's authenticated identities */
+    WriteChecks(StateMachine state, OperatorPolicy operators, List<Identity> identities) {
         this.state = state;
         this.operators = operators;
-        this.who = who;
+        this.identities = identities;
     }
 
     /** Returns why the operations are rejected; null if they are valid. */
-    @Nullable Refusal whyNot(List<Operation> operations) {
+    @Nullable WriteRejection check(List<Operation> operations) {
         for (Operation operation : operations) {
-            Refusal refusal = whyNot(operation);
+            WriteRejection refusal = check(operation);
             if (refusal != null) {
                 return refusal;
             }
         }
-        return state.leavesValuesInJournal() ? null : whyTooLong(operations);
+        return state.leavesValuesInJournal() ? null : checkSize(operations);
     }
 
-    private @Nullable Refusal whyTooLong(List<Operation> operations) {
+    private @Nullable WriteRejection checkSize(List<Operation> operations) {
         long bytes = 0;
         for (Operation operation : operations) {
             byte[] data = operation instanceof Operation.SetData set
@@ -60,7 +60,7 @@ final class WriteChecks {
         }
         return bytes <= ONE_FRAME_BYTES_MAX
                 ? null
-                : new Refusal(
+                : new WriteRejection(
                         ErrorCode.TOO_LARGE,
                         operations.get(0).target(),
                         "writes of more than " + ONE_FRAME_BYTES_MAX + " bytes need semantics version "
@@ -69,72 +69,72 @@ final class WriteChecks {
     }
 
     /** Validates both branches: an invalid branch is rejected even if it would not run. */
-    @Nullable Refusal whyNot(ClientRequest.When request) {
-        String later = LaterWrites.whyNotWhen(state.semanticsVersion());
+    @Nullable WriteRejection check(ClientRequest.When request) {
+        String later = FeatureChecks.checkWhenSupported(state.semanticsVersion());
         if (later != null) {
-            return new Refusal(
+            return new WriteRejection(
                     ErrorCode.UNIMPLEMENTED, request.when().get(0).path().value(), later);
         }
         for (Condition condition : request.when()) {
             String path = condition.path().value();
             // A condition would reveal whether a user of that name exists.
-            Refusal denied = Users.isWithin(path) ? whyNot(Action.ACCESS_USERS, path) : null;
+            WriteRejection denied = Users.isWithin(path) ? check(Action.ACCESS_USERS, path) : null;
             if (denied != null) {
                 return denied;
             }
         }
-        Refusal refusal = whyNot(request.then());
-        return refusal == null ? whyNot(request.otherwise()) : refusal;
+        WriteRejection refusal = check(request.then());
+        return refusal == null ? check(request.otherwise()) : refusal;
     }
 
-    private @Nullable Refusal whyNot(Operation operation) {
+    private @Nullable WriteRejection check(Operation operation) {
         String path = operation.target();
         if (operation instanceof Operation.SetAcl && !hasAccessControl()) {
-            return new Refusal(
+            return new WriteRejection(
                     ErrorCode.UNIMPLEMENTED,
                     path,
                     "ACLs can be changed from semantics version " + SemanticsVersion.ACCESS_CONTROL
                             + " on, and this ensemble has " + state.semanticsVersion());
         }
         if (operation instanceof Operation.Create create && create.ttl() != null && !hasAccessControl()) {
-            return new Refusal(
+            return new WriteRejection(
                     ErrorCode.UNIMPLEMENTED,
                     path,
                     "znodes have a time to live from semantics version " + SemanticsVersion.TTL
                             + " on, and this ensemble has " + state.semanticsVersion());
         }
-        String later = LaterWrites.whyNot(operation, state.semanticsVersion());
+        String later = FeatureChecks.checkSupported(operation, state.semanticsVersion());
         if (later != null) {
-            return new Refusal(ErrorCode.UNIMPLEMENTED, path, later);
+            return new WriteRejection(ErrorCode.UNIMPLEMENTED, path, later);
         }
-        Action action = SystemZnodeChecks.actionOf(operation, state, who);
-        Refusal denied = action == null ? null : whyNot(action, path);
+        Action action = SystemZnodeChecks.actionOf(operation, state, identities);
+        WriteRejection denied = action == null ? null : check(action, path);
         if (denied != null) {
             return denied;
         }
         if (Users.isWithin(path)) {
-            return UserChecks.whyNot(operation, state.semanticsVersion());
+            return UserChecks.check(operation, state.semanticsVersion());
         }
-        Refusal members = MemberChecks.whyNot(operation, state);
+        WriteRejection members = MemberChecks.check(operation, state);
         if (members != null) {
             return members;
         }
-        Refusal quota = QuotaChecks.whyNot(operation, state);
+        WriteRejection quota = QuotaChecks.check(operation, state);
         if (quota != null) {
             return quota;
         }
         List<Acl> acl = operation.newAcl();
-        String wrong = acl == null ? null : whatIsWrong(operation, acl);
-        return wrong == null ? null : new Refusal(ErrorCode.INVALID_ACL, path, wrong);
+        String wrong = acl == null ? null : validateAcl(operation, acl);
+        return wrong == null ? null : new WriteRejection(ErrorCode.INVALID_ACL, path, wrong);
     }
 
-    private @Nullable Refusal whyNot(Action action, String path) {
-        OperatorPolicy.Denial denial = operators.whyNot(action, who);
-        return denial == null ? null : new Refusal(denial.code(), path, denial.message());
+    private @Nullable WriteRejection check(Action action, String path) {
+        OperatorPolicy.Denial denial = operators.check(action, identities);
+        return denial == null ? null : new WriteRejection(denial.code(), path, denial.message());
     }
 
-    private @Nullable String whatIsWrong(Operation operation, List<Acl> acl) {
-        String wrong = Acls.whatIsWrong(acl, who);
+    private @Nullable String validateAcl(Operation operation, List<Acl> acl) {
+        String wrong = Acls.whatIsWrong(acl, identities);
         if (wrong != null && state.enforcesAcls()) {
             return wrong;
         }
@@ -142,7 +142,7 @@ final class WriteChecks {
             invalidOnceEnforced = operation.target();
         }
         try {
-            operation.withAcl(Acls.resolved(acl, who));
+            operation.withAcl(Acls.resolved(acl, identities));
             return null;
         } catch (IllegalArgumentException tooLong) { // the writer has too many identities
             return "with whoever you are in the place of auth, " + tooLong.getMessage();
@@ -170,7 +170,7 @@ final class WriteChecks {
             resolved.add(
                     ofUser
                             ? operation.withAcl(Users.ACL)
-                            : acl == null ? operation : operation.withAcl(Acls.resolved(acl, who)));
+                            : acl == null ? operation : operation.withAcl(Acls.resolved(acl, identities)));
         }
         return resolved;
     }

@@ -3,8 +3,8 @@
  * broadcast orders transactions, the state machine in {@code core.state} applies them, and processors handle client
  * requests. The simulator runs these same classes.
  *
- * <p>For checkpointing, see {@link io.fluxkeeper.core.replica.Folds}. For session expiry, see
- * {@link io.fluxkeeper.core.replica.SessionDesk} and {@link io.fluxkeeper.core.replica.SessionExpiry}.
+ * <p>For checkpointing, see {@link io.fluxkeeper.core.replica.Checkpointer}. For session expiry, see
+ * {@link io.fluxkeeper.core.replica.SessionProcessor} and {@link io.fluxkeeper.core.replica.SessionExpiry}.
  */
 @NullMarked
 package io.fluxkeeper.core.replica;

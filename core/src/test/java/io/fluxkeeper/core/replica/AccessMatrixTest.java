@@ -7,7 +7,7 @@ import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ReadOperation;
 import io.fluxkeeper.core.replica.AccessRows.Row;
-import io.fluxkeeper.core.replica.contract.LineRequest;
+import io.fluxkeeper.core.replica.contract.FifoRequest;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateOption;
 import io.fluxkeeper.core.znode.Identity;
@@ -39,9 +39,9 @@ class AccessMatrixTest {
             new Asker(new Identity("ip", "10.2.0.1")),
             new Asker(ADDRESS, new Identity("ip", "10.1.0.0/16")),
             new Asker(new Identity("digest", "dora:hash")),
-            new Asker(AccessScene.USER),
-            new Asker(new Identity("sasl", AccessScene.USER.id())),
-            new Asker(new Identity("x509", AccessScene.USER.id())));
+            new Asker(AccessFixture.USER),
+            new Asker(new Identity("sasl", AccessFixture.USER.id())),
+            new Asker(new Identity("x509", AccessFixture.USER.id())));
 
     /** The permission sets: none, all, each single permission, and all but each one. */
     private static final int[] GIVEN = IntStream.of(0, Acl.READ, Acl.WRITE, Acl.CREATE, Acl.DELETE, Acl.ADMIN)
@@ -63,23 +63,23 @@ class AccessMatrixTest {
             ClientRequest.ListClients.class,
             ClientRequest.MeasurePeer.class,
             ClientRequest.HandOver.class,
-            LineRequest.Refuse.class,
-            LineRequest.KeepAcl.class,
-            LineRequest.Pass.class,
-            LineRequest.Heartbeat.class,
-            LineRequest.Status.class,
-            LineRequest.Close.class);
+            FifoRequest.Refuse.class,
+            FifoRequest.KeepAcl.class,
+            FifoRequest.Pass.class,
+            FifoRequest.Heartbeat.class,
+            FifoRequest.Status.class,
+            FifoRequest.Close.class);
 
     @Test
     void everyKindOfRequestAndOperationHasARow() {
-        AccessScene scene = new AccessScene(List.of(ADDRESS), true);
+        AccessFixture scene = new AccessFixture(List.of(ADDRESS), true);
         AccessRows.all()
                 .forEach(row -> assertThat(row.does().test(scene.with(null, null)))
                         .as("%s, open", row)
                         .isTrue());
 
         Set<Object> kinds = new HashSet<>(List.of(CreateOption.values()));
-        Stream.of(ClientRequest.class, LineRequest.class, Operation.class, Condition.class, ReadOperation.class)
+        Stream.of(ClientRequest.class, FifoRequest.class, Operation.class, Condition.class, ReadOperation.class)
                 .flatMap(AccessMatrixTest::kindsOf)
                 .filter(kind -> !WITHOUT_LISTS.contains(kind))
                 .forEach(kinds::add);
@@ -98,7 +98,7 @@ class AccessMatrixTest {
     void eachNeedsWhatItsRowSaysAndNothingElse(Row row) {
         List<String> wrong = new ArrayList<>();
         for (Asker asker : ASKERS) {
-            AccessScene scene = new AccessScene(List.of(asker.proved), true);
+            AccessFixture scene = new AccessFixture(List.of(asker.proved), true);
             for (Acl line : linesFor(asker)) {
                 int given = line.identity().equals(asker.named) ? line.permissions() : 0;
                 if (!row.ofParent().isEmpty()
@@ -136,14 +136,14 @@ class AccessMatrixTest {
     @ParameterizedTest
     @MethodSource(ROWS)
     void anOperatorNeedsNothing(Row row) {
-        assertThat(row.does().test(new AccessScene(List.of(Identity.SUPER), true).with(CLOSED, CLOSED)))
+        assertThat(row.does().test(new AccessFixture(List.of(Identity.SUPER), true).with(CLOSED, CLOSED)))
                 .isTrue();
     }
 
     @ParameterizedTest
     @MethodSource(ROWS)
     void theTrialRefusesNothingAndCountsWhatWouldBe(Row row) {
-        AccessScene scene = new AccessScene(List.of(ADDRESS), false);
+        AccessFixture scene = new AccessFixture(List.of(ADDRESS), false);
 
         assertThat(row.does().test(scene.with(null, null))).isTrue();
         assertThat(scene.wouldRefuse()).isFalse();

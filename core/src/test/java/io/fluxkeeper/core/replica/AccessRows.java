@@ -1,6 +1,6 @@
 package io.fluxkeeper.core.replica;
 
-import static io.fluxkeeper.core.replica.AccessScene.isGranted;
+import static io.fluxkeeper.core.replica.AccessFixture.isGranted;
 import static io.fluxkeeper.core.znode.Acl.ADMIN;
 import static io.fluxkeeper.core.znode.Acl.CREATE;
 import static io.fluxkeeper.core.znode.Acl.DELETE;
@@ -17,7 +17,7 @@ import io.fluxkeeper.core.protocol.ReadResult;
 import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WatchScope;
-import io.fluxkeeper.core.replica.contract.LineRequest;
+import io.fluxkeeper.core.replica.contract.FifoRequest;
 import io.fluxkeeper.core.watch.Registrations.Subject;
 import io.fluxkeeper.core.watch.Registrations.Watched;
 import io.fluxkeeper.core.znode.CreateMode;
@@ -39,7 +39,7 @@ final class AccessRows {
      *
      * @param does sends the request and returns whether it succeeded
      */
-    record Row(String name, List<Integer> ofParent, List<Integer> ofZnode, Predicate<AccessScene> does) {
+    record Row(String name, List<Integer> ofParent, List<Integer> ofZnode, Predicate<AccessFixture> does) {
         @Override
         public String toString() {
             return name;
@@ -163,12 +163,12 @@ final class AccessRows {
                 "count descendants",
                 NONE,
                 READS,
-                s -> isGranted(s.ask(new LineRequest.LookUp(LineRequest.Subject.DESCENDANTS, s.znode.value()))));
+                s -> isGranted(s.ask(new FifoRequest.LookUp(FifoRequest.Subject.DESCENDANTS, s.znode.value()))));
         row(
                 "own ephemerals, by ZooKeeper's client",
                 NONE,
                 NONE,
-                s -> isGranted(s.ask(new LineRequest.LookUp(LineRequest.Subject.EPHEMERALS, s.parent.value()))));
+                s -> isGranted(s.ask(new FifoRequest.LookUp(FifoRequest.Subject.EPHEMERALS, s.parent.value()))));
         request(
                 "own ephemerals",
                 NONE,
@@ -183,7 +183,7 @@ final class AccessRows {
                 READS,
                 s -> s.shows(new ClientRequest.Observe(s.znode, null, null, null, true, null, null)));
         for (WatchScope scope : WatchScope.values()) {
-            Function<AccessScene, ClientRequest.Watch> watch = s -> new ClientRequest.Watch(
+            Function<AccessFixture, ClientRequest.Watch> watch = s -> new ClientRequest.Watch(
                     scope == WatchScope.ZNODE ? s.znode : s.parent,
                     scope,
                     null,
@@ -202,36 +202,36 @@ final class AccessRows {
                 "persistent watch",
                 NONE,
                 READS,
-                s -> s.tells(new LineRequest.Watch(Subject.PERSISTENT, s.znode.value()), set(s)));
+                s -> s.tells(new FifoRequest.Watch(Subject.PERSISTENT, s.znode.value()), set(s)));
         row(
                 "persistent watch of children",
                 READS,
                 NONE,
-                s -> s.tells(new LineRequest.Watch(Subject.PERSISTENT, s.parent.value()), delete(s)));
+                s -> s.tells(new FifoRequest.Watch(Subject.PERSISTENT, s.parent.value()), delete(s)));
         row(
                 "recursive watch",
                 READS,
                 READS,
-                s -> s.tells(new LineRequest.Watch(Subject.RECURSIVE, s.parent.value()), delete(s)));
+                s -> s.tells(new FifoRequest.Watch(Subject.RECURSIVE, s.parent.value()), delete(s)));
         row(
                 "restored watch",
                 NONE,
                 READS,
-                s -> s.tells(new LineRequest.Restore(
+                s -> s.tells(new FifoRequest.Restore(
                         new Watched(Zxid.ZERO, List.of(s.znode.value()), List.of(), List.of()))));
         row(
                 "end a watch",
                 NONE,
                 NONE,
-                s -> isGranted(s.ask(new LineRequest.FindWatches(Set.of(Subject.DATA), s.znode.value(), true))));
+                s -> isGranted(s.ask(new FifoRequest.FindWatches(Set.of(Subject.DATA), s.znode.value(), true))));
     }
 
-    private void row(String name, List<Integer> ofParent, List<Integer> ofZnode, Predicate<AccessScene> does) {
+    private void row(String name, List<Integer> ofParent, List<Integer> ofZnode, Predicate<AccessFixture> does) {
         rows.add(new Row(name, ofParent, ofZnode, does));
     }
 
     private void request(
-            String name, List<Integer> ofParent, List<Integer> ofZnode, Function<AccessScene, ClientRequest> request) {
+            String name, List<Integer> ofParent, List<Integer> ofZnode, Function<AccessFixture, ClientRequest> request) {
         row(name, ofParent, ofZnode, s -> isGranted(s.ask(request.apply(s))));
     }
 
@@ -240,13 +240,13 @@ final class AccessRows {
             String name,
             List<Integer> ofParent,
             List<Integer> ofZnode,
-            Function<AccessScene, ClientRequest.TreeWrite> write) {
+            Function<AccessFixture, ClientRequest.TreeWrite> write) {
         request(name, ofParent, ofZnode, write::apply);
         row(name + ", in a multi", ofParent, ofZnode, s -> {
             List<Operation> operations = List.of(
                     new Operation.Check(ZnodePath.ROOT, -1),
                     write.apply(s).operations().get(0));
-            return isGranted(s.ask(new LineRequest.Write(operations, true)));
+            return isGranted(s.ask(new FifoRequest.Write(operations, true)));
         });
     }
 
@@ -270,11 +270,11 @@ final class AccessRows {
                 name + ", by ZooKeeper's client",
                 NONE,
                 ofZnode,
-                s -> isGranted(s.ask(new LineRequest.Read(
+                s -> isGranted(s.ask(new FifoRequest.Read(
                         s.znode.value(), read.apply(s.znode).alone(), null, false))));
         row(name + ", in a multi of ZooKeeper's client", NONE, ofZnode, s -> {
             ServerReply reply =
-                    s.ask(new LineRequest.ReadAll(List.of(read.apply(s.znode).alone())));
+                    s.ask(new FifoRequest.ReadAll(List.of(read.apply(s.znode).alone())));
             return isGranted(((ServerReply.AllRead) reply).replies().get(0));
         });
     }
@@ -283,11 +283,11 @@ final class AccessRows {
         return new ClientRequest.Create(path.value(), null, mode, null, null, options, null);
     }
 
-    private static Operation set(AccessScene scene) {
+    private static Operation set(AccessFixture scene) {
         return new Operation.SetData(scene.znode, null, -1);
     }
 
-    private static Operation delete(AccessScene scene) {
+    private static Operation delete(AccessFixture scene) {
         return new Operation.Delete(scene.znode, -1);
     }
 }

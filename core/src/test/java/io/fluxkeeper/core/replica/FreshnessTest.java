@@ -10,8 +10,8 @@ import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
-import io.fluxkeeper.core.replica.contract.ReplicaMessage.ReadIndexAnswered;
-import io.fluxkeeper.core.replica.contract.ReplicaMessage.ReadIndexAsked;
+import io.fluxkeeper.core.replica.contract.ReplicaMessage.ReadIndexResponse;
+import io.fluxkeeper.core.replica.contract.ReplicaMessage.ReadIndexRequest;
 import io.fluxkeeper.core.state.Transaction;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
@@ -65,11 +65,11 @@ class FreshnessTest {
     void aFollowerAsksItsLeaderAndWaitsUntilItHasAppliedTheIndex() {
         harness.follows();
         harness.drain(ask("read", get(linearizable())));
-        long token = harness.told(ReadIndexAsked.class).get(0).token();
+        long token = harness.told(ReadIndexRequest.class).get(0).token();
         Zxid index = Zxid.of(ReplicaHarness.EPOCH, 2);
 
         harness.deliver(expiry());
-        harness.drain(harness.from(new ReadIndexAnswered(ReplicaHarness.EPOCH, token, index)));
+        harness.drain(harness.from(new ReadIndexResponse(ReplicaHarness.EPOCH, token, index)));
         assertThat(harness.reply("read")).isNull();
         harness.deliver(expiry());
 
@@ -94,9 +94,9 @@ class FreshnessTest {
                 ask("at least", get(new ReadStamp(null, 0, Zxid.of(9, 9)))),
                 ask("not confirmed", get(linearizable())),
                 ask("not applied", get(linearizable())));
-        long token = harness.told(ReadIndexAsked.class).get(1).token();
+        long token = harness.told(ReadIndexRequest.class).get(1).token();
         harness.ticks(WAIT - 1);
-        harness.drain(harness.from(new ReadIndexAnswered(ReplicaHarness.EPOCH, token, Zxid.of(9, 9))));
+        harness.drain(harness.from(new ReadIndexResponse(ReplicaHarness.EPOCH, token, Zxid.of(9, 9))));
         assertThat(harness.reply("not applied")).isNull();
 
         harness.ticks(1);

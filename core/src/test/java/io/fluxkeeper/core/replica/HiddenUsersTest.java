@@ -9,8 +9,8 @@ import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.ServerReply;
-import io.fluxkeeper.core.replica.contract.LineRequest;
-import io.fluxkeeper.core.replica.contract.LineRequest.LookUp;
+import io.fluxkeeper.core.replica.contract.FifoRequest;
+import io.fluxkeeper.core.replica.contract.FifoRequest.LookUp;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.session.EnsembleSettings;
@@ -51,13 +51,13 @@ class HiddenUsersTest {
                     .deliverAll();
             assertThat(peer.reply(path)).isInstanceOf(ServerReply.Created.class);
         }
-        answer(new LineRequest.Connect(Zxid.ZERO, 40_000, null, new byte[16]));
+        answer(new FifoRequest.Connect(Zxid.ZERO, 40_000, null, new byte[16]));
     }
 
-    private ServerReply answer(LineRequest request) {
+    private ServerReply answer(FifoRequest request) {
         ReplicaHarness.Call call = new ReplicaHarness.Call("line " + ++asked);
-        peer.drain(new ReplicaInput.InLine(LINE, call, request, SPY)).deliverAll();
-        return peer.asked(ReplicaEffect.ReplyInLine.class).stream()
+        peer.drain(new ReplicaInput.FifoRequested(LINE, call, request, SPY)).deliverAll();
+        return peer.asked(ReplicaEffect.FifoReply.class).stream()
                 .filter(reply -> reply.handle().equals(call))
                 .findFirst()
                 .orElseThrow()
@@ -74,15 +74,15 @@ class HiddenUsersTest {
             ClientRequest.ReadRequest exists = new ClientRequest.Exists(new ZnodePath(path), ReadStamp.NONE);
             Watched watched = new Watched(Zxid.ZERO, List.of(path), List.of(path), List.of(path), List.of(), List.of());
             List<String> answers = new ArrayList<>();
-            for (LineRequest request : List.of(
-                    new LineRequest.Read(path, exists, Subject.DATA, true),
-                    new LineRequest.ReadAll(List.of(exists)),
-                    new LookUp(LineRequest.Subject.DESCENDANTS, path),
-                    new LineRequest.FindWatches(Set.of(Subject.DATA), path, false),
-                    new LineRequest.Restore(watched))) {
+            for (FifoRequest request : List.of(
+                    new FifoRequest.Read(path, exists, Subject.DATA, true),
+                    new FifoRequest.ReadAll(List.of(exists)),
+                    new LookUp(FifoRequest.Subject.DESCENDANTS, path),
+                    new FifoRequest.FindWatches(Set.of(Subject.DATA), path, false),
+                    new FifoRequest.Restore(watched))) {
                 answers.add(answer(request).toString().replace(name, "NAME"));
             }
-            answers.add(peer.asked(ReplicaEffect.TellEvent.class).toString());
+            answers.add(peer.asked(ReplicaEffect.SendEvents.class).toString());
             told.add(answers);
         }
         assertThat(told.get(0)).isEqualTo(told.get(1));
@@ -105,7 +105,7 @@ class HiddenUsersTest {
     void whatIsNoPathIsAnsweredToo() {
         begin(1);
         for (String path : List.of("", "x", "/a/", Users.PATH + "/")) {
-            assertThat(answer(new LookUp(LineRequest.Subject.DESCENDANTS, path)))
+            assertThat(answer(new LookUp(FifoRequest.Subject.DESCENDANTS, path)))
                     .isInstanceOfSatisfying(
                             ServerReply.Refused.class,
                             refused -> assertThat(refused.code()).isIn(ErrorCode.NO_NODE, ErrorCode.NO_AUTH));

@@ -22,7 +22,7 @@ import io.fluxkeeper.core.protocol.ServerReply.Refused;
 import io.fluxkeeper.core.protocol.WatchItem;
 import io.fluxkeeper.core.protocol.WatchScope;
 import io.fluxkeeper.core.protocol.WriteStamp;
-import io.fluxkeeper.core.replica.contract.LineRequest;
+import io.fluxkeeper.core.replica.contract.FifoRequest;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.session.EnsembleSettings;
@@ -173,7 +173,7 @@ final class RandomSequence {
         client.cxid = 0;
         watchers.isKnown(client.connection, client.who);
         ServerReply reply = client.inLine
-                ? ask(client, new LineRequest.Connect(Zxid.ZERO, 10_000, null, new byte[16]))
+                ? ask(client, new FifoRequest.Connect(Zxid.ZERO, 10_000, null, new byte[16]))
                 : ask(client, new ClientRequest.OpenSession(10_000, null, null, null));
         client.session = ((ServerReply.SessionOpened) reply).session();
         logged();
@@ -185,7 +185,7 @@ final class RandomSequence {
         logged();
         changed();
         ServerReply reply = client.inLine
-                ? ask(client, new LineRequest.Close())
+                ? ask(client, new FifoRequest.Close())
                 : ask(
                         client,
                         new ClientRequest.CloseSession(new WriteStamp(client.session, client.cxid + 1, client.cxid)));
@@ -241,7 +241,7 @@ final class RandomSequence {
             met.add(refused.code());
         }
         ServerReply reply = client.inLine
-                ? ask(client, new LineRequest.Write(wanted, multi))
+                ? ask(client, new FifoRequest.Write(wanted, multi))
                 : ask(client, request(wanted, multi, stamped ? nextStamp(client) : null));
         requireAnswer(client, wanted, expected, reply);
     }
@@ -306,7 +306,7 @@ final class RandomSequence {
         if (client.inLine && random.nextInt(6) == 0) {
             String path = operations.path();
             ServerReply expected = model.countBelow(path, client.who);
-            LineRequest count = new LineRequest.LookUp(LineRequest.Subject.DESCENDANTS, path);
+            FifoRequest count = new FifoRequest.LookUp(FifoRequest.Subject.DESCENDANTS, path);
             requireAnswer(client, count, expected, ask(client, count));
             return;
         }
@@ -328,7 +328,7 @@ final class RandomSequence {
         if (watched != null && !(expected instanceof Refused)) {
             watchers.add(client.connection, watched, path);
         }
-        requireAnswer(client, request, expected, ask(client, new LineRequest.Read(path, request, watched, exists)));
+        requireAnswer(client, request, expected, ask(client, new FifoRequest.Read(path, request, watched, exists)));
     }
 
     private void list(Client client) {
@@ -348,12 +348,12 @@ final class RandomSequence {
         if (random.nextInt(3) > 0) {
             watchers.add(client.connection, subject, path);
             model.watches(path, client.who);
-            ask(client, new LineRequest.Watch(subject, path));
+            ask(client, new FifoRequest.Watch(subject, path));
         } else {
             boolean found = watchers.end(client.connection, Set.of(subject), path)
                     || model.tree.rows.containsKey(path)
                             && !model.access(client.who).may(model.tree.get(path).acl, Acl.READ);
-            ServerReply reply = ask(client, new LineRequest.FindWatches(Set.of(subject), path, true));
+            ServerReply reply = ask(client, new FifoRequest.FindWatches(Set.of(subject), path, true));
             assertThat(reply).isEqualTo(new ServerReply.WatchesFound(model.applied, found));
         }
     }
@@ -486,10 +486,10 @@ final class RandomSequence {
         return answer(call);
     }
 
-    private ServerReply ask(Client client, LineRequest request) {
+    private ServerReply ask(Client client, FifoRequest request) {
         trace.add(client + " asks " + request);
         ReplicaHarness.Call call = new ReplicaHarness.Call("" + ++lastNumber);
-        harness.drain(new ReplicaInput.InLine(client.connection, call, request, client.who))
+        harness.drain(new ReplicaInput.FifoRequested(client.connection, call, request, client.who))
                 .deliverAll();
         return answer(call);
     }
@@ -499,7 +499,7 @@ final class RandomSequence {
         for (ReplicaEffect.Reply reply : harness.asked(ReplicaEffect.Reply.class)) {
             found = reply.handle().equals(call) ? reply.reply() : found;
         }
-        for (ReplicaEffect.ReplyInLine reply : harness.asked(ReplicaEffect.ReplyInLine.class)) {
+        for (ReplicaEffect.FifoReply reply : harness.asked(ReplicaEffect.FifoReply.class)) {
             found = reply.handle().equals(call) ? reply.reply() : found;
         }
         trace.add("  " + found);
@@ -508,15 +508,15 @@ final class RandomSequence {
     }
 
     private void requireAnswer(Client client, Object what, ServerReply expected, ServerReply reply) {
-        assertThat(Told.text(reply))
+        assertThat(ResponseText.text(reply))
                 .as(() -> client + " asks " + what + "\n" + model.tree)
-                .isEqualTo(Told.text(expected));
+                .isEqualTo(ResponseText.text(expected));
     }
 
     /** Compares the peer's output since the last call with the model. */
     private void told() {
         TreeMap<Long, List<WatchedEvent>> events = new TreeMap<>();
-        for (ReplicaEffect.TellEvent told : harness.asked(ReplicaEffect.TellEvent.class)) {
+        for (ReplicaEffect.SendEvents told : harness.asked(ReplicaEffect.SendEvents.class)) {
             told.events().forEach(events.computeIfAbsent(told.connection(), c -> new ArrayList<>())::add);
         }
         assertThat(events).isEqualTo(watchers.take());
@@ -524,7 +524,7 @@ final class RandomSequence {
             for (Subscriber subscriber : subscribers) {
                 if (subscriber.id == emit.subscription()) {
                     for (WatchItem item : emit.items()) {
-                        subscriber.got.add(Told.text(item));
+                        subscriber.got.add(ResponseText.text(item));
                     }
                 }
             }
@@ -533,7 +533,7 @@ final class RandomSequence {
             List<WatchItem> expected = subscriber.expected.items;
             assertThat(subscriber.got)
                     .as("%s", subscriber.expected)
-                    .isEqualTo(expected.stream().map(Told::text).toList());
+                    .isEqualTo(expected.stream().map(ResponseText::text).toList());
         }
         assertThat(harness.asked(ReplicaEffect.WouldRefuse.class))
                 .extracting(ReplicaEffect.WouldRefuse::what)

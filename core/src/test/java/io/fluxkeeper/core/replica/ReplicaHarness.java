@@ -138,7 +138,7 @@ final class ReplicaHarness {
             replica.handle(input, nowMillis, effects);
         }
         do {
-            replica.endOfDrain(effects);
+            replica.endOfBatch(effects);
         } while (replica.hasMoreToDo());
         return this;
     }
@@ -171,7 +171,7 @@ final class ReplicaHarness {
 
     /** A message to the other peer. */
     Effect send() {
-        return new Effect.Send(OTHER, LINK, new ReplicaMessage.ReadIndexAsked(EPOCH, 1), Effect.When.NOW);
+        return new Effect.Send(OTHER, LINK, new ReplicaMessage.ReadIndexRequest(EPOCH, 1), Effect.When.NOW);
     }
 
     /** Makes the broadcast emit this effect now. */

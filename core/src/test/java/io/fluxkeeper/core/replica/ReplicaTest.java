@@ -480,7 +480,7 @@ class ReplicaTest {
         effects.clear();
         replica.handle(input, 1_000, effects);
         do {
-            replica.endOfDrain(effects);
+            replica.endOfBatch(effects);
         } while (replica.hasMoreToDo());
         List<ServerReply> replies = replies();
         return replies.isEmpty() ? null : replies.get(0);

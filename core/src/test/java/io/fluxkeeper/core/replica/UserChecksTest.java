@@ -30,8 +30,8 @@ class UserChecksTest {
         StateHarness harness = new StateHarness();
         WriteChecksTest.raise(harness, semanticsVersion);
         OperatorPolicy policy = new OperatorPolicy(PeerAccess.DEFAULT, () -> harness.state, () -> true);
-        WriteChecks.Refusal why = new WriteChecks(harness.state, policy, operator ? List.of(Identity.SUPER) : List.of())
-                .whyNot(List.of(operation));
+        WriteChecks.WriteRejection why = new WriteChecks(harness.state, policy, operator ? List.of(Identity.SUPER) : List.of())
+                .check(List.of(operation));
         return why == null ? null : why.code();
     }
 
@@ -60,7 +60,7 @@ class UserChecksTest {
         }) {
             assertThat(code(wrong, SemanticsVersion.USERS, true)).isEqualTo(ErrorCode.BAD_ARGUMENTS);
         }
-        assertThat(Objects.requireNonNull(UserChecks.whyNot(
+        assertThat(Objects.requireNonNull(UserChecks.check(
                                 create(Users.pathOf("a b"), CreateMode.PERSISTENT), SemanticsVersion.USERS))
                         .message())
                 .contains("64 letters");

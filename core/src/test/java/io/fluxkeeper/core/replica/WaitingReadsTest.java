@@ -30,13 +30,13 @@ class WaitingReadsTest {
                 new SessionId(state.apply(Zxid.of(1, 1), open()).attached().value());
         reads.add(read(session, 0, FAR), state);
         reads.add(read(session, 5, Zxid.ZERO), state);
-        assertThat(reads.filed()).isEqualTo(2);
+        assertThat(reads.indexedCount()).isEqualTo(2);
 
         reads.expire(100, late::add);
 
         assertThat(late).hasSize(2);
         assertThat(reads.size()).isZero();
-        assertThat(reads.filed()).isZero();
+        assertThat(reads.indexedCount()).isZero();
     }
 
     private static byte[] open() {

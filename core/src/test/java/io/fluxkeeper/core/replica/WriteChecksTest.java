@@ -46,13 +46,13 @@ class WriteChecksTest {
         raise(harness, SemanticsVersion.ACCESS_CONTROL - 1L);
         WriteChecks checks = checks(harness);
 
-        WriteChecks.Refusal refusal = checks.whyNot(List.of(operation));
+        WriteChecks.WriteRejection refusal = checks.check(List.of(operation));
 
         assertThat(refusal.code()).isEqualTo(ErrorCode.UNIMPLEMENTED);
         assertThat(refusal.path()).isEqualTo("/a");
         assertThat(refusal.message()).contains("from semantics version 4 on", "this ensemble has 3");
         raise(harness, SemanticsVersion.known());
-        assertThat(checks.whyNot(List.of(operation))).isNull();
+        assertThat(checks.check(List.of(operation))).isNull();
     }
 
     @Test
@@ -62,10 +62,10 @@ class WriteChecksTest {
         WriteChecks checks = checks(harness);
         Operation half = new Operation.SetData(ZnodePath.of("/a"), new byte[1 << 20], -1);
 
-        assertThat(checks.whyNot(List.of(half))).isNull();
-        assertThat(checks.whyNot(List.of(half, half)).code()).isEqualTo(ErrorCode.TOO_LARGE);
+        assertThat(checks.check(List.of(half))).isNull();
+        assertThat(checks.check(List.of(half, half)).code()).isEqualTo(ErrorCode.TOO_LARGE);
         raise(harness, SemanticsVersion.VALUES_IN_JOURNAL);
-        assertThat(checks.whyNot(List.of(half, half))).isNull();
+        assertThat(checks.check(List.of(half, half))).isNull();
     }
 
     @Test
@@ -75,18 +75,18 @@ class WriteChecksTest {
         WriteChecks checks = checks(harness);
         List<Condition> when = List.of(Condition.exists("/a"));
         Operation config = new Operation.SetData(ZnodePath.of("/zookeeper/config"), null, -1);
-        assertThat(checks.whyNot(new ClientRequest.When(when, List.of(), List.of(), null))
+        assertThat(checks.check(new ClientRequest.When(when, List.of(), List.of(), null))
                         .message())
                 .isEqualTo("there are conditions from semantics version 4 on, and this ensemble has 3");
 
         raise(harness, SemanticsVersion.known());
 
-        assertThat(checks.whyNot(new ClientRequest.When(when, List.of(), List.of(), null)))
+        assertThat(checks.check(new ClientRequest.When(when, List.of(), List.of(), null)))
                 .isNull();
-        assertThat(checks.whyNot(new ClientRequest.When(when, List.of(config), List.of(), null))
+        assertThat(checks.check(new ClientRequest.When(when, List.of(config), List.of(), null))
                         .code())
                 .isEqualTo(ErrorCode.NO_AUTH);
-        assertThat(checks.whyNot(new ClientRequest.When(when, List.of(), List.of(config), null))
+        assertThat(checks.check(new ClientRequest.When(when, List.of(), List.of(config), null))
                         .code())
                 .isEqualTo(ErrorCode.NO_AUTH);
     }
@@ -108,10 +108,10 @@ class WriteChecksTest {
         List<Operation> change = List.of(new Operation.SetData(ZnodePath.of(MemberList.PATH), null, -1));
 
         assertThat(new WriteChecks(harness.state, policy, List.of())
-                        .whyNot(change)
+                        .check(change)
                         .code())
                 .isEqualTo(ErrorCode.NOT_SERVING);
-        assertThat(new WriteChecks(harness.state, policy, List.of(Identity.SUPER)).whyNot(change))
+        assertThat(new WriteChecks(harness.state, policy, List.of(Identity.SUPER)).check(change))
                 .isNull();
     }
 }

@@ -1,7 +1,7 @@
 package io.fluxkeeper.core.simulation;
 
 import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.core.replica.contract.FoldBounds;
+import io.fluxkeeper.core.replica.contract.CheckpointBounds;
 import io.fluxkeeper.core.value.ValueName;
 import java.nio.ByteBuffer;
 import java.util.SplittableRandom;
@@ -14,7 +14,7 @@ final class LargeValues {
     static final long FIRST_SEED = 10_000_000;
 
     /** Flush bounds scaled down for the simulation, so that the change log is flushed ahead of pending rows. */
-    static final FoldBounds FOLDS = new FoldBounds(20, 1_000, 3_000, 30_000);
+    static final CheckpointBounds FOLDS = new CheckpointBounds(20, 1_000, 3_000, 30_000);
 
     private LargeValues() {}
 

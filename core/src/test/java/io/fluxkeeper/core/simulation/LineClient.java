@@ -9,7 +9,7 @@ import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WriteStamp;
-import io.fluxkeeper.core.replica.contract.LineRequest;
+import io.fluxkeeper.core.replica.contract.FifoRequest;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.replica.contract.ReplyHandle;
 import io.fluxkeeper.core.simulation.check.Call;
@@ -34,12 +34,12 @@ final class LineClient {
     private static final class Sent implements ReplyHandle {
         private final LineClient client;
         private final long connection;
-        private final LineRequest request;
+        private final FifoRequest request;
 
         /** The call as reported to the checkers; null if none of them needs it. */
         private final @Nullable Call call;
 
-        private Sent(LineClient client, LineRequest request, @Nullable Call call) {
+        private Sent(LineClient client, FifoRequest request, @Nullable Call call) {
             this.client = client;
             this.connection = client.connection;
             this.request = request;
@@ -180,7 +180,7 @@ final class LineClient {
         byte[] known = session == null ? null : password;
         int timeout = habits.sessionMillis();
         send(
-                new LineRequest.Connect(seen, timeout, session, password.clone()),
+                new FifoRequest.Connect(seen, timeout, session, password.clone()),
                 call(new ClientRequest.OpenSession(timeout, session, known, seen), simulation.now(), false));
     }
 
@@ -194,11 +194,11 @@ final class LineClient {
             syncedAt = simulation.now();
             write(new ClientRequest.Multi(SYNC, nextStamp()));
         } else if (luck < 99 || simulation.isHealing()) {
-            send(new LineRequest.Refuse(ErrorCode.NODE_EXISTS, "/"), null);
+            send(new FifoRequest.Refuse(ErrorCode.NODE_EXISTS, "/"), null);
         } else {
             closing = true;
             ClientRequest close = new ClientRequest.CloseSession(nextStamp());
-            send(new LineRequest.Close(), call(close, simulation.now(), false));
+            send(new FifoRequest.Close(), call(close, simulation.now(), false));
         }
     }
 
@@ -215,7 +215,7 @@ final class LineClient {
 
     private void write(ClientRequest.WriteRequest request) {
         boolean multi = request instanceof ClientRequest.Multi;
-        send(new LineRequest.Write(WriteOutcomes.operationsOf(request), multi), call(request, simulation.now(), false));
+        send(new FifoRequest.Write(WriteOutcomes.operationsOf(request), multi), call(request, simulation.now(), false));
     }
 
     /** A read that follows a sync is linearizable. */
@@ -226,7 +226,7 @@ final class LineClient {
         boolean watches = watching && random.nextBoolean();
         boolean synced = syncedAt >= 0;
         send(
-                new LineRequest.Read(
+                new FifoRequest.Read(
                         pathOf(read), read, watches ? subject : null, read instanceof ClientRequest.Exists),
                 call(read, synced ? syncedAt : simulation.now(), synced));
     }
@@ -239,7 +239,7 @@ final class LineClient {
     }
 
     private void heartbeat() {
-        send(new LineRequest.Heartbeat(), call(new ClientRequest.Heartbeat(session), simulation.now(), false));
+        send(new FifoRequest.Heartbeat(), call(new ClientRequest.Heartbeat(session), simulation.now(), false));
     }
 
     private Call call(ClientRequest request, long invokedAt, boolean linearizable) {
@@ -248,12 +248,12 @@ final class LineClient {
         return call;
     }
 
-    private void send(LineRequest request, @Nullable Call call) {
+    private void send(FifoRequest request, @Nullable Call call) {
         Sent sent = new Sent(this, request, call);
-        if (!(request instanceof LineRequest.Heartbeat)) {
+        if (!(request instanceof FifoRequest.Heartbeat)) {
             underWay.add(sent);
         }
-        at().take(new ReplicaInput.InLine(connection, sent, request, List.of()));
+        at().take(new ReplicaInput.FifoRequested(connection, sent, request, List.of()));
     }
 
     private SimulatedPeer at() {
@@ -291,7 +291,7 @@ final class LineClient {
         simulation.trace().event("client " + number, applied.value(), () -> sent + " -> " + reply + " at " + applied);
         lastProgress = simulation.tick();
         boolean expired = reply instanceof ServerReply.Refused refused && refused.code() == ErrorCode.SESSION_EXPIRED;
-        if (!(sent.request instanceof LineRequest.Heartbeat)) {
+        if (!(sent.request instanceof FifoRequest.Heartbeat)) {
             inTurn(sent, applied);
         }
         if (expired) {
@@ -308,11 +308,11 @@ final class LineClient {
         } else if (reply instanceof ServerReply.SessionClosed) {
             done++;
             sessionOver();
-        } else if (sent.request instanceof LineRequest.Restore) {
+        } else if (sent.request instanceof FifoRequest.Restore) {
             watches.restored(applied);
-        } else if (!(sent.request instanceof LineRequest.Heartbeat)) {
+        } else if (!(sent.request instanceof FifoRequest.Heartbeat)) {
             done++;
-            if (sent.request instanceof LineRequest.Read read && read.watched() != null) {
+            if (sent.request instanceof FifoRequest.Read read && read.watched() != null) {
                 watches.set(read.watched(), read.path(), read.watchAbsent(), applied);
             }
         }
@@ -327,7 +327,7 @@ final class LineClient {
             throw new Violation("replies never go back", "%s is answered at %s, behind %s", sent, applied, seen);
         }
         watches.shown(applied);
-        if (!(sent.request instanceof LineRequest.Connect)) { // ZooKeeper's connect response has no zxid
+        if (!(sent.request instanceof FifoRequest.Connect)) { // ZooKeeper's connect response has no zxid
             seen = applied;
         }
     }
@@ -341,7 +341,7 @@ final class LineClient {
         if (watches.isEmpty()) {
             watches.begin(applied);
         } else {
-            send(new LineRequest.Restore(watches.restore(seen)), null);
+            send(new FifoRequest.Restore(watches.restore(seen)), null);
         }
     }
 }

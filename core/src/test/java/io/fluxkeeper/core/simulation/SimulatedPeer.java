@@ -14,7 +14,7 @@ import io.fluxkeeper.core.journal.DataDirectoryException;
 import io.fluxkeeper.core.journal.JournalBatch;
 import io.fluxkeeper.core.repair.RepairResult;
 import io.fluxkeeper.core.replica.Replica;
-import io.fluxkeeper.core.replica.contract.FoldBounds;
+import io.fluxkeeper.core.replica.contract.CheckpointBounds;
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
@@ -211,7 +211,7 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
                         bounds,
                         "simulated",
                         false,
-                        simulation.hasBusyStores() ? LargeValues.FOLDS : FoldBounds.DEFAULT),
+                        simulation.hasBusyStores() ? LargeValues.FOLDS : CheckpointBounds.DEFAULT),
                 new ObservedBroadcast(
                         simulation.newBroadcast(ensemble, recovered.log()),
                         entry -> simulation.checkers().delivered(id, entry),
@@ -449,7 +449,7 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
             simulation.step();
             replica.handle(mailbox.poll(), now, effects);
         }
-        replica.endOfDrain(effects);
+        replica.endOfBatch(effects);
         simulation.drained(this);
         int process = incarnation;
         for (ReplicaEffect effect : effects) {
@@ -496,7 +496,7 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
             sync();
         } else if (effect instanceof ReplicaEffect.AppliedUpTo applied) {
             simulation.checkers().digest(id, applied.zxid(), replica.view().digest());
-        } else if (effect instanceof ReplicaEffect.Fold fold) {
+        } else if (effect instanceof ReplicaEffect.FlushRows fold) {
             transfers.fold(store -> store.fold(fold.delta()));
             if (fold.delta().ahead() != null) {
                 transfers.commitAhead(fold.delta().ahead());
@@ -507,11 +507,11 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
                 changeReads--;
                 take(changes);
             });
-        } else if (effect instanceof ReplicaEffect.ReadValue read) {
+        } else if (effect instanceof ReplicaEffect.ReadBlob read) {
             values.read(read);
-        } else if (effect instanceof ReplicaEffect.FetchValues fetch) {
+        } else if (effect instanceof ReplicaEffect.FetchBlobs fetch) {
             values.fetch(fetch);
-        } else if (effect instanceof ReplicaEffect.GiveUpValues lost) {
+        } else if (effect instanceof ReplicaEffect.DeclareBlobsLost lost) {
             values.giveUp(lost);
         } else if (effect instanceof ReplicaEffect.EntriesForgotten forgotten) {
             values.entriesForgotten(forgotten.upTo());

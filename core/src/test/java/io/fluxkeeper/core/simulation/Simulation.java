@@ -431,9 +431,9 @@ final class Simulation {
     void clientEffect(SimulatedPeer peer, ReplicaEffect effect) {
         if (effect instanceof ReplicaEffect.Reply reply) {
             reply.handle().deliver(reply.reply(), reply.reply().zxid());
-        } else if (effect instanceof ReplicaEffect.ReplyInLine reply) {
+        } else if (effect instanceof ReplicaEffect.FifoReply reply) {
             reply.handle().deliver(reply.reply(), reply.applied());
-        } else if (effect instanceof ReplicaEffect.TellEvent tell) {
+        } else if (effect instanceof ReplicaEffect.SendEvents tell) {
             clientsInLine.stream()
                     .filter(c -> c.owns(tell.connection()))
                     .forEach(c -> tell.events().forEach(c::told));

@@ -3,7 +3,7 @@ package io.fluxkeeper.core.simulation;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.journal.BlobFiles;
 import io.fluxkeeper.core.journal.BlobWriter;
-import io.fluxkeeper.core.replica.ValueReader;
+import io.fluxkeeper.core.replica.BlobReader;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.simulation.check.Violation;
@@ -18,7 +18,7 @@ final class ValueReads {
     private final SimulatedPeer peer;
     private final BlobFiles values;
     private final SplittableRandom random;
-    private final ValueReader reader;
+    private final BlobReader reader;
     private boolean scheduled;
 
     ValueReads(Simulation simulation, SimulatedPeer peer, BlobFiles values, SplittableRandom random) {
@@ -26,7 +26,7 @@ final class ValueReads {
         this.peer = peer;
         this.values = values;
         this.random = random;
-        this.reader = new ValueReader(values, this::report, this::schedule);
+        this.reader = new BlobReader(values, this::report, this::schedule);
     }
 
     BlobFiles files() {
@@ -42,7 +42,7 @@ final class ValueReads {
     }
 
     private void report(ReplicaInput input) {
-        if (input instanceof ReplicaInput.ValueChecked checked) {
+        if (input instanceof ReplicaInput.BlobChecked checked) {
             peer.event(checked.name().zxid(), checked::toString);
             if (checked.condition() != ValueCondition.INTACT
                     && !peer.isDamaged()
@@ -53,7 +53,7 @@ final class ValueReads {
         peer.take(input);
     }
 
-    void read(ReplicaEffect.ReadValue read) {
+    void read(ReplicaEffect.ReadBlob read) {
         reader.add(read);
         schedule();
     }
@@ -76,7 +76,7 @@ final class ValueReads {
         });
     }
 
-    void fetch(ReplicaEffect.FetchValues fetch) {
+    void fetch(ReplicaEffect.FetchBlobs fetch) {
         peer.later(1 + random.nextInt(20), () -> {
             if (simulation.network().isUp(peer.id, fetch.from(), fetch.link())
                     && simulation.peer(fetch.from()).isUp()) {
@@ -86,7 +86,7 @@ final class ValueReads {
         });
     }
 
-    private void copy(ReplicaEffect.FetchValues fetch, ValueReader from) throws IOException {
+    private void copy(ReplicaEffect.FetchBlobs fetch, BlobReader from) throws IOException {
         try (BlobWriter writer = values.writer()) {
             for (ValueName name : fetch.names()) {
                 byte[] value = from.readForPeer(name);
@@ -98,7 +98,7 @@ final class ValueReads {
         }
     }
 
-    void giveUp(ReplicaEffect.GiveUpValues lost) {
+    void giveUp(ReplicaEffect.DeclareBlobsLost lost) {
         peer.later(random.nextInt(2), () -> lost.names().forEach(values.damage()::markLostIfDamaged));
     }
 }

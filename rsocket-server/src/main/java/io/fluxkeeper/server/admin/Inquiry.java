@@ -3,8 +3,8 @@ package io.fluxkeeper.server.admin;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
-import io.fluxkeeper.core.replica.contract.AnswerSize;
-import io.fluxkeeper.core.replica.contract.LineRequest;
+import io.fluxkeeper.core.replica.contract.ResponseSize;
+import io.fluxkeeper.core.replica.contract.FifoRequest;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.replica.contract.ReplyHandle;
 import io.fluxkeeper.core.znode.Identity;
@@ -42,7 +42,7 @@ public final class Inquiry {
 
     /** Returns the statistics for ZooKeeper-compatible monitoring. */
     public Mono<ServerReply.Overview> overview() {
-        return ask((number, handle) -> new ReplicaInput.InLine(number, handle, new LineRequest.Status(), OPERATOR))
+        return ask((number, handle) -> new ReplicaInput.FifoRequested(number, handle, new FifoRequest.Status(), OPERATOR))
                 .cast(ServerReply.Overview.class);
     }
 
@@ -69,7 +69,7 @@ public final class Inquiry {
     private void send(BiFunction<Long, ReplyHandle, ReplicaInput> input, MonoSink<ServerReply> sink) {
         long number = front.port().nextNumber();
         ReplyHandle handle = (reply, applied) -> {
-            front.mailbox().internal(new ReplicaInput.AnswersTaken(number, AnswerSize.counted(reply)));
+            front.mailbox().internal(new ReplicaInput.ResponsesSent(number, ResponseSize.counted(reply)));
             sink.success(reply);
         };
         if (front.mailbox().client(input.apply(number, handle))) {

@@ -4,7 +4,7 @@ import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.MalformedRequestException;
 import io.fluxkeeper.core.protocol.ServerReply;
-import io.fluxkeeper.core.replica.contract.AnswerSize;
+import io.fluxkeeper.core.replica.contract.ResponseSize;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.znode.Users;
 import io.fluxkeeper.server.audit.Oversight;
@@ -43,7 +43,7 @@ final class RequestDesk {
     /** Whether a user authentication is in progress. */
     private boolean provesUser;
 
-    /** The {@link AnswerSize} of the sent responses that have not been reported to the replica yet. */
+    /** The {@link ResponseSize} of the sent responses that have not been reported to the replica yet. */
     private long sentBytes;
 
     /** @param client the connection that this processor belongs to */
@@ -251,7 +251,7 @@ final class RequestDesk {
      * is not congested.
      */
     void sent(ServerReply answer) {
-        long bytes = AnswerSize.counted(answer);
+        long bytes = ResponseSize.counted(answer);
         if (bytes > 0) {
             sentBytes += bytes;
             connection.outbox.flushLater(this::tellTaken); // runs after the pipeline's flush
@@ -260,7 +260,7 @@ final class RequestDesk {
 
     void tellTaken() {
         if (sentBytes > 0 && !connection.unsent.isCongested()) {
-            connection.tellAtOnce(new ReplicaInput.AnswersTaken(connection.number, sentBytes));
+            connection.tellAtOnce(new ReplicaInput.ResponsesSent(connection.number, sentBytes));
             sentBytes = 0;
         }
     }

@@ -3,7 +3,7 @@ package io.fluxkeeper.server.config;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.consensus.Algorithm;
 import io.fluxkeeper.core.protocol.ApiCodec;
-import io.fluxkeeper.core.replica.contract.LineRequest;
+import io.fluxkeeper.core.replica.contract.FifoRequest;
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.server.loop.StoreThread;
@@ -59,7 +59,7 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
     /** ZooKeeper's {@code jute.maxbuffer}, with its default. */
     public static final ConfigKey<Integer> ZOOKEEPER_REQUEST_BYTES_MAX =
             key("zookeeper.requestBytesMax", "1048575", "a size from 1KiB to 64MiB", text ->
-                    (int) size(text, 1 << 10, LineRequest.BYTES_MAX));
+                    (int) size(text, 1 << 10, FifoRequest.BYTES_MAX));
 
     public static final ConfigKey<List<String>> ZOOKEEPER_WORDS = key(
             "zookeeper.words",

@@ -2,7 +2,7 @@ package io.fluxkeeper.server.front;
 
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Operation;
-import io.fluxkeeper.core.replica.contract.LineRequest;
+import io.fluxkeeper.core.replica.contract.FifoRequest;
 import io.fluxkeeper.core.watch.Registrations;
 import io.fluxkeeper.core.znode.Acl;
 import java.util.List;
@@ -60,13 +60,13 @@ public final class RequestCost {
      *
      * @param entries the number of operations in a multi, which are kept for its response even if it is rejected
      */
-    public static long decoded(LineRequest request, int entries) {
+    public static long decoded(FifoRequest request, int entries) {
         long bytes = (long) entries * ENTRY_BYTES;
-        if (request instanceof LineRequest.Write write) {
+        if (request instanceof FifoRequest.Write write) {
             for (int i = 0; i < write.operations().size(); i++) {
                 bytes += ofAcl(write.operations().get(i).newAcl(), 0); // auth has been expanded already
             }
-        } else if (request instanceof LineRequest.Restore restore) {
+        } else if (request instanceof FifoRequest.Restore restore) {
             Registrations.Watched paths = restore.watched();
             long count = (long) paths.data().size()
                     + paths.absent().size()

@@ -8,7 +8,7 @@ import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
 import io.fluxkeeper.core.protocol.LogSanitizer;
-import io.fluxkeeper.core.replica.contract.AnswerSize;
+import io.fluxkeeper.core.replica.contract.ResponseSize;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.replica.contract.ReplyHandle;
 import io.fluxkeeper.core.znode.Account;
@@ -142,7 +142,7 @@ public final class UserProofs {
 
         private void ask(ClientRequest request, Consumer<ServerReply> answered) {
             ReplyHandle handle = (reply, applied) -> connection.outbox().gather(() -> {
-                mailbox.internal(new ReplicaInput.AnswersTaken(number, AnswerSize.counted(reply)));
+                mailbox.internal(new ReplicaInput.ResponsesSent(number, ResponseSize.counted(reply)));
                 answered.accept(reply);
             });
             if (!mailbox.client(

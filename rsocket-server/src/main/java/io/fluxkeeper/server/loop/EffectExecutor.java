@@ -65,12 +65,12 @@ public final class EffectExecutor implements Consumer<List<ReplicaEffect>> {
         }
 
         @Override
-        public void onReplyInLine(ReplicaEffect.ReplyInLine effect) {
+        public void onFifoReply(ReplicaEffect.FifoReply effect) {
             effect.handle().deliver(effect.reply(), effect.applied());
         }
 
         @Override
-        public void onTellEvent(ReplicaEffect.TellEvent effect) {
+        public void onSendEvents(ReplicaEffect.SendEvents effect) {
             clients.events(effect.connection(), effect.events());
         }
 
@@ -85,17 +85,17 @@ public final class EffectExecutor implements Consumer<List<ReplicaEffect>> {
         }
 
         @Override
-        public void onReadValue(ReplicaEffect.ReadValue effect) {
+        public void onReadBlob(ReplicaEffect.ReadBlob effect) {
             values.read(effect);
         }
 
         @Override
-        public void onFetchValues(ReplicaEffect.FetchValues effect) {
+        public void onFetchBlobs(ReplicaEffect.FetchBlobs effect) {
             peers.fetchValues(effect);
         }
 
         @Override
-        public void onGiveUpValues(ReplicaEffect.GiveUpValues effect) {
+        public void onDeclareBlobsLost(ReplicaEffect.DeclareBlobsLost effect) {
             values.giveUp(effect);
         }
 
@@ -121,7 +121,7 @@ public final class EffectExecutor implements Consumer<List<ReplicaEffect>> {
         }
 
         @Override
-        public void onFold(ReplicaEffect.Fold effect) {
+        public void onFlushRows(ReplicaEffect.FlushRows effect) {
             store.fold(effect.delta());
         }
 

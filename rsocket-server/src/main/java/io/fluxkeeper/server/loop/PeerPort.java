@@ -25,5 +25,5 @@ public interface PeerPort {
     void stateTransfer(ReplicaEffect.StateTransfer effect);
 
     /** Fetches copies of damaged blobs from a linked peer. Never called on a port without links. */
-    default void fetchValues(ReplicaEffect.FetchValues effect) {}
+    default void fetchValues(ReplicaEffect.FetchBlobs effect) {}
 }

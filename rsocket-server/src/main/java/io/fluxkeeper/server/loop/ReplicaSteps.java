@@ -27,7 +27,7 @@ public interface ReplicaSteps {
 
             @Override
             public void endOfDrain(List<ReplicaEffect> effects) {
-                replica.endOfDrain(effects);
+                replica.endOfBatch(effects);
                 warning.check(replica);
                 members.check(replica);
                 size.publish(replica);

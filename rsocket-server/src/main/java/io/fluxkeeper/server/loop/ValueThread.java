@@ -4,7 +4,7 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.journal.DamagedBlobs;
 import io.fluxkeeper.core.journal.BlobFiles;
 import io.fluxkeeper.core.journal.BlobWriter;
-import io.fluxkeeper.core.replica.ValueReader;
+import io.fluxkeeper.core.replica.BlobReader;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.value.ValueCondition;
 import io.fluxkeeper.core.value.ValueName;
@@ -22,7 +22,7 @@ public final class ValueThread implements ValueTasks, PlainThread.Work {
     private static final Logger LOG = LoggerFactory.getLogger(ValueThread.class);
 
     private final BlobFiles values;
-    private final ValueReader reader;
+    private final BlobReader reader;
     private final Timer reads;
     private final PlainThread thread;
 
@@ -50,7 +50,7 @@ public final class ValueThread implements ValueTasks, PlainThread.Work {
                 "Damaged large values that were replaced by a copy",
                 damage::repairedCount);
         thread = new PlainThread("fluxkeeper-values", this, failure);
-        reader = new ValueReader(values, mailbox::internal, thread::wake);
+        reader = new BlobReader(values, mailbox::internal, thread::wake);
     }
 
     public void start() {
@@ -58,7 +58,7 @@ public final class ValueThread implements ValueTasks, PlainThread.Work {
     }
 
     /** Called on the replica's thread; never blocks. */
-    void read(ReplicaEffect.ReadValue read) {
+    void read(ReplicaEffect.ReadBlob read) {
         reader.add(read);
         thread.wake();
     }
@@ -69,7 +69,7 @@ public final class ValueThread implements ValueTasks, PlainThread.Work {
     }
 
     /** Called on the replica's thread; never blocks. */
-    void giveUp(ReplicaEffect.GiveUpValues lost) {
+    void giveUp(ReplicaEffect.DeclareBlobsLost lost) {
         execute(() -> {
             lost.names().forEach(values.damage()::markLostIfDamaged);
             LOG.error(

@@ -139,7 +139,7 @@ public final class PeerLinks implements PeerPort {
     }
 
     @Override
-    public void fetchValues(ReplicaEffect.FetchValues wanted) {
+    public void fetchValues(ReplicaEffect.FetchBlobs wanted) {
         values.fetch(wanted, link(wanted.from(), wanted.link()));
     }
 

@@ -92,7 +92,7 @@ final class ValueTransfer {
      *
      * @param link null if the link is down
      */
-    void fetch(ReplicaEffect.FetchValues wanted, @Nullable PeerLink link) {
+    void fetch(ReplicaEffect.FetchBlobs wanted, @Nullable PeerLink link) {
         if (link == null) {
             mailbox.internal(new ReplicaInput.FetchEnded());
             return;
@@ -119,14 +119,14 @@ final class ValueTransfer {
 
     /** Assembles and verifies the blobs of one fetch, on the blob thread. */
     private final class Receiver {
-        private final ReplicaEffect.FetchValues wanted;
+        private final ReplicaEffect.FetchBlobs wanted;
         private final BlobWriter writer = values.writer();
         private byte[] value = {};
         private int filled;
         private int received;
         private @Nullable IOException writeFailure;
 
-        Receiver(ReplicaEffect.FetchValues wanted) {
+        Receiver(ReplicaEffect.FetchBlobs wanted) {
             this.wanted = wanted;
         }
 

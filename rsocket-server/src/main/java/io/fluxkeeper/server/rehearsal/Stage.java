@@ -221,7 +221,7 @@ final class Stage {
             for (int waiting = inputs.size(); waiting > 0; waiting--) {
                 replica.handle(inputs.remove(), 0, effects);
             }
-            replica.endOfDrain(effects);
+            replica.endOfBatch(effects);
             List<ReplicaEffect> due = List.copyOf(effects);
             effects.clear();
             due.forEach(this::perform);
@@ -239,7 +239,7 @@ final class Stage {
             } else if (effect instanceof ReplicaEffect.Emit emit) {
                 emit.items().forEach(Stage::written);
                 items.addAll(emit.items());
-            } else if (effect instanceof ReplicaEffect.Fold fold) {
+            } else if (effect instanceof ReplicaEffect.FlushRows fold) {
                 consensus(new Input.Checkpointed(fold.delta().applied()));
             }
         }

@@ -5,7 +5,7 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.ServerReply;
-import io.fluxkeeper.core.replica.contract.AnswerSize;
+import io.fluxkeeper.core.replica.contract.ResponseSize;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.replica.contract.ReplyHandle;
 import io.fluxkeeper.core.znode.Acl;
@@ -113,7 +113,7 @@ final class ConfigZnode implements Disposable {
     }
 
     private void answered(ServerReply reply, int thisTry) {
-        front.mailbox().internal(new ReplicaInput.AnswersTaken(number, AnswerSize.counted(reply)));
+        front.mailbox().internal(new ReplicaInput.ResponsesSent(number, ResponseSize.counted(reply)));
         if (tries != thisTry) {
             return;
         }

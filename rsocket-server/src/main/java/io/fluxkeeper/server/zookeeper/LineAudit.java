@@ -5,7 +5,7 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
-import io.fluxkeeper.core.replica.contract.LineRequest;
+import io.fluxkeeper.core.replica.contract.FifoRequest;
 import io.fluxkeeper.server.audit.AuditTrail;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -64,7 +64,7 @@ final class LineAudit {
     }
 
     private static boolean concerns(UnansweredRequest asked) {
-        return asked.request() instanceof LineRequest.Connect
+        return asked.request() instanceof FifoRequest.Connect
                 || switch (asked.operation()) {
                     case OpCode.CREATE,
                             OpCode.CREATE_2,
@@ -84,25 +84,25 @@ final class LineAudit {
     private void tell(UnansweredRequest asked, ServerReply reply) {
         ServerReply.SessionOpened attached = connection.session();
         SessionId session = attached == null ? null : attached.session();
-        if (asked.request() instanceof LineRequest.Connect connect) {
+        if (asked.request() instanceof FifoRequest.Connect connect) {
             connected(connect, reply);
         } else if (asked.operation() == OpCode.MULTI) {
             multi(asked, session, reply);
-        } else if (asked.request() instanceof LineRequest.Write write) {
+        } else if (asked.request() instanceof FifoRequest.Write write) {
             trail.written(write.operations(), session, reply);
         } else if (asked.operation() != OpCode.SASL || isOver(reply)) {
             trail.done(name(asked.operation()), asked.path(), session, reply);
         }
     }
 
-    private void connected(LineRequest.Connect connect, ServerReply reply) {
+    private void connected(FifoRequest.Connect connect, ServerReply reply) {
         SessionId session = reply instanceof ServerReply.SessionOpened opened ? opened.session() : connect.session();
         trail.done(connect.session() == null ? Routes.SESSION_OPEN.name() : AuditTrail.ATTACH, "", session, reply);
     }
 
     /** For a multi that was rejected during decoding, only the names and paths of its operations are known. */
     private void multi(UnansweredRequest asked, @Nullable SessionId session, ServerReply reply) {
-        if (asked.failedOperation() < 0 && asked.request() instanceof LineRequest.Write write) {
+        if (asked.failedOperation() < 0 && asked.request() instanceof FifoRequest.Write write) {
             if (!asked.paths().isEmpty()) { // an empty multi changes nothing
                 trail.written(write.operations(), session, reply);
             }

@@ -1,7 +1,7 @@
 package io.fluxkeeper.server.zookeeper;
 
 import io.fluxkeeper.core.protocol.Routes;
-import io.fluxkeeper.core.replica.contract.LineRequest;
+import io.fluxkeeper.core.replica.contract.FifoRequest;
 import io.fluxkeeper.server.front.RequestTimers;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +23,7 @@ final class OpRoutes {
     /** The route index under which {@link RequestTimers} records the request. */
     static int index(UnansweredRequest asked) {
         int operation = asked.operation();
-        if (asked.request() instanceof LineRequest.Connect) {
+        if (asked.request() instanceof FifoRequest.Connect) {
             return OPEN;
         } else if (operation == OpCode.CLOSE) {
             return CLOSE;

@@ -2,7 +2,7 @@ package io.fluxkeeper.server.zookeeper;
 
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
-import io.fluxkeeper.core.replica.contract.LineRequest;
+import io.fluxkeeper.core.replica.contract.FifoRequest;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.Acls;
 import io.fluxkeeper.core.znode.CreateMode;
@@ -71,7 +71,7 @@ final class OperationReader {
         return in.readList(() -> acl(in));
     }
 
-    LineRequest setAcl(String path, JuteReader in) {
+    FifoRequest setAcl(String path, JuteReader in) {
         List<@Nullable Acl> wanted = readAcl(in);
         int version = version(in.readInt());
         List<Acl> resolved = resolve(wanted);
@@ -80,7 +80,7 @@ final class OperationReader {
         }
         ZnodePath znode = path(path);
         try {
-            return new LineRequest.Write(List.of(new Operation.SetAcl(znode, nullIfOpen(resolved), version)), false);
+            return new FifoRequest.Write(List.of(new Operation.SetAcl(znode, nullIfOpen(resolved), version)), false);
         } catch (IllegalArgumentException tooLong) {
             throw new RefusedException(ErrorCode.INVALID_ACL);
         }

@@ -1,7 +1,7 @@
 package io.fluxkeeper.server.zookeeper;
 
 import io.fluxkeeper.core.protocol.ServerReply;
-import io.fluxkeeper.core.replica.contract.AnswerSize;
+import io.fluxkeeper.core.replica.contract.ResponseSize;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.watch.EventBatch;
 import io.fluxkeeper.server.front.FrontPort;
@@ -71,7 +71,7 @@ final class Outflow {
     }
 
     void answer(ByteBuf frame, ServerReply reply) {
-        long size = AnswerSize.counted(reply);
+        long size = ResponseSize.counted(reply);
         if (size == 0) {
             ChannelFuture unused = write(frame);
             return;
@@ -80,7 +80,7 @@ final class Outflow {
         countedElsewhere += bytes;
         ChannelFuture unused = write(frame).addListener(sent -> {
             countedElsewhere -= bytes;
-            services.front().mailbox().internal(new ReplicaInput.AnswersTaken(connection, size));
+            services.front().mailbox().internal(new ReplicaInput.ResponsesSent(connection, size));
             taken.run();
         });
     }

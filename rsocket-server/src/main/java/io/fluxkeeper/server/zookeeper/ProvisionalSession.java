@@ -5,7 +5,7 @@ import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
-import io.fluxkeeper.core.replica.contract.LineRequest;
+import io.fluxkeeper.core.replica.contract.FifoRequest;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.replica.contract.ReplyHandle;
 import io.fluxkeeper.core.znode.Identity;
@@ -106,7 +106,7 @@ final class ProvisionalSession {
             activeNanos = System.nanoTime();
         }
         opening = false;
-        boolean closed = asked.request() instanceof LineRequest.Close && !(reply instanceof ServerReply.Refused);
+        boolean closed = asked.request() instanceof FifoRequest.Close && !(reply instanceof ServerReply.Refused);
         if (session == null || closed || front.access().letsIn(connection.who())) {
             settle();
         }
@@ -165,14 +165,14 @@ final class ProvisionalSession {
         });
         ReplyHandle attached = onLoop(reply -> {
             if (reply instanceof ServerReply.SessionOpened) {
-                lane.tell(new ReplicaInput.InLine(number, closed, new LineRequest.Close(), opener));
+                lane.tell(new ReplicaInput.FifoRequested(number, closed, new FifoRequest.Close(), opener));
             } else if (reply instanceof ServerReply.Refused refused && refused.code() == ErrorCode.SESSION_EXPIRED) {
                 settle();
             }
         });
-        LineRequest attach =
-                new LineRequest.Connect(Zxid.ZERO, opened.timeoutMillis(), opened.session(), opened.password());
-        lane.tell(new ReplicaInput.InLine(number, attached, attach, opener));
+        FifoRequest attach =
+                new FifoRequest.Connect(Zxid.ZERO, opened.timeoutMillis(), opened.session(), opened.password());
+        lane.tell(new ReplicaInput.FifoRequested(number, attached, attach, opener));
         later(CLOSE_RETRY_MILLIS, () -> {
             lane.tell(new ReplicaInput.ConnectionClosed(number));
             close(opened);

@@ -5,7 +5,7 @@ import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.OperationResult;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
-import io.fluxkeeper.core.replica.contract.AnswerSize;
+import io.fluxkeeper.core.replica.contract.ResponseSize;
 import io.fluxkeeper.core.watch.WatchedEvent;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.Identity;
@@ -102,7 +102,7 @@ final class ReplyWriter {
 
     /** @param applied all watch events up to this zxid have been sent to the client */
     ByteBuf answer(UnansweredRequest asked, ServerReply reply, Zxid applied) {
-        long size = AnswerSize.counted(reply);
+        long size = ResponseSize.counted(reply);
         ByteBuf out = size == 0 ? begin() : begin((int) size);
         out.writeInt(asked.xid()).writeLong(applied.value());
         boolean absent = reply instanceof ServerReply.Existence existence && existence.stat() == null;

@@ -5,8 +5,8 @@ import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ReadStamp;
-import io.fluxkeeper.core.replica.contract.LineRequest;
-import io.fluxkeeper.core.replica.contract.LineRequest.LookUp;
+import io.fluxkeeper.core.replica.contract.FifoRequest;
+import io.fluxkeeper.core.replica.contract.FifoRequest.LookUp;
 import io.fluxkeeper.core.watch.Registrations;
 import io.fluxkeeper.core.watch.Registrations.Subject;
 import io.fluxkeeper.core.znode.Users;
@@ -18,7 +18,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes one request. A request that is invalid in any state of the tree becomes a {@link LineRequest.Refuse}, which
+ * Decodes one request. A request that is invalid in any state of the tree becomes a {@link FifoRequest.Refuse}, which
  * is answered in request order, as in ZooKeeper.
  */
 final class RequestReader {
@@ -26,7 +26,7 @@ final class RequestReader {
      * Implements ZooKeeper's sync as a no-op write through the log: a check of a znode that always exists and is
      * world-readable.
      */
-    static final LineRequest.Write SYNC = new LineRequest.Write(
+    static final FifoRequest.Write SYNC = new FifoRequest.Write(
             List.of(new Operation.Check(new ZnodePath(ConfigZnode.PATH), Operation.ANY_VERSION)), true);
 
     /** Indexed by ZooKeeper's {@code addWatch} mode. */
@@ -71,11 +71,11 @@ final class RequestReader {
             return multiRead(xid, in, baseCost);
         }
         String path = hasPath(operation) ? in.readString() : "";
-        LineRequest request;
+        FifoRequest request;
         try {
             request = request(operation, path, in);
         } catch (RefusedException refused) {
-            request = new LineRequest.Refuse(refused.code, path);
+            request = new FifoRequest.Refuse(refused.code, path);
         }
         return new UnansweredRequest(
                 connection, xid, operation, request, path, List.of(), List.of(), -1, baseCost, System.nanoTime());
@@ -95,27 +95,27 @@ final class RequestReader {
         };
     }
 
-    private LineRequest request(int operation, String path, JuteReader in) {
+    private FifoRequest request(int operation, String path, JuteReader in) {
         return switch (operation) {
-            case OpCode.PING -> new LineRequest.Heartbeat();
-            case OpCode.CLOSE -> new LineRequest.Close();
+            case OpCode.PING -> new FifoRequest.Heartbeat();
+            case OpCode.CLOSE -> new FifoRequest.Close();
             case OpCode.AUTH -> auth(in);
-            case OpCode.SASL -> new LineRequest.Refuse(ErrorCode.NO_AUTH, ""); // replaced if the token is accepted
-            case OpCode.WHO_AM_I -> new LineRequest.Pass();
+            case OpCode.SASL -> new FifoRequest.Refuse(ErrorCode.NO_AUTH, ""); // replaced if the token is accepted
+            case OpCode.WHO_AM_I -> new FifoRequest.Pass();
             case OpCode.SET_WATCHES, OpCode.SET_WATCHES_2 -> restore(in, operation == OpCode.SET_WATCHES_2);
             case OpCode.SYNC -> SYNC;
             case OpCode.EXISTS, OpCode.GET_DATA, OpCode.GET_CHILDREN, OpCode.GET_CHILDREN_2 ->
                 read(operation, path, in.readBoolean());
             case OpCode.SET_ACL -> operations.setAcl(path, in);
-            case OpCode.GET_ACL -> new LineRequest.Read(path, readRequest(operation, path), null, false);
-            case OpCode.GET_ALL_CHILDREN_NUMBER -> new LookUp(LineRequest.Subject.DESCENDANTS, path);
+            case OpCode.GET_ACL -> new FifoRequest.Read(path, readRequest(operation, path), null, false);
+            case OpCode.GET_ALL_CHILDREN_NUMBER -> new LookUp(FifoRequest.Subject.DESCENDANTS, path);
             case OpCode.GET_EPHEMERALS ->
                 new LookUp(
-                        LineRequest.Subject.EPHEMERALS,
+                        FifoRequest.Subject.EPHEMERALS,
                         path.isBlank() || path.trim().equals("/") ? "" : path);
-            case OpCode.ADD_WATCH -> new LineRequest.Watch(oneOf(WATCHES, in.readInt()), path);
+            case OpCode.ADD_WATCH -> new FifoRequest.Watch(oneOf(WATCHES, in.readInt()), path);
             case OpCode.CHECK_WATCHES, OpCode.REMOVE_WATCHES ->
-                new LineRequest.FindWatches(
+                new FifoRequest.FindWatches(
                         oneOf(FOUND_WATCHES, in.readInt() - 1), path, operation == OpCode.REMOVE_WATCHES);
             case OpCode.CREATE,
                     OpCode.CREATE_2,
@@ -123,8 +123,8 @@ final class RequestReader {
                     OpCode.CREATE_TTL,
                     OpCode.DELETE,
                     OpCode.SET_DATA,
-                    OpCode.CHECK -> new LineRequest.Write(List.of(operations.read(operation, path, in)), false);
-            default -> new LineRequest.Refuse(ErrorCode.UNIMPLEMENTED, path);
+                    OpCode.CHECK -> new FifoRequest.Write(List.of(operations.read(operation, path, in)), false);
+            default -> new FifoRequest.Refuse(ErrorCode.UNIMPLEMENTED, path);
         };
     }
 
@@ -136,22 +136,22 @@ final class RequestReader {
     }
 
     /** Authenticates the client. The new identity applies to all later requests. */
-    private LineRequest auth(JuteReader in) {
+    private FifoRequest auth(JuteReader in) {
         in.readInt(); // the auth type, which is unused
         String scheme = in.readString();
         byte[] proof = in.readBytes();
         if (Users.SCHEME.equals(scheme)) {
             userProof = proof;
-            return new LineRequest.Refuse(ErrorCode.NO_AUTH, ""); // replaced if the credential is valid
+            return new FifoRequest.Refuse(ErrorCode.NO_AUTH, ""); // replaced if the credential is valid
         }
         return identities.prove(scheme, proof == null ? new byte[0] : proof)
-                ? new LineRequest.Pass()
-                : new LineRequest.Refuse(ErrorCode.NO_AUTH, "");
+                ? new FifoRequest.Pass()
+                : new FifoRequest.Refuse(ErrorCode.NO_AUTH, "");
     }
 
-    private static LineRequest restore(JuteReader in, boolean withPersistent) {
+    private static FifoRequest restore(JuteReader in, boolean withPersistent) {
         Zxid seen = new Zxid(Math.max(0, in.readLong()));
-        return new LineRequest.Restore(new Registrations.Watched(
+        return new FifoRequest.Restore(new Registrations.Watched(
                 seen,
                 in.readStrings(),
                 in.readStrings(),
@@ -160,10 +160,10 @@ final class RequestReader {
                 withPersistent ? in.readStrings() : List.of()));
     }
 
-    private static LineRequest read(int operation, String path, boolean watch) {
+    private static FifoRequest read(int operation, String path, boolean watch) {
         boolean ofChildren = operation == OpCode.GET_CHILDREN || operation == OpCode.GET_CHILDREN_2;
         Subject subject = ofChildren ? Subject.CHILDREN : Subject.DATA;
-        return new LineRequest.Read(
+        return new FifoRequest.Read(
                 path, readRequest(operation, path), watch ? subject : null, operation == OpCode.EXISTS);
     }
 
@@ -211,9 +211,9 @@ final class RequestReader {
                 }
             }
         }
-        LineRequest request = refused != null
-                ? new LineRequest.Refuse(refused, "")
-                : wanted.isEmpty() ? SYNC : new LineRequest.Write(wanted, true);
+        FifoRequest request = refused != null
+                ? new FifoRequest.Refuse(refused, "")
+                : wanted.isEmpty() ? SYNC : new FifoRequest.Write(wanted, true);
         return new UnansweredRequest(
                 connection,
                 xid,
@@ -230,7 +230,7 @@ final class RequestReader {
     private UnansweredRequest multiRead(int xid, JuteReader in, int baseCost) {
         List<Integer> kinds = new ArrayList<>();
         List<ClientRequest.ReadRequest> wanted = new ArrayList<>();
-        LineRequest.@Nullable Refuse refused = null;
+        FifoRequest.@Nullable Refuse refused = null;
         for (Integer kind = next(in); kind != null; kind = next(in)) {
             if (kind != OpCode.GET_DATA && kind != OpCode.GET_CHILDREN) {
                 throw new MalformedFrameException("operation " + kind + " is not allowed in a multi-read");
@@ -241,10 +241,10 @@ final class RequestReader {
             try {
                 wanted.add(readRequest(kind, path));
             } catch (RefusedException why) {
-                refused = new LineRequest.Refuse(why.code, path);
+                refused = new FifoRequest.Refuse(why.code, path);
             }
         }
-        LineRequest request = refused != null ? refused : new LineRequest.ReadAll(wanted);
+        FifoRequest request = refused != null ? refused : new FifoRequest.ReadAll(wanted);
         return new UnansweredRequest(
                 connection,
                 xid,

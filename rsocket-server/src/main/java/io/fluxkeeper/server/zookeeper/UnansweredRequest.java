@@ -2,7 +2,7 @@ package io.fluxkeeper.server.zookeeper;
 
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ServerReply;
-import io.fluxkeeper.core.replica.contract.LineRequest;
+import io.fluxkeeper.core.replica.contract.FifoRequest;
 import io.fluxkeeper.core.replica.contract.ReplyHandle;
 import io.fluxkeeper.server.front.RequestCost;
 import java.util.List;
@@ -21,7 +21,7 @@ record UnansweredRequest(
         ZooKeeperConnection connection,
         int xid,
         int operation,
-        LineRequest request,
+        FifoRequest request,
         String path,
         List<Integer> operations,
         List<String> paths,

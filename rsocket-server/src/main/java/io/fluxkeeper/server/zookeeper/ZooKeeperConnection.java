@@ -4,7 +4,7 @@ import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
-import io.fluxkeeper.core.replica.contract.LineRequest;
+import io.fluxkeeper.core.replica.contract.FifoRequest;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.watch.EventBatch;
 import io.fluxkeeper.server.audit.AuditTrail;
@@ -257,7 +257,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         byte[] password = frame.readBytes();
         withReadOnly = frame.left() > 0;
         boolean opens = wanted == 0 || password == null;
-        LineRequest.Connect connect = new LineRequest.Connect(
+        FifoRequest.Connect connect = new FifoRequest.Connect(
                 seen,
                 timeout,
                 opens ? null : new SessionId(wanted),
@@ -280,7 +280,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
                 token,
                 goesOn -> {
                     if (channel.isActive()) { // otherwise the replica has already been told of the close
-                        tell(asked, goesOn ? new LineRequest.Pass() : asked.request());
+                        tell(asked, goesOn ? new FifoRequest.Pass() : asked.request());
                     }
                 },
                 () -> close("too many clients are authenticating"));
@@ -296,7 +296,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     /** Rejects an unauthenticated request in order, after earlier requests have been answered. */
     private void turnAway(UnansweredRequest asked) {
         turnedAway = asked;
-        ask(asked, new LineRequest.Refuse(ErrorCode.NO_AUTH, ""));
+        ask(asked, new FifoRequest.Refuse(ErrorCode.NO_AUTH, ""));
     }
 
     /** Pauses reading during authentication, so that later requests run as the authenticated user. */
@@ -309,7 +309,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
                 return; // the replica has already been told of the close
             }
             if (why == null || why.code() == ErrorCode.NO_AUTH) {
-                tell(asked, why == null ? new LineRequest.Pass() : asked.request());
+                tell(asked, why == null ? new FifoRequest.Pass() : asked.request());
             } else {
                 close(why.message()); // the client may succeed on another peer
             }
@@ -326,7 +326,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         connecting = true;
         List<String> answered = services.settings().words();
         if (answered.contains(word)) {
-            LineRequest status = new LineRequest.Status();
+            FifoRequest status = new FifoRequest.Status();
             ask(
                     new UnansweredRequest(this, 0, 0, status, word, List.of(), List.of(), -1, 0, System.nanoTime()),
                     status);
@@ -353,16 +353,16 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         out.sayAndClose(word + " is not executed because " + why + ".\n");
     }
 
-    private void ask(UnansweredRequest asked, LineRequest request) {
+    private void ask(UnansweredRequest asked, FifoRequest request) {
         setUnanswered(unanswered + 1);
         tell(asked, request);
     }
 
-    private void tell(UnansweredRequest asked, LineRequest request) {
+    private void tell(UnansweredRequest asked, FifoRequest request) {
         if (audit != null) {
             audit.asked(asked);
         }
-        lane.tell(new ReplicaInput.InLine(number, asked, request, identities.known()));
+        lane.tell(new ReplicaInput.FifoRequested(number, asked, request, identities.known()));
     }
 
     private void setUnanswered(int count) {
@@ -496,7 +496,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         if (provisional != null) {
             provisional.answered(asked, reply);
         }
-        if (asked.request() instanceof LineRequest.Connect) {
+        if (asked.request() instanceof FifoRequest.Connect) {
             connected(reply);
         } else if (asked.equals(turnedAway)) {
             services.warn("rejected a ZooKeeper client that has not authenticated as access.required demands");
@@ -527,7 +527,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
                     new SlowRequests.Request(
                             RequestTimers.name(route),
                             asked.subject(),
-                            asked.request() instanceof LineRequest.Logged,
+                            asked.request() instanceof FifoRequest.Logged,
                             null),
                     asked.startNanos(),
                     took);
@@ -537,7 +537,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     /** Whether ZooKeeper closes the connection after this response. */
     private static boolean isLast(UnansweredRequest asked, ServerReply reply) {
         boolean refused = reply instanceof ServerReply.Refused;
-        return asked.request() instanceof LineRequest.Close
+        return asked.request() instanceof FifoRequest.Close
                 || refused && ((ServerReply.Refused) reply).code() == ErrorCode.SESSION_EXPIRED
                 || refused && (asked.operation() == OpCode.AUTH || asked.operation() == OpCode.SASL)
                 || !OpCode.isKnown(asked.operation());

@@ -121,13 +121,13 @@ final class PeerStorage {
                 ReplicaInput.ChangesRead.of(store.read(StateTable.CHANGES, asked.fromKey(), asked.bytesMax()))));
     }
 
-    void readValue(ReplicaEffect.ReadValue asked) {
+    void readValue(ReplicaEffect.ReadBlob asked) {
         now(() -> {
             if (values.read(asked.name(), asked.into()) != BlobFiles.Found.WHOLE) {
                 throw new UnreadableValueException(asked.name());
             }
         });
-        mailbox.internal(new ReplicaInput.ValuesRead(asked.number()));
+        mailbox.internal(new ReplicaInput.BlobsRead(asked.number()));
     }
 
     void entriesForgotten(Zxid upTo) {

@@ -121,7 +121,7 @@ final class ReplicaHost implements ReplicaEffect.Handler {
     }
 
     @Override
-    public void onFold(ReplicaEffect.Fold effect) {
+    public void onFlushRows(ReplicaEffect.FlushRows effect) {
         storage.fold(effect.delta());
     }
 
@@ -131,17 +131,17 @@ final class ReplicaHost implements ReplicaEffect.Handler {
     }
 
     @Override
-    public void onReadValue(ReplicaEffect.ReadValue effect) {
+    public void onReadBlob(ReplicaEffect.ReadBlob effect) {
         storage.readValue(effect);
     }
 
     @Override
-    public void onFetchValues(ReplicaEffect.FetchValues effect) {
+    public void onFetchBlobs(ReplicaEffect.FetchBlobs effect) {
         throw new IllegalStateException("Files in memory are never damaged: " + effect);
     }
 
     @Override
-    public void onGiveUpValues(ReplicaEffect.GiveUpValues effect) {
+    public void onDeclareBlobsLost(ReplicaEffect.DeclareBlobsLost effect) {
         throw new IllegalStateException("Files in memory are never damaged: " + effect);
     }
 
@@ -239,10 +239,10 @@ final class ReplicaHost implements ReplicaEffect.Handler {
     public void onLimitReached(ReplicaEffect.LimitReached effect) {}
 
     @Override
-    public void onReplyInLine(ReplicaEffect.ReplyInLine effect) {}
+    public void onFifoReply(ReplicaEffect.FifoReply effect) {}
 
     @Override
-    public void onTellEvent(ReplicaEffect.TellEvent effect) {}
+    public void onSendEvents(ReplicaEffect.SendEvents effect) {}
 
     @Override
     public void onVersionNeeded(ReplicaEffect.VersionNeeded effect) {}

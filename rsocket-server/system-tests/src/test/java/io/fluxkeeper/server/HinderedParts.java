@@ -105,7 +105,7 @@ final class HinderedParts implements PeerParts {
 
         @Override
         public void handle(ReplicaInput input, long nowMillis, List<ReplicaEffect> effects) {
-            if (input instanceof ReplicaInput.Requested || input instanceof ReplicaInput.InLine) {
+            if (input instanceof ReplicaInput.Requested || input instanceof ReplicaInput.FifoRequested) {
                 beforeRequest.run();
             }
             steps.handle(input, nowMillis, effects);

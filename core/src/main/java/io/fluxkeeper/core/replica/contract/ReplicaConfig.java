@@ -12,9 +12,9 @@ import io.fluxkeeper.core.memory.MemoryBudgets;
  * @param tickMillis the length of a tick, used to convert session timeouts and flush intervals
  * @param bounds the limits on the replica's queues
  * @param version the software version, shown in the status
- * @param raisesNew whether the first leader of a new ensemble raises the semantics version to the newest that all peers
+ * @param upgradesNewEnsemble whether the first leader of a new ensemble raises the semantics version to the newest that all peers
  *     support; a new ensemble has no data that an older release must read
- * @param folds when dirty rows are flushed to the store
+ * @param checkpoints when dirty rows are flushed to the store
  * @param access this peer's access control settings
  */
 public record ReplicaConfig(
@@ -23,8 +23,8 @@ public record ReplicaConfig(
         int tickMillis,
         Bounds bounds,
         String version,
-        boolean raisesNew,
-        FoldBounds folds,
+        boolean upgradesNewEnsemble,
+        CheckpointBounds checkpoints,
         PeerAccess access) {
     public ReplicaConfig(
             Ensemble ensemble,
@@ -32,14 +32,14 @@ public record ReplicaConfig(
             int tickMillis,
             Bounds bounds,
             String version,
-            boolean raisesNew,
-            FoldBounds folds) {
-        this(ensemble, incarnation, tickMillis, bounds, version, raisesNew, folds, PeerAccess.DEFAULT);
+            boolean upgradesNewEnsemble,
+            CheckpointBounds checkpoints) {
+        this(ensemble, incarnation, tickMillis, bounds, version, upgradesNewEnsemble, checkpoints, PeerAccess.DEFAULT);
     }
 
     public ReplicaConfig(
-            Ensemble ensemble, long incarnation, int tickMillis, Bounds bounds, String version, boolean raisesNew) {
-        this(ensemble, incarnation, tickMillis, bounds, version, raisesNew, FoldBounds.DEFAULT);
+            Ensemble ensemble, long incarnation, int tickMillis, Bounds bounds, String version, boolean upgradesNewEnsemble) {
+        this(ensemble, incarnation, tickMillis, bounds, version, upgradesNewEnsemble, CheckpointBounds.DEFAULT);
     }
 
     public ReplicaConfig(Ensemble ensemble, long incarnation, int tickMillis, Bounds bounds, String version) {

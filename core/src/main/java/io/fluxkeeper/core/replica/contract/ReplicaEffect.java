@@ -35,19 +35,19 @@ public sealed interface ReplicaEffect {
 
         void onReply(Reply effect);
 
-        void onReplyInLine(ReplyInLine effect);
+        void onFifoReply(FifoReply effect);
 
-        void onTellEvent(TellEvent effect);
+        void onSendEvents(SendEvents effect);
 
         void onEmit(Emit effect);
 
         void onReadChanges(ReadChanges effect);
 
-        void onReadValue(ReadValue effect);
+        void onReadBlob(ReadBlob effect);
 
-        void onFetchValues(FetchValues effect);
+        void onFetchBlobs(FetchBlobs effect);
 
-        void onGiveUpValues(GiveUpValues effect);
+        void onDeclareBlobsLost(DeclareBlobsLost effect);
 
         void onEntriesForgotten(EntriesForgotten effect);
 
@@ -57,7 +57,7 @@ public sealed interface ReplicaEffect {
 
         void onAppliedUpTo(AppliedUpTo effect);
 
-        void onFold(Fold effect);
+        void onFlushRows(FlushRows effect);
 
         void onStateTransfer(StateTransfer effect);
 
@@ -133,18 +133,18 @@ public sealed interface ReplicaEffect {
      *
      * @param applied the newest zxid that the client may be shown; all events up to it have been sent
      */
-    record ReplyInLine(ReplyHandle handle, ServerReply reply, Zxid applied) implements ReplicaEffect {
+    record FifoReply(ReplyHandle handle, ServerReply reply, Zxid applied) implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
-            handler.onReplyInLine(this);
+            handler.onFifoReply(this);
         }
     }
 
     /** Send a ZooKeeper client the events of its watches. */
-    record TellEvent(long connection, EventBatch.Selection events) implements ReplicaEffect {
+    record SendEvents(long connection, EventBatch.Selection events) implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
-            handler.onTellEvent(this);
+            handler.onSendEvents(this);
         }
     }
 
@@ -166,21 +166,21 @@ public sealed interface ReplicaEffect {
 
     /**
      * Load a blob. Place a hold on it at once, so that compaction keeps it; fill the array after all earlier reads;
-     * then report {@code ValuesRead}. If the blob is damaged, wait for its repair. If it is lost, report
+     * then report {@code BlobsRead}. If the blob is damaged, wait for its repair. If it is lost, report
      * {@code ReadFailed}.
      */
-    record ReadValue(long number, ValueName name, byte[] into) implements ReplicaEffect {
+    record ReadBlob(long number, ValueName name, byte[] into) implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
-            handler.onReadValue(this);
+            handler.onReadBlob(this);
         }
     }
 
     /** Fetch these blobs from that peer, and make the received ones durable. Always report {@code FetchEnded}. */
-    record FetchValues(PeerId from, long link, List<ValueName> names) implements ReplicaEffect {
+    record FetchBlobs(PeerId from, long link, List<ValueName> names) implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
-            handler.onFetchValues(this);
+            handler.onFetchBlobs(this);
         }
     }
 
@@ -189,14 +189,14 @@ public sealed interface ReplicaEffect {
      *
      * @param description names the znodes whose data they are
      */
-    record GiveUpValues(Set<ValueName> names, String description) implements ReplicaEffect {
+    record DeclareBlobsLost(Set<ValueName> names, String description) implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
-            handler.onGiveUpValues(this);
+            handler.onDeclareBlobsLost(this);
         }
     }
 
-    /** Tell compaction that no {@link ReadValue} will request a whole log entry up to this zxid again. */
+    /** Tell compaction that no {@link ReadBlob} will request a whole log entry up to this zxid again. */
     record EntriesForgotten(Zxid upTo) implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
@@ -229,10 +229,10 @@ public sealed interface ReplicaEffect {
     }
 
     /** Pass the dirty rows to the store thread, for the next checkpoint. */
-    record Fold(StateDelta delta) implements ReplicaEffect {
+    record FlushRows(StateDelta delta) implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
-            handler.onFold(this);
+            handler.onFlushRows(this);
         }
     }
 

@@ -27,7 +27,7 @@ public sealed interface ReplicaInput {
 
         void onRequested(Requested input);
 
-        void onInLine(InLine input);
+        void onFifoRequested(FifoRequested input);
 
         void onInvalidWrite(InvalidWrite input);
 
@@ -47,17 +47,17 @@ public sealed interface ReplicaInput {
 
         void onItemsSent(ItemsSent input);
 
-        void onAnswersTaken(AnswersTaken input);
+        void onResponsesSent(ResponsesSent input);
 
         void onChangesRead(ChangesRead input);
 
         void onStoredAhead(StoredAhead input);
 
-        void onValuesRead(ValuesRead input);
+        void onBlobsRead(BlobsRead input);
 
         void onReadFailed(ReadFailed input);
 
-        void onValueChecked(ValueChecked input);
+        void onBlobChecked(BlobChecked input);
 
         void onFetchEnded(FetchEnded input);
 
@@ -96,20 +96,20 @@ public sealed interface ReplicaInput {
     }
 
     /**
-     * A request from a ZooKeeper client; see {@link LineRequest}.
+     * A request from a ZooKeeper client; see {@link FifoRequest}.
      *
      * @param handle returned with the request's single reply
      */
-    record InLine(long connection, ReplyHandle handle, LineRequest request, List<Identity> identities)
+    record FifoRequested(long connection, ReplyHandle handle, FifoRequest request, List<Identity> identities)
             implements ReplicaInput {
         /** Returns a copy with a different request. */
-        public InLine with(LineRequest other) {
-            return new InLine(connection, handle, other, identities);
+        public FifoRequested with(FifoRequest other) {
+            return new FifoRequested(connection, handle, other, identities);
         }
 
         @Override
         public void handledBy(Handler handler) {
-            handler.onInLine(this);
+            handler.onFifoRequested(this);
         }
     }
 
@@ -204,11 +204,11 @@ public sealed interface ReplicaInput {
         }
     }
 
-    /** The client has read this many response bytes, as counted by {@link AnswerSize}. */
-    record AnswersTaken(long connection, long bytes) implements ReplicaInput {
+    /** The client has read this many response bytes, as counted by {@link ResponseSize}. */
+    record ResponsesSent(long connection, long bytes) implements ReplicaInput {
         @Override
         public void handledBy(Handler handler) {
-            handler.onAnswersTaken(this);
+            handler.onResponsesSent(this);
         }
     }
 
@@ -248,15 +248,15 @@ public sealed interface ReplicaInput {
         }
     }
 
-    /** The arrays of that {@code ReadValue} and all earlier ones are filled. */
-    record ValuesRead(long number) implements ReplicaInput {
+    /** The arrays of that {@code ReadBlob} and all earlier ones are filled. */
+    record BlobsRead(long number) implements ReplicaInput {
         @Override
         public void handledBy(Handler handler) {
-            handler.onValuesRead(this);
+            handler.onBlobsRead(this);
         }
     }
 
-    /** The blob of that {@code ReadValue} is lost, so its array stays empty. All earlier reads have completed. */
+    /** The blob of that {@code ReadBlob} is lost, so its array stays empty. All earlier reads have completed. */
     record ReadFailed(long number, ValueName name) implements ReplicaInput {
         @Override
         public void handledBy(Handler handler) {
@@ -265,14 +265,14 @@ public sealed interface ReplicaInput {
     }
 
     /** Reports the current condition of a blob on this peer's disk. */
-    record ValueChecked(ValueName name, ValueCondition condition) implements ReplicaInput {
+    record BlobChecked(ValueName name, ValueCondition condition) implements ReplicaInput {
         @Override
         public void handledBy(Handler handler) {
-            handler.onValueChecked(this);
+            handler.onBlobChecked(this);
         }
     }
 
-    /** A {@code FetchValues} has finished, and every blob that it repaired has been reported. */
+    /** A {@code FetchBlobs} has finished, and every blob that it repaired has been reported. */
     record FetchEnded() implements ReplicaInput {
         @Override
         public void handledBy(Handler handler) {

@@ -26,13 +26,13 @@ public sealed interface ReplicaMessage extends PeerMessage {
 
         void onTouchesCounted(PeerId from, long link, TouchesCounted message);
 
-        void onReadIndexAsked(PeerId from, long link, ReadIndexAsked message);
+        void onReadIndexRequest(PeerId from, long link, ReadIndexRequest message);
 
-        void onReadIndexAnswered(PeerId from, long link, ReadIndexAnswered message);
+        void onReadIndexResponse(PeerId from, long link, ReadIndexResponse message);
 
-        void onDigestTold(PeerId from, long link, DigestTold message);
+        void onDigestReport(PeerId from, long link, DigestReport message);
 
-        void onDigestRefuted(PeerId from, long link, DigestRefuted message);
+        void onDigestMismatch(PeerId from, long link, DigestMismatch message);
     }
 
     /** The epoch of the leader that sends or receives this message. */
@@ -100,34 +100,34 @@ public sealed interface ReplicaMessage extends PeerMessage {
     }
 
     /** Follower to leader: requests a read index for a linearizable read. */
-    record ReadIndexAsked(long epoch, long token) implements ReplicaMessage {
+    record ReadIndexRequest(long epoch, long token) implements ReplicaMessage {
         @Override
         public void handledBy(PeerId from, long link, Handler handler) {
-            handler.onReadIndexAsked(from, link, this);
+            handler.onReadIndexRequest(from, link, this);
         }
     }
 
     /** Leader to follower: the read index, confirmed by a quorum after the request arrived. */
-    record ReadIndexAnswered(long epoch, long token, Zxid zxid) implements ReplicaMessage {
+    record ReadIndexResponse(long epoch, long token, Zxid zxid) implements ReplicaMessage {
         @Override
         public void handledBy(PeerId from, long link, Handler handler) {
-            handler.onReadIndexAnswered(from, link, this);
+            handler.onReadIndexResponse(from, link, this);
         }
     }
 
     /** Follower to leader: the follower's state digest after applying that zxid. */
-    record DigestTold(long epoch, Zxid zxid, long digest) implements ReplicaMessage {
+    record DigestReport(long epoch, Zxid zxid, long digest) implements ReplicaMessage {
         @Override
         public void handledBy(PeerId from, long link, Handler handler) {
-            handler.onDigestTold(from, link, this);
+            handler.onDigestReport(from, link, this);
         }
     }
 
     /** Leader to follower: the quorum's digest at that zxid, which differs from the follower's. */
-    record DigestRefuted(long epoch, Zxid zxid, long digest) implements ReplicaMessage {
+    record DigestMismatch(long epoch, Zxid zxid, long digest) implements ReplicaMessage {
         @Override
         public void handledBy(PeerId from, long link, Handler handler) {
-            handler.onDigestRefuted(from, link, this);
+            handler.onDigestMismatch(from, link, this);
         }
     }
 }

@@ -8,11 +8,11 @@ import io.fluxkeeper.core.binary.MalformedBytesException;
 import io.fluxkeeper.core.consensus.PeerMessage;
 import io.fluxkeeper.core.consensus.PeerMessageCodec;
 import io.fluxkeeper.core.protocol.ErrorCode;
-import io.fluxkeeper.core.replica.contract.ReplicaMessage.DigestRefuted;
-import io.fluxkeeper.core.replica.contract.ReplicaMessage.DigestTold;
+import io.fluxkeeper.core.replica.contract.ReplicaMessage.DigestMismatch;
+import io.fluxkeeper.core.replica.contract.ReplicaMessage.DigestReport;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage.ForwardedRequest;
-import io.fluxkeeper.core.replica.contract.ReplicaMessage.ReadIndexAnswered;
-import io.fluxkeeper.core.replica.contract.ReplicaMessage.ReadIndexAsked;
+import io.fluxkeeper.core.replica.contract.ReplicaMessage.ReadIndexResponse;
+import io.fluxkeeper.core.replica.contract.ReplicaMessage.ReadIndexRequest;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage.RequestRefused;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage.Touches;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage.TouchesCounted;
@@ -25,10 +25,10 @@ public final class ReplicaMessageCodec implements PeerMessageCodec {
     private static final int REQUEST_REFUSED = 65;
     private static final int TOUCHES = 66;
     private static final int TOUCHES_COUNTED = 67;
-    private static final int READ_INDEX_ASKED = 68;
-    private static final int READ_INDEX_ANSWERED = 69;
-    private static final int DIGEST_TOLD = 70;
-    private static final int DIGEST_REFUTED = 71;
+    private static final int READ_INDEX_REQUEST = 68;
+    private static final int READ_INDEX_RESPONSE = 69;
+    private static final int DIGEST_REPORT = 70;
+    private static final int DIGEST_MISMATCH = 71;
 
     @Override
     public boolean owns(int tag) {
@@ -53,16 +53,16 @@ public final class ReplicaMessageCodec implements PeerMessageCodec {
         } else if (message instanceof TouchesCounted m) {
             out.writeByte(TOUCHES_COUNTED).writeLong(m.epoch()).writeLong(m.sequence());
             out.writeLong(m.upTo().value());
-        } else if (message instanceof ReadIndexAsked m) {
-            out.writeByte(READ_INDEX_ASKED).writeLong(m.epoch()).writeLong(m.token());
-        } else if (message instanceof ReadIndexAnswered m) {
-            out.writeByte(READ_INDEX_ANSWERED).writeLong(m.epoch()).writeLong(m.token());
+        } else if (message instanceof ReadIndexRequest m) {
+            out.writeByte(READ_INDEX_REQUEST).writeLong(m.epoch()).writeLong(m.token());
+        } else if (message instanceof ReadIndexResponse m) {
+            out.writeByte(READ_INDEX_RESPONSE).writeLong(m.epoch()).writeLong(m.token());
             out.writeLong(m.zxid().value());
-        } else if (message instanceof DigestTold m) {
-            out.writeByte(DIGEST_TOLD).writeLong(m.epoch()).writeLong(m.zxid().value());
+        } else if (message instanceof DigestReport m) {
+            out.writeByte(DIGEST_REPORT).writeLong(m.epoch()).writeLong(m.zxid().value());
             out.writeLong(m.digest());
-        } else if (message instanceof DigestRefuted m) {
-            out.writeByte(DIGEST_REFUTED)
+        } else if (message instanceof DigestMismatch m) {
+            out.writeByte(DIGEST_MISMATCH)
                     .writeLong(m.epoch())
                     .writeLong(m.zxid().value());
             out.writeLong(m.digest());
@@ -83,10 +83,10 @@ public final class ReplicaMessageCodec implements PeerMessageCodec {
                 new RequestRefused(epoch, number, code(in.readInt()), in.readLong(), in.readString());
             case TOUCHES -> new Touches(epoch, number, sessions(in));
             case TOUCHES_COUNTED -> new TouchesCounted(epoch, number, zxid(in));
-            case READ_INDEX_ASKED -> new ReadIndexAsked(epoch, number);
-            case READ_INDEX_ANSWERED -> new ReadIndexAnswered(epoch, number, zxid(in));
-            case DIGEST_TOLD -> new DigestTold(epoch, zxid(number), in.readLong());
-            case DIGEST_REFUTED -> new DigestRefuted(epoch, zxid(number), in.readLong());
+            case READ_INDEX_REQUEST -> new ReadIndexRequest(epoch, number);
+            case READ_INDEX_RESPONSE -> new ReadIndexResponse(epoch, number, zxid(in));
+            case DIGEST_REPORT -> new DigestReport(epoch, zxid(number), in.readLong());
+            case DIGEST_MISMATCH -> new DigestMismatch(epoch, zxid(number), in.readLong());
             default -> throw new MalformedBytesException("unknown replica message tag " + tag);
         };
     }

@@ -22,10 +22,10 @@ class ReplicaMessageCodecTest {
             new ReplicaMessage.RequestRefused(3, 9, ErrorCode.GAP, 4, "cxid 9 came before cxid 4"),
             new ReplicaMessage.Touches(3, 11, List.of(new SessionId(1), new SessionId(2))),
             new ReplicaMessage.TouchesCounted(3, 11, Zxid.of(3, 9)),
-            new ReplicaMessage.ReadIndexAsked(3, 12),
-            new ReplicaMessage.ReadIndexAnswered(3, 12, Zxid.of(3, 40)),
-            new ReplicaMessage.DigestTold(3, Zxid.of(3, 128), -5),
-            new ReplicaMessage.DigestRefuted(3, Zxid.of(3, 128), 5));
+            new ReplicaMessage.ReadIndexRequest(3, 12),
+            new ReplicaMessage.ReadIndexResponse(3, 12, Zxid.of(3, 40)),
+            new ReplicaMessage.DigestReport(3, Zxid.of(3, 128), -5),
+            new ReplicaMessage.DigestMismatch(3, Zxid.of(3, 128), 5));
 
     private final ReplicaMessageCodec codec = new ReplicaMessageCodec();
 

@@ -98,9 +98,9 @@ final class MembersMutants {
             Mutant.of(
                             "members in a state file or a transfer are overlooked",
                             "liveness, newcomers are near",
-                            "replica/MembersDesk",
-                            "if (!znode.mzxid().equals(read)) {",
-                            "if (!znode.mzxid().equals(read) && znode.mzxid().equals(context.state.applied())) {")
+                            "replica/MembershipProcessor",
+                            "if (!znode.mzxid().equals(listZxid)) {",
+                            "if (!znode.mzxid().equals(listZxid) && znode.mzxid().equals(context.state.applied())) {")
                     .whereMembersAreWritten(),
             Mutant.of(
                             "a newcomer counts before it is near",
@@ -168,8 +168,8 @@ final class MembersMutants {
             Mutant.of(
                             "addresses: a peer does not learn the members from others",
                             "liveness",
-                            "replica/MembersDesk",
-                            "learned = addresses.announcedListAfter(read);",
+                            "replica/MembershipProcessor",
+                            "learned = addresses.announcedListAfter(listZxid);",
                             "learned = null;")
                     .wherePeersAreRelocated(),
             Mutant.of(

@@ -80,8 +80,8 @@ public final class Mutants {
             Mutant.of(
                     "state and log not of one zxid",
                     "equal digests, delivered prefix, replica invariant, defect, durable is kept",
-                    "replica/Folds",
-                    "new StateDelta(folded,",
+                    "replica/Checkpointer",
+                    "new StateDelta(flushedZxid,",
                     "new StateDelta(context.broadcast.lastCommitted(),"));
 
     private static final List<Mutant> AGREEMENT = List.of(
@@ -177,17 +177,17 @@ public final class Mutants {
                             "session/SessionTable",
                             "if (stamp.cxid() > found.lastCxid() + 1) {",
                             "if (false) {")
-                    .and("replica/LeaderDesk", "if (cxid > last + 1) {", "if (false) {"),
+                    .and("replica/LeaderSequencer", "if (cxid > last + 1) {", "if (false) {"),
             Mutant.of(
                     "a write that is under way gets no second place",
                     "liveness",
-                    "replica/LeaderDesk",
+                    "replica/LeaderSequencer",
                     "\" came before cxid \" + (last + 1));\n            }\n",
                     "\" came before cxid \" + (last + 1));\n            }\n            if (cxid <= last && cxid > applied) {\n                return null;\n            }\n"),
             Mutant.of(
                     "a write that finds no room in the tree takes no number",
                     "exactly once, write outcomes, session order, liveness",
-                    "replica/WriteDesk",
+                    "replica/WriteProcessor",
                     "if (stamp == null || why.isTemporary()) {",
                     "if (stamp == null || why.isTemporary() || why.code() == ErrorCode.TREE_FULL) {"),
             Mutant.of(
@@ -205,27 +205,27 @@ public final class Mutants {
             Mutant.of(
                     "a leader does not count what followers heard",
                     "sessions",
-                    "replica/SessionDesk",
+                    "replica/SessionProcessor",
                     "        for (SessionId session : touches.sessions()) {\n            expiry.touch(session, context.tick);\n        }",
                     ""),
             Mutant.of(
                             "a heartbeat confirmed without a quorum, and before what was logged is executed",
                             "sessions",
-                            "replica/SessionDesk",
-                            "reads.whenProven(() -> context.output.tell(from, link, counted));",
-                            "context.output.tell(from, link, counted);")
+                            "replica/SessionProcessor",
+                            "reads.whenLeadershipConfirmed(() -> context.output.send(from, link, counted));",
+                            "context.output.send(from, link, counted);")
                     .and(
-                            "replica/SessionDesk",
-                            "reads.whenProven(() -> counted(sequence, upTo));",
+                            "replica/SessionProcessor",
+                            "reads.whenLeadershipConfirmed(() -> counted(sequence, upTo));",
                             "counted(sequence, upTo);")
                     .and(
-                            "replica/SessionDesk",
+                            "replica/SessionProcessor",
                             "while (!counted.isEmpty() && !counted.peek().upTo().isAfter(applied)) {",
                             "while (!counted.isEmpty()) {"),
             Mutant.of(
                     "a heartbeat of a session that is over is confirmed",
                     "sessions",
-                    "replica/SessionDesk",
+                    "replica/SessionProcessor",
                     "boolean over = context.state.session(heartbeat.session()) == null;",
                     "boolean over = false;"),
             Mutant.of(
@@ -251,13 +251,13 @@ public final class Mutants {
             Mutant.of(
                     "a read does not wait for what its client has seen",
                     "reads never go back",
-                    "replica/ReadDesk",
+                    "replica/ReadProcessor",
                     "if (WaitingReads.isFresh(context.state, request.stamp(), atLeast)) {",
                     "if (WaitingReads.isFresh(context.state, request.stamp(), Zxid.ZERO)) {"),
             Mutant.of(
                     "a sync does not wait for its read index",
                     "sync is linearizable, registers",
-                    "replica/ReadDesk",
+                    "replica/ReadProcessor",
                     "if (WaitingReads.isFresh(context.state, read.request().stamp(), atLeast)) {",
                     "if (WaitingReads.isFresh(context.state, read.request().stamp(), Zxid.ZERO)) {"),
             Mutant.of(
@@ -269,11 +269,11 @@ public final class Mutants {
             Mutant.of(
                     "the answer comes before the event",
                     "watch before data",
-                    "replica/Deliveries",
-                    "        watches.applied(entry.zxid(), applied.changes());\n        lines.applied(applied.changes());\n"
+                    "replica/Applier",
+                    "        watches.applied(entry.zxid(), applied.changes());\n        fifo.applied(applied.changes());\n"
                             + "        sessions.executed(applied);\n        writes.executed(applied);\n",
                     "        sessions.executed(applied);\n        writes.executed(applied);\n"
-                            + "        watches.applied(entry.zxid(), applied.changes());\n        lines.applied(applied.changes());\n"),
+                            + "        watches.applied(entry.zxid(), applied.changes());\n        fifo.applied(applied.changes());\n"),
             Mutant.of(
                     "a slow watch misses the event that it was too slow for",
                     "watch events, watch before data",
@@ -319,8 +319,8 @@ public final class Mutants {
             Mutant.of(
                     "no bound on writes under way",
                     "queue bounds",
-                    "replica/WriteDesk",
-                    "if (submissions.size() >= context.config.bounds().pendingWritesMax()) {",
+                    "replica/WriteProcessor",
+                    "if (pendingWrites.size() >= context.config.bounds().pendingWritesMax()) {",
                     "if (false) {"),
             Mutant.of(
                     "a watch gets more than it asked for",
@@ -329,8 +329,8 @@ public final class Mutants {
                     "return items.size() < subscription.demand;",
                     "return true;"));
 
-    private static final String LINE = "replica/Line";
-    private static final String LINE_DESK = "replica/LineDesk";
+    private static final String LINE = "replica/FifoQueue";
+    private static final String LINE_DESK = "replica/FifoProcessor";
     private static final String REGISTRATIONS = "watch/Registrations";
 
     private static final List<Mutant> LINES = List.of(
@@ -338,21 +338,21 @@ public final class Mutants {
                             "a later reply leaves before an earlier one",
                             "replies in order",
                             LINE,
-                            "return places.peek();",
-                            "return places.stream()\n"
-                                    + "                .filter(place -> place.input.request() instanceof io.fluxkeeper.core.replica.contract.LineRequest.Read)\n"
+                            "return requests.peek();",
+                            "return requests.stream()\n"
+                                    + "                .filter(pending -> pending.input.request() instanceof io.fluxkeeper.core.replica.contract.LineRequest.Read)\n"
                                     + "                .findFirst()\n"
-                                    + "                .orElse(places.peek());")
+                                    + "                .orElse(requests.peek());")
                     .and(
                             LINE,
-                            "Place head = places.remove();",
-                            "Place head = java.util.Objects.requireNonNull(head());\n        places.remove(head);"),
+                            "QueuedRequest head = requests.remove();",
+                            "QueuedRequest head = java.util.Objects.requireNonNull(head());\n        requests.remove(head);"),
             Mutant.of(
                     "a read is executed before its turn, and its reply held back",
                     "a read comes behind its session's writes, event before reply",
                     LINE_DESK,
-                    "            place.line.add(place);\n            advance(place.line);\n",
-                    "            place.line.add(place);\n            answer(place, request);\n            advance(place.line);\n"),
+                    "            pending.queue.add(pending);\n            advance(pending.queue);\n",
+                    "            pending.queue.add(pending);\n            answer(pending, request);\n            advance(pending.queue);\n"),
             Mutant.of(
                             "the number of a request on its connection is taken for that of a write",
                             "replica invariant, exactly once, write outcomes, defect, liveness",
@@ -362,21 +362,21 @@ public final class Mutants {
                     .and(
                             LINE,
                             "            this.input = input;\n",
-                            "            this.input = input;\n            this.xid = ++line.lastXid;\n")
-                    .and(LINE, "    private boolean over;\n", "    private boolean over;\n    private long lastXid;\n")
-                    .and(LINE, "place.cxid = ++lastCxid;", "place.cxid = place.xid;"),
+                            "            this.input = input;\n            this.xid = ++queue.lastXid;\n")
+                    .and(LINE, "    private boolean ended;\n", "    private boolean ended;\n    private long lastXid;\n")
+                    .and(LINE, "pending.cxid = ++lastCxid;", "pending.cxid = pending.xid;"),
             Mutant.of(
                             "replies that are under way count as received, and a connection without watches outlives a transfer",
                             "exactly once, write outcomes",
                             LINE,
-                            "return new WriteStamp(session(), place.cxid, acked);",
-                            "return new WriteStamp(session(), place.cxid, place.cxid - 1);")
+                            "return new WriteStamp(session(), pending.cxid, acked);",
+                            "return new WriteStamp(session(), pending.cxid, pending.cxid - 1);")
                     .and(
                             LINE_DESK,
                             "        endAll(\"this peer has installed a snapshot\");\n",
-                            "        for (Line line : List.copyOf(lines.values())) {\n"
-                                    + "            if (registrations.has(line.connection)) {\n"
-                                    + "                end(line, \"its watches are of another state\");\n"
+                            "        for (FifoQueue queue : List.copyOf(queues.values())) {\n"
+                                    + "            if (registrations.has(queue.connection)) {\n"
+                                    + "                end(queue, \"its watches are of another state\");\n"
                                     + "            }\n"
                                     + "        }\n")
                     .and(
@@ -395,9 +395,9 @@ public final class Mutants {
             Mutant.of(
                     "an event comes after the reply that shows its change",
                     "event before reply, one-shot watches",
-                    "replica/Deliveries",
-                    "        lines.applied(applied.changes());\n        sessions.executed(applied);\n        writes.executed(applied);\n",
-                    "        sessions.executed(applied);\n        writes.executed(applied);\n        lines.applied(applied.changes());\n"),
+                    "replica/Applier",
+                    "        fifo.applied(applied.changes());\n        sessions.executed(applied);\n        writes.executed(applied);\n",
+                    "        sessions.executed(applied);\n        writes.executed(applied);\n        fifo.applied(applied.changes());\n"),
             Mutant.of(
                     "a one-shot watch tells twice",
                     "one-shot watches",
@@ -408,10 +408,10 @@ public final class Mutants {
                     "a refused write takes the watches of its connection along",
                     "event before reply, liveness",
                     LINE_DESK,
-                    "            place.answer = reply;\n",
-                    "            place.answer = reply;\n"
+                    "            pending.answer = reply;\n",
+                    "            pending.answer = reply;\n"
                             + "            if (refused != null) {\n"
-                            + "                registrations.connectionClosed(line.connection);\n"
+                            + "                registrations.connectionClosed(queue.connection);\n"
                             + "            }\n"),
             Mutant.of(
                     "what changed while a client was away is not told",
@@ -433,25 +433,25 @@ public final class Mutants {
             Mutant.of(
                             "the version is raised before every peer knows it",
                             UNKNOWN,
-                            "replica/VersionDesk",
+                            "replica/FeatureVersionGate",
                             "            if (peer.knows == null) {",
                             "            if (false) {")
-                    .and("replica/VersionDesk", "            if (peer.knows < version) {", "            if (false) {")
-                    .and("replica/VersionDesk", "        if (knows < needed) {", "        if (false) {")
-                    .and("replica/VersionDesk", "            if (of.knows < version) {", "            if (false) {")
+                    .and("replica/FeatureVersionGate", "            if (peer.knows < version) {", "            if (false) {")
+                    .and("replica/FeatureVersionGate", "        if (knows < needed) {", "        if (false) {")
+                    .and("replica/FeatureVersionGate", "            if (of.knows < version) {", "            if (false) {")
                     .overAnUpgrade(),
             Mutant.of(
                             "who has the new version in its log is linked with a peer that does not know it",
                             UNKNOWN,
-                            "replica/VersionDesk",
+                            "replica/FeatureVersionGate",
                             "        if (knows < needed) {",
                             "        if (false) {")
                     .overAnUpgrade(),
             Mutant.of(
                             "an older leader is given what it cannot read",
                             UNKNOWN,
-                            "replica/VersionDesk",
-                            "return !draft.isNew() || ",
+                            "replica/FeatureVersionGate",
+                            "return !encoded.isNew() || ",
                             "return true || ")
                     .overAnUpgrade(),
             Mutant.of(

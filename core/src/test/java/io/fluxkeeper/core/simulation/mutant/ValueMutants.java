@@ -48,25 +48,25 @@ final class ValueMutants {
                     Mutant.of(
                             "a damaged value is not fetched",
                             HEALS + ", only expected refusals",
-                            "replica/ValueRepair",
+                            "replica/BlobRepair",
                             "source.unasked.addFirst(name)",
                             "source.unasked.size()"),
                     Mutant.of(
                             "a peer that returns is not asked for lost values",
                             HEALS,
-                            "replica/ValueRepair",
+                            "replica/BlobRepair",
                             "source.unasked.addAll(lost);\n            sources.put(up.peer(), source);",
                             "if (lost.isEmpty()) { sources.put(up.peer(), source); }"),
                     Mutant.of(
                             "a value is never given up",
                             HEALS,
-                            "replica/ValueRepair",
+                            "replica/BlobRepair",
                             "!damaged.isEmpty() && hasAskedEnoughPeers()",
                             "false"),
                     Mutant.of(
                             "a repaired value stays lost",
                             HEALS,
-                            "replica/ValueRepair",
+                            "replica/BlobRepair",
                             "context.state.tree().values().restore(name);",
                             ""),
                     Mutant.of(

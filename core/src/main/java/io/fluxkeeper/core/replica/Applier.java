@@ -1,0 +1,177 @@
+package io.fluxkeeper.core.replica;
+
+import io.fluxkeeper.core.Invariant;
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
+import io.fluxkeeper.core.memory.MemoryBudgets;
+import io.fluxkeeper.core.protocol.WriteStamp;
+import io.fluxkeeper.core.replica.contract.ReplicaEffect;
+import io.fluxkeeper.core.state.Applied;
+import io.fluxkeeper.core.state.Transaction;
+import io.fluxkeeper.core.watch.Watches;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Applies committed log entries to the state machine in order, and notifies the processors. Entries committed in one
+ * input batch are applied in the next. The batch's peer messages and journal records go out first, so the other peers
+ * and the disk work in parallel with this peer.
+ */
+final class Applier {
+
+    /**
+     * A small transaction can change far more rows than its size suggests, so applying pauses when this many bytes of
+     * dirty rows are waiting to be flushed to the store.
+     */
+    private static final long SLICE_BYTES = MemoryBudgets.ofThisJvm().dirtyRows();
+
+    private final ReplicaContext context;
+    private final LeaderSequencer sequencer;
+    private final WriteProcessor writes;
+    private final ReadProcessor reads;
+    private final SessionProcessor sessions;
+    private final Watches watches;
+    private final FifoProcessor fifo;
+    private final ConsistencyChecker digests;
+    private final BlobLoader values;
+    private final Checkpointer checkpointer;
+
+    /** Entries committed in the current input batch. */
+    private List<ReplicatedEntry> delivered = new ArrayList<>();
+
+    /** Entries committed in earlier input batches and not yet applied. */
+    private List<ReplicatedEntry> due = new ArrayList<>();
+
+    /** Whether the last slice left entries unapplied. */
+    private boolean backlog;
+
+    private boolean storeBehind;
+
+    /** The last zxid reported to the host as applied. */
+    private Zxid reportedZxid;
+
+    Applier(
+            ReplicaContext context,
+            LeaderSequencer sequencer,
+            WriteProcessor writes,
+            ReadProcessor reads,
+            SessionProcessor sessions,
+            Watches watches,
+            FifoProcessor fifo,
+            ConsistencyChecker digests,
+            BlobLoader values,
+            Checkpointer checkpointer) {
+        this.context = context;
+        this.sequencer = sequencer;
+        this.writes = writes;
+        this.reads = reads;
+        this.sessions = sessions;
+        this.watches = watches;
+        this.fifo = fifo;
+        this.digests = digests;
+        this.values = values;
+        this.reportedZxid = context.state.applied();
+        this.checkpointer = checkpointer;
+    }
+
+    void add(ReplicatedEntry entry) {
+        delivered.add(entry);
+    }
+
+    /** Whether the next input batch has entries to apply. */
+    boolean hasDueEntries() {
+        return !due.isEmpty() && !waitsForStore();
+    }
+
+    void storeBehind(boolean behind) {
+        storeBehind = behind;
+    }
+
+    private boolean waitsForStore() {
+        return backlog && storeBehind;
+    }
+
+    /** Applies one slice of the entries committed in earlier input batches. */
+    void executeDue(List<ReplicaEffect> effects) {
+        if (waitsForStore()) {
+            return;
+        }
+        int executed = 0;
+        while (executed < due.size() && (executed == 0 || context.state.untoldBytes() < SLICE_BYTES)) {
+            execute(due.get(executed++), effects);
+        }
+        backlog = executed < due.size();
+        due.subList(0, executed).clear();
+    }
+
+    /** Like {@link #executeDue}, but includes the entries committed in the current input batch. */
+    void executeSlice(List<ReplicaEffect> effects) {
+        due.addAll(delivered);
+        delivered.clear();
+        executeDue(effects);
+    }
+
+    /** Applies every committed entry, for callers that need a fully up-to-date state. */
+    void executeAll(List<ReplicaEffect> effects) {
+        execute(due, effects);
+        execute(delivered, effects);
+        backlog = false;
+    }
+
+    /** Reports the applied zxid, and queues this batch's committed entries for the next batch. */
+    void endOfBatch(List<ReplicaEffect> effects) {
+        Zxid applied = context.state.applied();
+        if (!applied.equals(reportedZxid)) {
+            reportedZxid = applied;
+            effects.add(new ReplicaEffect.AppliedUpTo(applied));
+        }
+        checkpointer.endOfBatch(effects);
+        if (due.isEmpty()) {
+            List<ReplicatedEntry> executed = due;
+            due = delivered;
+            delivered = executed;
+        } else {
+            due.addAll(delivered);
+            delivered.clear();
+        }
+    }
+
+    private void execute(List<ReplicatedEntry> entries, List<ReplicaEffect> effects) {
+        for (ReplicatedEntry entry : entries) {
+            execute(entry, effects);
+        }
+        entries.clear();
+    }
+
+    private void execute(ReplicatedEntry entry, List<ReplicaEffect> effects) {
+        Invariant.check(
+                entry.zxid().isAfter(context.state.applied()),
+                "%s is executed after %s was applied",
+                entry.zxid(),
+                context.state.applied());
+        Applied applied = context.state.apply(entry.zxid(), entry.payload());
+        checkpointer.executed(entry);
+        values.applied(applied.changes());
+        digests.executed(entry.zxid());
+        if (applied.defect() != null) {
+            effects.add(new ReplicaEffect.Defect(entry.zxid(), applied.defect()));
+        }
+        reads.pins().applied(applied.changes());
+        watches.enforcesAcls(context.state.enforcesAcls());
+        watches.applied(entry.zxid(), applied.changes());
+        fifo.applied(applied.changes());
+        sessions.executed(applied);
+        writes.executed(applied);
+        context.quotas.executed(applied);
+        if (applied.ended() != null) {
+            reads.executed(applied.ended());
+        }
+        Transaction transaction = applied.transaction();
+        WriteStamp stamp = transaction == null ? null : transaction.body().stamp();
+        if (transaction != null && stamp != null) {
+            sequencer.executed(entry.zxid(), stamp, transaction.body().generation(), context.state);
+            reads.executed(stamp.session());
+        }
+        fifo.executed(applied);
+    }
+}

@@ -1,0 +1,112 @@
+package io.fluxkeeper.core.replica;
+
+import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.ReplicatedEntry;
+import io.fluxkeeper.core.replica.contract.CheckpointBounds;
+import io.fluxkeeper.core.replica.contract.ReplicaEffect;
+import io.fluxkeeper.core.state.StateMachine;
+import io.fluxkeeper.core.store.StateDelta;
+import io.fluxkeeper.core.store.StateMeta;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Drives checkpointing: decides when to flush dirty rows to the store, which then commits them as a checkpoint. Under
+ * load the same rows change repeatedly, so flushes are delayed to coalesce the writes. The change log is append-only
+ * and gains nothing from a delay, so its full blocks are flushed ahead of the rows.
+ */
+final class Checkpointer {
+    /** The flush interval while few rows are dirty; at least one tick. */
+    static final int FLUSH_MILLIS = 500;
+
+    /** The flush interval while many rows are dirty. */
+    static final int WAIT_MILLIS = 10_000;
+
+    private final ReplicaContext context;
+    private final CheckpointBounds bounds;
+
+    /** The last transaction whose changes have been flushed to the store. */
+    private Zxid flushedZxid;
+
+    /**
+     * The last flushed state. Null if blocks must not be flushed ahead of it, because older releases would treat them
+     * as corruption.
+     */
+    private @Nullable StateMeta flushedMeta;
+
+    /** The chain hash of the last applied entry. */
+    private long chain;
+
+    private long loggedBytes;
+    private long fewDueTick;
+    private long manyDueTick;
+
+    Checkpointer(ReplicaContext context) {
+        this.context = context;
+        this.bounds = context.config.checkpoints();
+        this.flushedZxid = context.state.applied();
+    }
+
+    void executed(ReplicatedEntry entry) {
+        chain = entry.chain();
+        loggedBytes += entry.payload().length;
+    }
+
+    /** Resets after a snapshot is installed, since the store already has all of the new state. */
+    void stateReplaced() {
+        flushedZxid = context.state.applied();
+        flushedMeta = null;
+    }
+
+    void endOfBatch(List<ReplicaEffect> effects) {
+        StateMachine state = context.state;
+        StateMeta flushed = flushedMeta;
+        boolean full = state.untoldBytes() >= bounds.bytesMax();
+        if (areRowsDue() || full && (flushed == null || state.bytesAhead() < bounds.bytesMax() / 2)) {
+            flushAll(effects);
+        } else if (full && flushed != null) {
+            effects.add(new ReplicaEffect.FlushRows(state.takeAhead(flushed)));
+        }
+    }
+
+    /** Whether to flush all dirty rows now. Always true during shutdown. */
+    private boolean areRowsDue() {
+        int rows = context.state.untoldChanges();
+        return context.tick >= (rows <= bounds.fewRows() ? fewDueTick : manyDueTick)
+                || context.shuttingDown
+                || rows >= bounds.rowsMax()
+                || loggedBytes >= bounds.loggedBytesMax();
+    }
+
+    /**
+     * Flushes before a snapshot is sent. A stale checkpoint would leave the receiver far behind, or be no newer than
+     * the receiver's own state.
+     */
+    void flushForSnapshot(List<ReplicaEffect> effects) {
+        if (context.state.untoldChanges() > bounds.fewRows()) {
+            flushAll(effects);
+        }
+    }
+
+    /** Flushes all applied changes that the store does not have yet. */
+    void flushAll(List<ReplicaEffect> effects) {
+        StateMachine state = context.state;
+        if (state.applied().equals(flushedZxid)) {
+            return;
+        }
+        flushedZxid = state.applied();
+        flushedMeta = state.semanticsVersion() >= SemanticsVersion.BLOCKS_AHEAD
+                ? new StateMeta(flushedZxid, chain, state.digest())
+                : null;
+        fewDueTick = tickIn(FLUSH_MILLIS);
+        manyDueTick = tickIn(WAIT_MILLIS);
+        effects.add(new ReplicaEffect.FlushRows(
+                new StateDelta(flushedZxid, chain, state.digest(), state.takeChanges(), loggedBytes, null)));
+        loggedBytes = 0;
+    }
+
+    private long tickIn(int millis) {
+        return context.tick + Math.max(1, millis / context.config.tickMillis());
+    }
+}

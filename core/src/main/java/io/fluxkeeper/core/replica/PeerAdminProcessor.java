@@ -1,0 +1,99 @@
+package io.fluxkeeper.core.replica;
+
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.consensus.Input;
+import io.fluxkeeper.core.protocol.ClientRequest;
+import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.replica.contract.ReplicaInput.Requested;
+import io.fluxkeeper.core.replica.contract.ReplyHandle;
+import io.fluxkeeper.core.watch.Watches;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.function.LongToIntFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Handles administrative requests about this peer, such as listing clients and leader transfer. The replica knows only
+ * each connection's sessions and watches; the host adds the other connection details and the disk latency.
+ */
+final class PeerAdminProcessor {
+    private final ReplicaContext context;
+    private final Attachments attachments;
+
+    /** The requests that wait for the leader transfer to finish. */
+    private final List<ReplyHandle> awaitingTransfer = new ArrayList<>();
+
+    private @Nullable Watches watches;
+    private LongToIntFunction fifoWatches = connection -> 0;
+
+    PeerAdminProcessor(ReplicaContext context, Attachments attachments) {
+        this.context = context;
+        this.attachments = attachments;
+    }
+
+    /** @param fifoWatchCount gives the number of watches on a ZooKeeper connection */
+    void setWatchSources(Watches streams, LongToIntFunction fifoWatchCount) {
+        watches = streams;
+        fifoWatches = fifoWatchCount;
+    }
+
+    void handle(Requested from, ClientRequest.PeerRequest request) {
+        if (request instanceof ClientRequest.ListClients page) {
+            context.output.reply(from.handle(), clients(page));
+        } else if (request instanceof ClientRequest.HandOver transfer) {
+            transferLeadership(from.handle(), transfer.to());
+        } else {
+            context.output.reply(from.handle(), new ServerReply.Measured(context.state.applied(), self(), 0, 0, 0, -1));
+        }
+    }
+
+    private PeerId self() {
+        return context.config.ensemble().self();
+    }
+
+    /** Lists only the connections that have a session or a watch. */
+    private ServerReply.Clients clients(ClientRequest.ListClients page) {
+        long after = page.after() == null ? 0 : page.after();
+        int limit = page.limit() == null ? ClientRequest.ListClients.LIMIT_MAX : page.limit();
+        TreeSet<Long> numbers = new TreeSet<>(attachments.connections());
+        if (watches != null) {
+            numbers.addAll(watches.connections());
+        }
+        List<ServerReply.ConnectedClient> clients = new ArrayList<>();
+        for (long number : numbers.tailSet(after, false)) {
+            if (clients.size() == limit) {
+                return new ServerReply.Clients(context.state.applied(), self(), clients, true);
+            }
+            clients.add(client(number));
+        }
+        return new ServerReply.Clients(context.state.applied(), self(), clients, false);
+    }
+
+    private ServerReply.ConnectedClient client(long number) {
+        int watched = fifoWatches.applyAsInt(number) + (watches == null ? 0 : watches.sizeOf(number));
+        return new ServerReply.ConnectedClient(number, "", null, List.of(), 0, attachments.on(number), 0, watched);
+    }
+
+    /** Starts a leader transfer. Writes wait for the new leader, as they do when a leader shuts down. */
+    private void transferLeadership(ReplyHandle handle, @Nullable PeerId to) {
+        PeerId leader = context.status.leader();
+        String whyNot = context.isLeading()
+                ? context.broadcast.whyNoLeaderTransfer(to)
+                : leader == null ? "there is no leader" : "peer " + leader + " is the leader, not this peer";
+        if (whyNot != null) {
+            context.output.reply(
+                    handle, ServerReply.Refused.of(context.state.applied(), ErrorCode.BAD_ARGUMENTS, whyNot));
+            return;
+        }
+        awaitingTransfer.add(handle);
+        context.broadcast.handle(new Input.TransferLeadership(to), context.effects);
+    }
+
+    void onTransferDone() {
+        List<ReplyHandle> waiting = List.copyOf(awaitingTransfer);
+        awaitingTransfer.clear();
+        waiting.forEach(handle -> context.output.reply(handle, new ServerReply.HandedOver(context.state.applied())));
+    }
+}

@@ -1,0 +1,359 @@
+package io.fluxkeeper.core.replica;
+
+import io.fluxkeeper.core.SessionId;
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.protocol.ClientRequest;
+import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.protocol.ServerReply.Refused;
+import io.fluxkeeper.core.protocol.WriteStamp;
+import io.fluxkeeper.core.replica.Attachments.Attachment;
+import io.fluxkeeper.core.replica.OperatorPolicy.Action;
+import io.fluxkeeper.core.replica.contract.Caller;
+import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.core.replica.contract.ReplicaInput.Requested;
+import io.fluxkeeper.core.replica.contract.ReplyHandle;
+import io.fluxkeeper.core.session.Setting;
+import io.fluxkeeper.core.znode.Identity;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The entry point for client requests: runs the common checks and dispatches each request to its processor. */
+final class RequestDispatcher implements ClientRequest.Handler<Requested> {
+    static final String SHUTTING_DOWN = "this peer is shutting down; try another peer";
+
+    private final ReplicaContext context;
+    private final Attachments attachments;
+    private final WriteProcessor writes;
+    private final ReadProcessor reads;
+    private final SessionProcessor sessions;
+    private final Supplier<ServerReply> status;
+    private final FeatureVersionGate versions;
+    private final MembershipProcessor members;
+    private final PeerAdminProcessor peer;
+    private final ReplyResendThrottle repeats;
+
+    RequestDispatcher(
+            ReplicaContext context,
+            Attachments attachments,
+            WriteProcessor writes,
+            ReadProcessor reads,
+            SessionProcessor sessions,
+            Supplier<ServerReply> status,
+            FeatureVersionGate versions,
+            MembershipProcessor members,
+            PeerAdminProcessor peer) {
+        this.context = context;
+        this.attachments = attachments;
+        this.writes = writes;
+        this.reads = reads;
+        this.sessions = sessions;
+        this.status = status;
+        this.versions = versions;
+        this.members = members;
+        this.peer = peer;
+        this.repeats = new ReplyResendThrottle(context);
+    }
+
+    void dispatch(Requested requested) {
+        requested.request().handledBy(this, requested);
+    }
+
+    @Override
+    public void onRead(Requested from, ClientRequest.ReadRequest request) {
+        SessionId session = request.stamp().session();
+        if (isOpen(from) && (session == null || attachedOrReject(from.connection(), from.handle(), session) != null)) {
+            reads.read(from, request);
+        }
+    }
+
+    @Override
+    public void onTreeWrite(Requested from, ClientRequest.TreeWrite request) {
+        WriteStamp stamp = request.stamp();
+        if (stamp == null) {
+            if (isOpen(from) && !rejectsAddresses(from, null, null, request.operations())) {
+                writes.write(from, null, null, request.listsResults(), request.operations());
+            }
+            return;
+        }
+        Attachment attachment = attachedOrReject(from.connection(), from.handle(), stamp.session());
+        if (attachment != null
+                && !answerEarly(from.connection(), from.handle(), stamp)
+                && !rejectsAddresses(from, stamp, attachment, request.operations())) {
+            writes.write(from, stamp, attachment, request.listsResults(), request.operations());
+        }
+    }
+
+    /** Rejects a member list that gives a running peer a wrong address. A missing permission is reported first. */
+    private boolean rejectsAddresses(
+            Caller caller, @Nullable WriteStamp stamp, @Nullable Attachment attachment, List<Operation> operations) {
+        String conflict = members.addressConflict(operations);
+        if (conflict == null || !context.operators.allows(Action.CHANGE_MEMBERS, caller.identities())) {
+            return false;
+        }
+        if (stamp == null || attachment == null) {
+            reject(caller.handle(), ErrorCode.BAD_ARGUMENTS, conflict);
+        } else {
+            writes.rejectInvalid(
+                    new ReplicaInput.InvalidWrite(
+                            caller.connection(), caller.handle(), stamp, ErrorCode.BAD_ARGUMENTS, conflict),
+                    attachment);
+        }
+        return true;
+    }
+
+    @Override
+    public void onWhen(Requested from, ClientRequest.When request) {
+        WriteStamp stamp = request.stamp();
+        if (stamp == null) {
+            if (isOpen(from)) {
+                writes.when(from, request, null);
+            }
+            return;
+        }
+        Attachment attachment = attachedOrReject(from.connection(), from.handle(), stamp.session());
+        if (attachment != null && !answerEarly(from.connection(), from.handle(), stamp)) {
+            writes.when(from, request, attachment);
+        }
+    }
+
+    @Override
+    public void onCloseSession(Requested from, ClientRequest.CloseSession request) {
+        WriteStamp stamp = request.stamp();
+        Attachment attachment = attachedOrReject(from.connection(), from.handle(), stamp.session());
+        if (attachment != null && !answerEarly(from.connection(), from.handle(), stamp)) {
+            writes.close(from, stamp, attachment);
+        }
+    }
+
+    @Override
+    public void onOpenSession(Requested from, ClientRequest.OpenSession request) {
+        if (isOpen(from)) {
+            writes.open(from, request, from.freshPassword());
+        }
+    }
+
+    @Override
+    public void onHeartbeat(Requested from, ClientRequest.Heartbeat request) {
+        if (isOpen(from) && attachedOrReject(from.connection(), from.handle(), request.session()) != null) {
+            sessions.heartbeat(from.handle(), request.session());
+        }
+    }
+
+    @Override
+    public void onUnpin(Requested from, ClientRequest.Unpin request) {
+        if (isOpen(from)) {
+            reads.unpin(from.connection(), from.handle(), request.pin());
+        }
+    }
+
+    @Override
+    public void onEnsembleStatus(Requested from, ClientRequest.EnsembleStatus request) {
+        if (isOpen(from)) {
+            context.output.reply(from.handle(), status.get());
+        }
+    }
+
+    @Override
+    public void onListMembers(Requested from, ClientRequest.ListMembers request) {
+        if (!isOpen(from)) {
+            return;
+        }
+        if (context.status.serving()) {
+            context.output.reply(from.handle(), members.toReply());
+        } else { // this peer's view of the membership may be stale
+            reject(from.handle(), ErrorCode.NOT_SERVING, ReadProcessor.NOT_SERVING);
+        }
+    }
+
+    @Override
+    public void onListSettings(Requested from, ClientRequest.ListSettings request) {
+        if (isOpen(from)) {
+            context.output.reply(from.handle(), versions.toReply());
+        }
+    }
+
+    @Override
+    public void onChangeSettings(Requested from, ClientRequest.ChangeSettings request) {
+        boolean enforcement = request.changes().containsKey(Setting.ENFORCE_ACLS);
+        if (isOpen(from) && authorize(from, enforcement ? Action.CHANGE_ACL_ENFORCEMENT : Action.CHANGE_SETTINGS)) {
+            writes.change(from, request);
+        }
+    }
+
+    @Override
+    public void onPeerRequest(Requested from, ClientRequest.PeerRequest request) {
+        Action action = request instanceof ClientRequest.HandOver ? Action.TRANSFER_LEADERSHIP : Action.LIST_CLIENTS;
+        if (isOpen(from) && (request.needsNoOperator() || authorize(from, action))) {
+            peer.handle(from, request);
+        }
+    }
+
+    /** Rejects the request unless its client may perform the action. */
+    private boolean authorize(Requested from, Action action) {
+        OperatorPolicy.Denial denial = context.operators.check(action, from.identities());
+        if (denial != null) {
+            reject(from.handle(), denial.code(), denial.message());
+        }
+        return denial == null;
+    }
+
+    /** The connection has already checked the credential, so this only reports the client's identities. */
+    @Override
+    public void onAuthenticate(Requested from, ClientRequest.Authenticate request) {
+        replyWithIdentities(from);
+    }
+
+    @Override
+    public void onWhoAmI(Requested from, ClientRequest.WhoAmI request) {
+        replyWithIdentities(from);
+    }
+
+    private void replyWithIdentities(Requested from) {
+        List<Identity> shown =
+                from.identities().stream().map(Identity::withoutSecret).toList();
+        context.output.reply(from.handle(), new ServerReply.WhoIs(context.state.applied(), shown));
+    }
+
+    @Override
+    public void onStream(Requested from, ClientRequest.StreamRequest request) {
+        if (isOpen(from)) {
+            reject(from.handle(), ErrorCode.BAD_ARGUMENTS, "a watch must be requested as a stream, not as a single request");
+        }
+    }
+
+    /** Handles a sequenced write that failed validation on its connection. The write still consumes its cxid. */
+    void invalidWrite(ReplicaInput.InvalidWrite invalid) {
+        Attachment attachment = attachedOrReject(
+                invalid.connection(), invalid.handle(), invalid.stamp().session());
+        if (attachment != null && !answerEarly(invalid.connection(), invalid.handle(), invalid.stamp())) {
+            writes.rejectInvalid(invalid, attachment);
+        }
+    }
+
+    /** Whether this peer accepts requests. During shutdown, rejects the request and returns false. */
+    private boolean isOpen(Requested from) {
+        if (context.shuttingDown) {
+            reject(from.handle(), ErrorCode.SHUTTING_DOWN, SHUTTING_DOWN);
+        }
+        return !context.shuttingDown;
+    }
+
+    // Requests from the FIFO queues. They were admitted on arrival, so they proceed even during shutdown.
+
+    void open(Caller caller, ClientRequest.OpenSession request, byte[] freshPassword) {
+        writes.open(caller, request, freshPassword);
+    }
+
+    void heartbeat(ReplyHandle handle, SessionId session) {
+        sessions.heartbeat(handle, session);
+    }
+
+    void write(Caller caller, WriteStamp stamp, boolean multi, List<Operation> operations) {
+        Attachment attachment = attachedOrMoved(caller, stamp.session());
+        if (attachment != null
+                && !replyIfApplied(caller.handle(), stamp)
+                && !rejectsAddresses(caller, stamp, attachment, operations)) {
+            writes.write(caller, stamp, attachment, multi, operations);
+        }
+    }
+
+    void close(Caller caller, WriteStamp stamp) {
+        Attachment attachment = attachedOrMoved(caller, stamp.session());
+        if (attachment != null && !replyIfApplied(caller.handle(), stamp)) {
+            writes.close(caller, stamp, attachment);
+        }
+    }
+
+    private @Nullable Attachment attachedOrMoved(Caller caller, SessionId session) {
+        Attachment attachment = attached(caller.connection(), session);
+        if (attachment == null) {
+            reject(caller.handle(), ErrorCode.UNKNOWN_SESSION, "the session has moved to another connection");
+        }
+        return attachment;
+    }
+
+    boolean isAttached(long connection, SessionId session) {
+        return attached(connection, session) != null;
+    }
+
+    /** Whether the session is attached on that connection. If so, also marks the session as active. */
+    boolean touchIfAttached(long connection, SessionId session) {
+        Attachment attachment = attached(connection, session);
+        if (attachment != null) {
+            sessions.touch(attachment);
+        }
+        return attachment != null;
+    }
+
+    // Checks shared by all requests.
+
+    /**
+     * Answers a sequenced write at once if it is a retry of an applied write, or if this peer is shutting down, and
+     * returns whether it did. Retries are checked first: an applied write must never be reported as not applied.
+     */
+    private boolean answerEarly(long connection, ReplyHandle handle, WriteStamp stamp) {
+        boolean throttled = repeats.isThrottled(connection);
+        ServerReply recorded = throttled ? null : context.state.recordedReply(stamp.session(), stamp.cxid());
+        if (recorded != null && repeats.admit(connection, recorded)) {
+            context.output.reply(handle, recorded);
+            return true;
+        }
+        if (recorded != null || throttled) {
+            reject(
+                    handle,
+                    ErrorCode.TOO_BUSY,
+                    "too many large replies are being resent; this write may have been applied, so send it again with the same cxid");
+            return true;
+        }
+        if (context.shuttingDown) {
+            reject(handle, ErrorCode.SHUTTING_DOWN, SHUTTING_DOWN);
+        }
+        return context.shuttingDown;
+    }
+
+    /** If the write has already been applied, resends its recorded reply and returns true. */
+    private boolean replyIfApplied(ReplyHandle handle, WriteStamp stamp) {
+        ServerReply recorded = context.state.recordedReply(stamp.session(), stamp.cxid());
+        if (recorded != null) {
+            context.output.reply(handle, recorded);
+        }
+        return recorded != null;
+    }
+
+    private @Nullable Attachment attached(long connection, SessionId session) {
+        Attachment attachment = attachments.find(session);
+        return attachment != null && attachment.connection == connection ? attachment : null;
+    }
+
+    /** A request may only use a session that is attached on the request's connection. */
+    private @Nullable Attachment attachedOrReject(long connection, ReplyHandle handle, SessionId session) {
+        Attachment attachment = attached(connection, session);
+        if (attachment != null) {
+            sessions.touch(attachment);
+            return attachment;
+        }
+        boolean couldBeKnown = session.value() <= context.state.applied().value();
+        if (couldBeKnown && context.state.session(session) == null) {
+            context.output.reply(handle, sessionExpired(context.state.applied(), session));
+        } else if (context.shuttingDown) {
+            reject(handle, ErrorCode.SHUTTING_DOWN, SHUTTING_DOWN);
+        } else {
+            reject(
+                    handle,
+                    ErrorCode.UNKNOWN_SESSION,
+                    "session " + session + " is not attached on this connection; attach it with session.open first");
+        }
+        return null;
+    }
+
+    static Refused sessionExpired(Zxid applied, SessionId session) {
+        return Refused.of(applied, ErrorCode.SESSION_EXPIRED, "session " + session + " has expired or was closed; open a new one");
+    }
+
+    private void reject(ReplyHandle handle, ErrorCode code, String message) {
+        context.output.reply(handle, Refused.of(context.state.applied(), code, message));
+    }
+}

@@ -1,0 +1,492 @@
+package io.fluxkeeper.core.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.consensus.DurableRecord;
+import io.fluxkeeper.core.journal.DamagedBlobs;
+import io.fluxkeeper.core.journal.DataDirectoryException;
+import io.fluxkeeper.core.journal.FaultyFiles;
+import io.fluxkeeper.core.journal.FileJournal;
+import io.fluxkeeper.core.journal.FileSystemPort;
+import io.fluxkeeper.core.journal.JournalBatch;
+import io.fluxkeeper.core.journal.JournalRecovery;
+import io.fluxkeeper.core.journal.BlobFile;
+import io.fluxkeeper.core.journal.BlobWriter;
+import io.fluxkeeper.core.protocol.ClientRequest;
+import io.fluxkeeper.core.scrub.Scrubber;
+import io.fluxkeeper.core.store.StateChunk;
+import io.fluxkeeper.core.store.StateMeta;
+import io.fluxkeeper.core.store.StateStore;
+import io.fluxkeeper.core.store.StateStores;
+import io.fluxkeeper.core.value.ValueCondition;
+import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.valuestore.UnreadableValueException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** How compaction, crashes, damage and operator actions affect the blobs in the journal. */
+class BlobsOnDiskTest {
+    private static final int VALUE_BYTES = 1_000;
+    private static final int KEPT = 30;
+
+    private final FaultyFiles files = new FaultyFiles();
+    private final Map<String, byte[]> written = new TreeMap<>();
+    private SinglePeerOnDisk peer;
+    private int writes;
+
+    /** Fills each segment with one live value among many dead ones. */
+    @BeforeEach
+    void fill() throws IOException {
+        peer = new SinglePeerOnDisk(files, false);
+        overwriteAll();
+    }
+
+    private void overwriteAll() throws IOException {
+        for (int i = 0; i < KEPT; i++) {
+            put("/kept-" + i);
+            for (int again = 0; again < 6; again++) {
+                put("/hot");
+            }
+        }
+        peer.commit();
+    }
+
+    private void put(String path) throws IOException {
+        written.put(path, SinglePeerOnDisk.value(++writes, VALUE_BYTES));
+        peer.put(path, written.get(path));
+    }
+
+    private static void assertHas(SinglePeerOnDisk peer, Map<String, byte[]> expected) throws IOException {
+        for (Map.Entry<String, byte[]> znode : expected.entrySet()) {
+            assertThat(peer.get(znode.getKey())).as(znode.getKey()).isEqualTo(znode.getValue());
+        }
+    }
+
+    private static int indexOf(byte[] value, byte[] file) {
+        return new String(file, StandardCharsets.ISO_8859_1).indexOf(new String(value, StandardCharsets.ISO_8859_1));
+    }
+
+    private List<String> filesWith(byte[] value) {
+        return files.list().stream()
+                .filter(name -> indexOf(value, files.bytes(name)) >= 0)
+                .toList();
+    }
+
+    private void flipABitOf(String path) {
+        String file = filesWith(written.get(path)).get(0);
+        files.flipBit(file, indexOf(written.get(path), files.bytes(file)) + 77L, 3);
+    }
+
+    private long retiredBytes() {
+        return files.list().stream()
+                .filter(name -> name.startsWith("values-"))
+                .mapToLong(name -> files.bytes(name).length)
+                .sum();
+    }
+
+    @Test
+    void aValueIsOnTheDiskOnceAndACopyOfTheDirectoryHasIt() throws IOException {
+        assertThat(filesWith(written.get("/kept-3"))).singleElement().asString().startsWith("values-");
+        assertThat(peer.recovered.state().treeBytes()).isLessThan((long) KEPT * VALUE_BYTES);
+
+        assertHas(new SinglePeerOnDisk(files.copy(), false), written);
+    }
+
+    @Test
+    void theCleanerKeepsTheFilesWithinThreeTimesWhatIsNeededAndItsSlack() throws IOException {
+        overwriteAll();
+        long bound = 3L * (KEPT + 16) * VALUE_BYTES + 8 * SinglePeerOnDisk.SEGMENT_BYTES;
+        assertThat(retiredBytes()).isGreaterThan(2 * bound);
+
+        peer.clean();
+
+        assertThat(retiredBytes()).isLessThan(bound);
+        assertHas(peer, written);
+    }
+
+    @Test
+    void thePowerMayFailAtEachFsyncAndEachDeletionOfASweep() throws IOException {
+        int failed = 0;
+        for (int seed = 0; seed < 40; seed++) {
+            SinglePeerOnDisk sweeping = new SinglePeerOnDisk(files.copy(), false);
+            if (seed % 2 == 0) {
+                sweeping.files.failForce(1 + seed / 2);
+            } else {
+                sweeping.files.killBeforeDeletion(1 + seed / 2);
+            }
+            try {
+                sweeping.clean();
+            } catch (IOException asArranged) {
+                failed++;
+            }
+            sweeping.files.crash(new SplittableRandom(seed));
+
+            SinglePeerOnDisk again = new SinglePeerOnDisk(sweeping.files, false);
+            again.clean();
+
+            assertThat(again.recovered.log().note()).as("seed %d", seed).isEmpty();
+            assertHas(again, written);
+        }
+        assertThat(failed).isGreaterThan(20);
+    }
+
+    /** The copy made by the killed process is only in the page cache. */
+    @Test
+    void aCopyThatWasNeverSyncedDoesNotReplaceItsOriginal() throws IOException {
+        for (int seed = 1; seed < 16; seed++) {
+            SinglePeerOnDisk killed = new SinglePeerOnDisk(files.copy(), false);
+            killed.files.failForce(seed);
+            assertThatThrownBy(killed::clean).isInstanceOf(IOException.class);
+            killed.files.killProcess();
+            new SinglePeerOnDisk(killed.files, false).clean();
+            killed.files.crash(new SplittableRandom(seed));
+
+            assertHas(new SinglePeerOnDisk(killed.files, false), written);
+        }
+    }
+
+    @Test
+    void onAFullDiskNothingIsMovedAndWhatNobodyNeedsStillGoes() throws IOException {
+        overwriteAll();
+        long before = retiredBytes();
+        peer.recovered.store().clean(true);
+        peer.commit();
+        files.setFreeBytes(VALUE_BYTES / 2);
+
+        peer.clean();
+
+        assertThat(retiredBytes()).isLessThan(before * 2 / 3);
+        assertHas(peer, written);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"altered", "torn", "lost"})
+    void aPeerThatIsAloneSaysWhichValuesItLacksAndChangesNoFile(String damage) throws IOException {
+        String file = filesWith(written.get("/kept-3")).get(0);
+        files.killProcess();
+        switch (damage) {
+            case "altered" -> flipABitOf("/kept-3");
+            case "torn" -> files.cut(file, indexOf(written.get("/kept-3"), files.bytes(file)) + 10L);
+            default -> files.delete(file);
+        }
+        List<String> before = files.list();
+
+        assertThatThrownBy(() -> new SinglePeerOnDisk(files, false))
+                .isInstanceOf(DataDirectoryException.class)
+                .hasMessageContainingAll("the data of /kept-3 ", "--accept-loss");
+        assertThat(files.list()).isEqualTo(before);
+    }
+
+    @Test
+    void damageBesideTheValuesCostsNothing() throws IOException {
+        String file = filesWith(written.get("/kept-3")).get(0);
+        assertThat(indexOf(written.get("/kept-3"), files.bytes(file)))
+                .as("it is not in the first batch")
+                .isGreaterThan(VALUE_BYTES);
+        files.zero(file, 0, 512);
+
+        assertHas(new SinglePeerOnDisk(files.copy(), false), written);
+    }
+
+    @Test
+    void acceptingTheLossOfOneValueKeepsAllElseForGood() throws IOException {
+        put("/only-in-the-journal");
+        flipABitOf("/kept-3");
+        written.remove("/kept-3");
+        files.killProcess();
+
+        peer = new SinglePeerOnDisk(files, true);
+        assertThat(peer.recovered.log().note()).contains("the data of /kept-3:");
+        files.setFreeBytes(20 * SinglePeerOnDisk.SEGMENT_BYTES); // so that compaction also moves the record of the loss
+        peer.clean();
+        files.killProcess();
+        peer = new SinglePeerOnDisk(files, false);
+
+        assertHas(peer, written);
+        assertThat(peer.ask(SinglePeerOnDisk.getData("/kept-3"))).asString().contains("SYSTEM_ERROR", "set or delete it");
+        assertThat(copyOf(peer.recovered.store().pin()).ask(SinglePeerOnDisk.getData("/kept-3")))
+                .asString()
+                .contains("set or delete it");
+        put("/kept-3");
+        assertHas(peer, written);
+    }
+
+    /** Copies the state as restoring a backup does. */
+    private static SinglePeerOnDisk copyOf(StateStore.Pin pin) throws IOException {
+        SinglePeerOnDisk other = new SinglePeerOnDisk(new FaultyFiles(), false);
+        StateStores.StateReceiver receiver = other.recovered.stores().receive();
+        for (Iterator<StateChunk> chunks = pin.chunks(3_000); chunks.hasNext(); ) {
+            receiver.accept(chunks.next());
+        }
+        StateMeta meta = pin.meta();
+        pin.close();
+        String file = receiver.finish(meta);
+        long next = ((FileJournal) other.recovered.journal()).lastNumber() + 1;
+        other.recovered
+                .journal()
+                .append(List.of(new JournalBatch(
+                        next,
+                        meta.applied(),
+                        List.of(
+                                new DurableRecord.Epochs(9, 9),
+                                new DurableRecord.SnapshotInstalled(file, meta.applied(), meta.chain(), meta.digest())))));
+        other.files.crash(new SplittableRandom(1));
+        return new SinglePeerOnDisk(other.files, false);
+    }
+
+    @Test
+    void aPinnedVersionKeepsItsValuesUntilItIsClosed() throws IOException {
+        Map<String, byte[]> then = new TreeMap<>(written);
+        StateStore.Pin pin = peer.recovered.store().pin();
+        overwriteAll();
+        peer.clean();
+
+        assertHas(copyOf(pin), then);
+        peer.clean();
+        assertThat(filesWith(then.get("/kept-3"))).isEmpty();
+    }
+
+    @Test
+    void aStateThatComesWithoutItsValuesIsRefusedAndLeavesNothing() throws IOException {
+        SinglePeerOnDisk other = new SinglePeerOnDisk(new FaultyFiles(), false);
+        List<String> before = other.files.list();
+        StateStores.StateReceiver receiver = other.recovered.stores().receive();
+        StateStore.Pin pin = peer.recovered.store().pin();
+        List<StateChunk> chunks = new ArrayList<>();
+        pin.chunks(3_000).forEachRemaining(chunks::add);
+        for (StateChunk chunk : chunks.subList(0, chunks.size() - 1)) {
+            receiver.accept(chunk);
+        }
+
+        assertThatThrownBy(() -> receiver.finish(pin.meta()))
+                .hasMessageStartingWith("the received state is missing the 1000 bytes");
+        receiver.abort();
+        assertThat(other.files.list()).isEqualTo(before);
+    }
+
+    @Test
+    void aKeptStateKeepsItsValuesUntilTheOperatorDeletesIt() throws IOException {
+        List<byte[]> then = List.copyOf(written.values());
+        String kept = "kept-" + peer.recovered.store().fileName();
+        files.create(kept)
+                .write(0, ByteBuffer.wrap(files.bytes(peer.recovered.store().fileName())));
+        files.create("kept-state-unreadable.mv").write(0, ByteBuffer.wrap(SinglePeerOnDisk.value(0, 20_000)));
+        overwriteAll();
+
+        peer.clean();
+        assertThat(then).allMatch(value -> !filesWith(value).isEmpty());
+
+        files.delete(kept);
+        peer.clean();
+        assertThat(then).anyMatch(value -> filesWith(value).isEmpty());
+    }
+
+    @Test
+    void nothingGoesWhileADamagedStateIsKept() throws IOException {
+        files.create("damaged-state-0.mv").close();
+        List<String> before = files.list();
+
+        peer.clean();
+
+        assertThat(files.list()).isEqualTo(before);
+    }
+
+    @Test
+    void aCopyOfTheStateFailsUntilItsDamagedValuesAreRepairedOrGivenUp() throws IOException {
+        flipABitOf("/kept-3");
+        flipABitOf("/kept-20");
+        DamagedBlobs damage = peer.recovered.values().damage();
+        StateStore.Pin pin = peer.recovered.store().pin();
+        assertThatThrownBy(() -> copyOf(pin)).hasCauseInstanceOf(UnreadableValueException.class);
+        assertThat(damage.count(ValueCondition.DAMAGED))
+                .as("one attempt finds both")
+                .isEqualTo(2);
+
+        damage.markLostIfDamaged(nameOf("/kept-3"));
+        try (BlobWriter repair = peer.recovered.values().writer()) {
+            repair.add(nameOf("/kept-20"), written.get("/kept-20"));
+            repair.publish();
+        }
+        SinglePeerOnDisk copy = copyOf(peer.recovered.store().pin());
+        assertThat(copy.ask(SinglePeerOnDisk.getData("/kept-3"))).asString().contains("SYSTEM_ERROR");
+        assertThat(copy.get("/kept-20")).isEqualTo(written.get("/kept-20"));
+    }
+
+    private ValueName nameOf(String path) {
+        return peer.recovered.state().tree().get(path).valueName();
+    }
+
+    @Test
+    void theCleanerKeepsAFileWithADamagedValueAndGoesOn() throws IOException {
+        List<String> damaged = new ArrayList<>();
+        for (int i = 0; i < KEPT / 3; i++) {
+            damaged.add(filesWith(written.get("/kept-" + i)).get(0));
+            flipABitOf("/kept-" + i);
+        }
+        long before = retiredBytes();
+        files.setFreeBytes(20 * SinglePeerOnDisk.SEGMENT_BYTES); // so that most files are compacted
+        peer.clean();
+        assertThat(files.list()).containsAll(damaged);
+        assertThat(retiredBytes()).isLessThan(before);
+        assertThat(peer.recovered.values().damage().count(ValueCondition.DAMAGED))
+                .isPositive();
+    }
+
+    @Test
+    void theScrubberFindsDamagedValuesAndForgetsThoseThatAreOverwritten() throws IOException {
+        assertThat(scrub()).isEmpty();
+        DamagedBlobs damage = peer.recovered.values().damage();
+        assertThat(damage.count(ValueCondition.DAMAGED)).isZero();
+        flipABitOf("/kept-3");
+        scrub();
+        assertThat(damage.conditionOf(nameOf("/kept-3"))).isEqualTo(ValueCondition.DAMAGED);
+        overwriteAll();
+        scrub();
+        assertThat(damage.count(ValueCondition.DAMAGED)).isZero();
+    }
+
+    private List<String> scrub() throws IOException {
+        List<String> findings = new ArrayList<>();
+        Scrubber scrubber = new Scrubber(peer.recovered.values(), findings::add);
+        scrubber.findVanishedFiles();
+        do {
+            scrubber.step(peer.recovered.store());
+        } while (scrubber.isInPass());
+        return findings;
+    }
+
+    @Test
+    void theScrubberReadsTheStateFromTheDiskAndChangesNothing() throws IOException {
+        String state = peer.recovered.store().fileName();
+        byte[] before = files.bytes(state);
+        assertThat(scrub()).isEmpty();
+        assertThat(files.bytes(state)).isEqualTo(before);
+        String content = new String(before, StandardCharsets.ISO_8859_1);
+        for (int at = content.indexOf("kept-17"); at >= 0; at = content.indexOf("kept-17", at + 1)) {
+            files.flipBit(state, at + 1L, 0);
+        }
+        assertThat(scrub()).singleElement().asString().contains(state + " is damaged");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aDamagedSegmentIsReplacedByCheckpoints(boolean deleted) throws IOException {
+        peer.put("/small", new byte[] {1});
+        String segment = peer.recovered.values().segments().get(0).name();
+        if (deleted) {
+            files.delete(segment);
+        } else {
+            files.flipBit(segment, 70, 1);
+        }
+        assertThat(scrub()).singleElement().asString().contains(segment);
+        for (int i = 2; i < 5; i++) {
+            peer.put("/small", new byte[] {(byte) i});
+            peer.commit();
+        }
+        assertThat(peer.recovered.values().segments()).noneMatch(BlobFile::isDamagedSegment);
+        peer.put("/small", new byte[] {5});
+        assertThat(JournalRecovery.read(files, new PeerId(1), true, false).damageFound())
+                .isNull();
+    }
+
+    @Test
+    void damageToTheJournalCostsNothingIfTheStateHasAllOfIt() throws IOException {
+        peer.put("/small", new byte[] {1});
+        peer.commit();
+        String segment = peer.recovered.values().segments().get(0).name();
+        FaultyFiles covered = files.copy();
+        covered.flipBit(segment, 70, 1);
+        SinglePeerOnDisk again = new SinglePeerOnDisk(covered, false);
+        assertThat(again.recovered.log().note()).contains("the state file has all their transactions");
+        assertHas(again, written);
+
+        peer.put("/small", new byte[] {2});
+        FaultyFiles uncovered = files.copy();
+        uncovered.flipBit(segment, 70, 1);
+        assertThatThrownBy(() -> new SinglePeerOnDisk(uncovered, false)).hasMessageContaining("--accept-loss");
+    }
+
+    /** The sync marker is not fsynced after each batch, so after a power loss it can lag behind the journal. */
+    @Test
+    void aSidecarThatIsBehindTheJournalExcusesNoDamage() throws IOException {
+        peer.put("/small", new byte[] {1});
+        peer.commit();
+        byte[] atCheckpoint = files.bytes("journal.state");
+        String segment = peer.recovered.values().segments().get(0).name();
+        peer.put("/small", new byte[] {2});
+
+        FaultyFiles disk = files.copy();
+        try (FileSystemPort.OpenFile sidecar = disk.open("journal.state")) {
+            sidecar.write(0, ByteBuffer.wrap(atCheckpoint));
+        }
+        disk.flipBit(segment, 70, 1);
+        assertThatThrownBy(() -> new SinglePeerOnDisk(disk, false)).hasMessageContaining("--accept-loss");
+    }
+
+    @Test
+    void fromVersionSixOnNoFileLooksLikeALog() throws IOException {
+        int older = SemanticsVersion.DATA_SUFFIX - 1;
+        FaultyFiles disk = new FaultyFiles();
+        peer = new SinglePeerOnDisk(disk, false, older, 0);
+        overwriteAll();
+        disk.killProcess();
+        peer = new SinglePeerOnDisk(disk, false);
+        assertThat(disk.list()).noneMatch(name -> name.endsWith(".dat"));
+        FaultyFiles before = disk.copy();
+
+        ClientRequest raise = new ClientRequest.ChangeSettings(Map.of(SemanticsVersion.SETTING, older + 1L));
+        peer.ask(raise);
+        assertThat(disk.list()).noneMatch(name -> name.endsWith(".log"));
+        overwriteAll();
+        assertThat(disk.list()).noneMatch(name -> name.endsWith(".log"));
+        assertHas(new SinglePeerOnDisk(disk.copy(), false), written);
+
+        Map<String, byte[]> then = new TreeMap<>();
+        SinglePeerOnDisk original = new SinglePeerOnDisk(before.copy(), false);
+        for (String path : written.keySet()) {
+            then.put(path, original.get(path));
+        }
+        for (int seed = 1; seed < 12; seed++) {
+            SinglePeerOnDisk raising = new SinglePeerOnDisk(before.copy(), false);
+            raising.files.failForce(1 + seed % 2);
+            assertThatThrownBy(() -> raising.ask(raise)).isInstanceOf(IOException.class);
+            raising.files.crash(new SplittableRandom(seed));
+            assertHas(new SinglePeerOnDisk(raising.files, false), then);
+        }
+    }
+
+    @Test
+    void untilTheVersionIsRaisedAnOlderProgramFindsAllItNeeds() throws IOException {
+        int older = SemanticsVersion.VALUES_IN_JOURNAL - 1;
+        FaultyFiles disk = new FaultyFiles();
+        peer = new SinglePeerOnDisk(disk, false, older, 0);
+        overwriteAll();
+        disk.killProcess();
+        peer = new SinglePeerOnDisk(disk, false);
+        overwriteAll();
+        assertThat(disk.list()).noneMatch(name -> name.startsWith("values-"));
+        assertHas(new SinglePeerOnDisk(disk.copy(), false, older, 0), written);
+
+        peer.ask(new ClientRequest.ChangeSettings(Map.of(SemanticsVersion.SETTING, older + 1L)));
+        put("/kept-3");
+        peer.commit();
+
+        assertHas(new SinglePeerOnDisk(disk.copy(), false), written);
+        assertThatThrownBy(() -> new SinglePeerOnDisk(disk.copy(), false, older, 0))
+                .hasMessageEndingWith("start a newer version.");
+    }
+}

@@ -1,0 +1,37 @@
+package io.fluxkeeper.core.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * A client gets identical replies from two services that differ only in data that it may not read.
+ * {@code -Dleaks.seeds=10000} runs more seeds, and {@code -Dleaks.seed=N} runs one.
+ */
+@Timeout(value = 30, unit = TimeUnit.MINUTES)
+class NoInformationLeakTest {
+    private static final long SEEDS = 400;
+
+    @Test
+    void aClientIsToldNothingOfWhatItMayNotRead() {
+        Long only = Long.getLong("leaks.seed");
+        long first = only == null ? 1 : only;
+        long count = only == null ? Long.getLong("leaks.seeds", SEEDS) : 1;
+        long differences = 0;
+        for (long seed = first; seed < first + count; seed++) {
+            TwinServices twins = new TwinServices(seed);
+            try {
+                twins.run();
+            } catch (AssertionError | RuntimeException e) {
+                throw new AssertionError(
+                        "-Dleaks.seed=" + seed + " repeats this: " + e.getMessage() + "\nIt ended with\n"
+                                + twins.trace(),
+                        e);
+            }
+            differences += twins.differences;
+        }
+        assertThat(differences).isGreaterThan(count);
+    }
+}
