@@ -8,7 +8,7 @@ import io.fluxkeeper.core.consensus.DurableRecord;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
-import io.fluxkeeper.core.session.Setting;
+import io.fluxkeeper.core.session.SettingDefinition;
 import io.fluxkeeper.core.state.Draft;
 import io.fluxkeeper.core.state.Transaction;
 import io.fluxkeeper.core.state.TransactionCodec;
@@ -88,7 +88,7 @@ final class FeatureVersionGate {
             Transaction.Origin origin = context.ownOrigin();
             SortedMap<String, Long> changes = new TreeMap<>(Map.of(SemanticsVersion.SETTING, (long) newest));
             if (newest >= SemanticsVersion.ACCESS_CONTROL) {
-                changes.put(Setting.ENFORCE_ACLS, 1L); // no client of a new ensemble relies on unenforced ACLs
+                changes.put(SettingDefinition.ENFORCE_ACLS, 1L); // no client of a new ensemble relies on unenforced ACLs
             }
             Transaction.Body raise = new Transaction.ChangeSettings(changes);
             bootstrapping = sequencer.propose(Draft.of(origin, raise), context.nowMillis, context.state, context.effects) == null;
@@ -234,7 +234,7 @@ final class FeatureVersionGate {
     }
 
     private ServerReply.SettingValue valueOf(String name, long value) {
-        Setting setting = Setting.named(name);
+        SettingDefinition setting = SettingDefinition.named(name);
         if (name.equals(SemanticsVersion.SETTING)) {
             long possible = peers().stream()
                     .mapToLong(peer -> peer.knows == null ? value : peer.knows)

@@ -14,7 +14,7 @@ import io.fluxkeeper.core.replica.contract.Caller;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.replica.contract.ReplicaInput.Requested;
 import io.fluxkeeper.core.replica.contract.ReplyHandle;
-import io.fluxkeeper.core.session.Setting;
+import io.fluxkeeper.core.session.SettingDefinition;
 import io.fluxkeeper.core.znode.Identity;
 import java.util.List;
 import java.util.function.Supplier;
@@ -177,7 +177,7 @@ final class RequestDispatcher implements ClientRequest.Handler<Requested> {
 
     @Override
     public void onChangeSettings(Requested from, ClientRequest.ChangeSettings request) {
-        boolean enforcement = request.changes().containsKey(Setting.ENFORCE_ACLS);
+        boolean enforcement = request.changes().containsKey(SettingDefinition.ENFORCE_ACLS);
         if (isOpen(from) && authorize(from, enforcement ? Action.CHANGE_ACL_ENFORCEMENT : Action.CHANGE_SETTINGS)) {
             writes.change(from, request);
         }

@@ -8,7 +8,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits that all peers must apply identically, and that are therefore part of the replicated state. {@link Setting}
+ * Limits that all peers must apply identically, and that are therefore part of the replicated state. {@link SettingDefinition}
  * defines their allowed ranges.
  *
  * @param semanticsVersion the version of the rules that {@code apply} follows; older releases must not apply entries
@@ -82,17 +82,17 @@ public record EnsembleSettings(
 
     /** How often the leader scans for containers to delete; 0 if the semantics version has no containers. */
     public long containerCheckMillis() {
-        return added.getOrDefault(Setting.CONTAINER_CHECK_MILLIS, 0L);
+        return added.getOrDefault(SettingDefinition.CONTAINER_CHECK_MILLIS, 0L);
     }
 
     /** The limit on the recorded replies of all sessions; unlimited before {@link SemanticsVersion#REPLY_EVICTION}. */
     public long replyBytesTotalMax() {
-        return added.getOrDefault(Setting.REPLY_BYTES_TOTAL_MAX, Long.MAX_VALUE);
+        return added.getOrDefault(SettingDefinition.REPLY_BYTES_TOTAL_MAX, Long.MAX_VALUE);
     }
 
     /** Whether ACLs are enforced. */
     public boolean enforcesAcls() {
-        return added.getOrDefault(Setting.ENFORCE_ACLS, 0L) == 1;
+        return added.getOrDefault(SettingDefinition.ENFORCE_ACLS, 0L) == 1;
     }
 
     /** All settings by name. Each is one row in the store. */
@@ -131,7 +131,7 @@ public record EnsembleSettings(
                 take(rest, "changeLogBytesMax"),
                 rest);
         TreeSet<String> names = new TreeSet<>();
-        Setting.of(version).forEach(setting -> names.add(setting.name()));
+        SettingDefinition.of(version).forEach(setting -> names.add(setting.name()));
         if (!names.equals(rows.keySet())) {
             throw new IllegalArgumentException("settings are " + names + ", not " + new TreeSet<>(rows.keySet()));
         }
@@ -150,7 +150,7 @@ public record EnsembleSettings(
             throw new IllegalArgumentException(
                     "the semantics version is " + semanticsVersion + " and cannot go back to " + version);
         }
-        for (Setting setting : Setting.of((int) Math.min(version, Integer.MAX_VALUE))) {
+        for (SettingDefinition setting : SettingDefinition.of((int) Math.min(version, Integer.MAX_VALUE))) {
             rows.putIfAbsent(setting.name(), setting.initial());
         }
         changes.forEach((name, value) -> {
@@ -161,7 +161,7 @@ public record EnsembleSettings(
     }
 
     private static void requireChangeable(String name, long value, SortedMap<String, Long> rows) {
-        Setting setting = Setting.named(name);
+        SettingDefinition setting = SettingDefinition.named(name);
         if (setting == null || !rows.containsKey(name)) {
             throw new IllegalArgumentException("there is no setting " + name + "; there are " + rows.keySet());
         }
@@ -182,7 +182,7 @@ public record EnsembleSettings(
      *
      * @param known the newest semantics version that this release supports
      */
-    public static @Nullable String whyOtherVersion(Map<String, Long> rows, int known) {
+    public static @Nullable String checkSupported(Map<String, Long> rows, int known) {
         Long version = rows.get(SemanticsVersion.SETTING);
         if (version == null) {
             return null;
@@ -191,13 +191,13 @@ public record EnsembleSettings(
             return "has semantics version " + version + "; this version knows up to " + known;
         }
         TreeSet<String> unknown = new TreeSet<>(rows.keySet());
-        Setting.of(version.intValue()).forEach(setting -> unknown.remove(setting.name()));
+        SettingDefinition.of(version.intValue()).forEach(setting -> unknown.remove(setting.name()));
         return unknown.isEmpty() ? null : "has settings that this version does not know: " + unknown;
     }
 
     private static EnsembleSettings founding() {
         Map<String, Long> rows = new TreeMap<>();
-        Setting.of(SemanticsVersion.FOUNDING).forEach(setting -> rows.put(setting.name(), setting.initial()));
+        SettingDefinition.of(SemanticsVersion.FOUNDING).forEach(setting -> rows.put(setting.name(), setting.initial()));
         return ofNames(rows);
     }
 

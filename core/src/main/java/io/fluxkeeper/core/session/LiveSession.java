@@ -8,7 +8,7 @@ public final class LiveSession {
     long hash;
 
     /** Whether the replies have changed since the last flush to the store. */
-    boolean untold;
+    boolean dirty;
 
     private Session session;
 

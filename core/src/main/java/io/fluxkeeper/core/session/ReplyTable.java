@@ -30,9 +30,9 @@ final class ReplyTable {
     private long bytes;
 
     /** The first cxid whose reply has been flushed to the store. */
-    private long toldFrom = 1;
+    private long flushedFrom = 1;
     /** The last cxid whose reply has been flushed to the store. */
-    private long toldTo;
+    private long flushedTo;
 
     /** The cxid of the oldest kept reply; {@link #last} + 1 if there is none. */
     long first() {
@@ -111,13 +111,13 @@ final class ReplyTable {
     void restoreFrom(long cxid) {
         first = cxid;
         last = cxid - 1;
-        toldFrom = cxid;
+        flushedFrom = cxid;
     }
 
     /** Like {@link #add}, for a reply that is already in the store. */
     void restore(long cxid, byte[] reply, long hash) {
         add(cxid, reply, hash);
-        toldTo = cxid;
+        flushedTo = cxid;
     }
 
     void removeFirst() {
@@ -132,23 +132,23 @@ final class ReplyTable {
         long cxid = last;
         sink.replyRemoved(firstHash());
         removeFirst();
-        tellRows(id, sink);
+        flushRows(id, sink);
         restoreFrom(cxid);
-        toldTo = cxid - 1;
+        flushedTo = cxid - 1;
         add(cxid, reply, sink.replyAdded(id, cxid, reply));
-        tellRows(id, sink);
+        flushRows(id, sink);
     }
 
     /** Reports the rows added and removed since the last call. A reply that was both added and removed is skipped. */
-    void tellRows(SessionId id, SessionTable.Sink sink) {
-        for (long cxid = toldFrom; cxid <= toldTo && cxid < first; cxid++) {
+    void flushRows(SessionId id, SessionTable.Sink sink) {
+        for (long cxid = flushedFrom; cxid <= flushedTo && cxid < first; cxid++) {
             sink.replyRowRemoved(id, cxid);
         }
-        for (long cxid = Math.max(first, toldTo + 1); cxid <= last; cxid++) {
+        for (long cxid = Math.max(first, flushedTo + 1); cxid <= last; cxid++) {
             sink.replyRowAdded(id, cxid, at(cxid));
         }
-        toldFrom = first;
-        toldTo = last;
+        flushedFrom = first;
+        flushedTo = last;
     }
 
     /** All kept replies, oldest first, in the form that {@link RecordedReplies#pack} returns. */

@@ -38,7 +38,7 @@ public final class SessionTable {
     private long replyBytes;
 
     /** The size of the large replies that have not been flushed to the store. */
-    private long untoldBytes;
+    private long dirtyBytes;
 
     private final BinaryWriter scratch = new BinaryWriter();
     private final TreeMap<SessionId, LiveSession> live = new TreeMap<>();
@@ -47,11 +47,11 @@ public final class SessionTable {
     private final Map<SessionId, EndedSession> ended = new LinkedHashMap<>();
 
     /** The sessions whose replies have changed since the last flush. */
-    private final List<LiveSession> untold = new ArrayList<>();
+    private final List<LiveSession> dirtySessions = new ArrayList<>();
 
     /**
      * Receives each changed row and returns its hash, which the table keeps. Replies are reported twice: immediately
-     * for the digest, and later by {@link #tellReplyRows} for the store.
+     * for the digest, and later by {@link #flushReplyRows} for the store.
      */
     public interface Sink {
         /**
@@ -140,11 +140,11 @@ public final class SessionTable {
      *
      * @return the reply to give instead of applying the write; null to apply it and {@link #record} its reply
      */
-    public @Nullable WriteReply whyNotExecute(Zxid zxid, WriteStamp stamp, long generation) {
+    public @Nullable WriteReply checkWrite(Zxid zxid, WriteStamp stamp, long generation) {
         LiveSession found = live.get(stamp.session());
         if (found == null) {
             WriteReply kept = recordedReply(stamp.session(), stamp.cxid());
-            return kept != null ? kept : over(zxid, stamp.session());
+            return kept != null ? kept : sessionExpired(zxid, stamp.session());
         }
         Session session = found.session();
         if (session.generation() != generation) {
@@ -165,22 +165,22 @@ public final class SessionTable {
     }
 
     /** Returns an error if the session cannot be attached with this password; otherwise null. */
-    public @Nullable Refused whyNotAttach(Zxid zxid, SessionId id, byte[] passwordHash) {
+    public @Nullable Refused checkAttach(Zxid zxid, SessionId id, byte[] passwordHash) {
         LiveSession found = get(id);
-        return found != null && found.session().hasPassword(passwordHash) ? null : over(zxid, id);
+        return found != null && found.session().hasPassword(passwordHash) ? null : sessionExpired(zxid, id);
     }
 
     /** Returns an error if the session has already ended or has moved to another generation; null if it may expire. */
-    public @Nullable Refused whyNotExpire(Zxid zxid, SessionId id, long generation) {
+    public @Nullable Refused checkExpire(Zxid zxid, SessionId id, long generation) {
         LiveSession found = get(id);
         if (found == null) {
-            return over(zxid, id);
+            return sessionExpired(zxid, id);
         }
         return found.session().generation() == generation ? null : moved(zxid, found.session());
     }
 
     /** Returns an error if the session limit is reached; otherwise null. */
-    public @Nullable Refused whyNotOpen(Zxid zxid) {
+    public @Nullable Refused checkOpen(Zxid zxid) {
         return live.size() < settings.sessionsMax()
                 ? null
                 : Refused.of(
@@ -221,13 +221,13 @@ public final class SessionTable {
         put.hash = sink.sessionPut(found == null, put.hash, session);
     }
 
-    /** Records the reply to a write that passed {@link #whyNotExecute}, and drops the acknowledged replies. */
+    /** Records the reply to a write that passed {@link #checkWrite}, and drops the acknowledged replies. */
     public void record(WriteStamp stamp, WriteReply reply, Sink sink) {
         SessionId id = stamp.session();
         LiveSession session = require(id);
-        if (!session.untold) {
-            session.untold = true;
-            untold.add(session);
+        if (!session.dirty) {
+            session.dirty = true;
+            dirtySessions.add(session);
         }
         ReplyTable replies = session.replies;
         replyBytes -= replies.charge();
@@ -235,7 +235,7 @@ public final class SessionTable {
             removeFirstReply(replies, sink);
         }
         byte[] encoded = WriteReplyCodec.encode(reply, scratch);
-        untoldBytes += encoded.length >= LARGE_REPLY_BYTES ? encoded.length : 0;
+        dirtyBytes += encoded.length >= LARGE_REPLY_BYTES ? encoded.length : 0;
         replies.add(stamp.cxid(), encoded, sink.replyAdded(id, stamp.cxid(), encoded));
         replyBytes += replies.charge();
         Invariant.check(
@@ -311,18 +311,18 @@ public final class SessionTable {
     }
 
     /** Reports the reply rows added and removed since the last call. Most replies are both, and never become rows. */
-    public void tellReplyRows(Sink sink) {
-        for (LiveSession session : untold) {
-            session.replies.tellRows(session.session().id(), sink);
-            session.untold = false;
+    public void flushReplyRows(Sink sink) {
+        for (LiveSession session : dirtySessions) {
+            session.replies.flushRows(session.session().id(), sink);
+            session.dirty = false;
         }
-        untold.clear();
-        untoldBytes = 0;
+        dirtySessions.clear();
+        dirtyBytes = 0;
     }
 
     /** An upper bound on the size of the large replies that have not been flushed. */
-    public long untoldBytes() {
-        return untoldBytes;
+    public long dirtyBytes() {
+        return dirtyBytes;
     }
 
     /** Ends a live session. Its replies are kept until {@code endedSessionsMax} other sessions have ended. */
@@ -336,7 +336,7 @@ public final class SessionTable {
         while (replies.first() <= replies.last()) {
             removeFirstReply(replies, sink);
         }
-        replies.tellRows(id, sink);
+        replies.flushRows(id, sink);
         if (settings.endedSessionsMax() == 0) {
             return;
         }
@@ -404,7 +404,7 @@ public final class SessionTable {
     }
 
     /** Also used for a wrong password, so that guessing does not reveal whether the session exists. */
-    private static Refused over(Zxid zxid, SessionId id) {
+    private static Refused sessionExpired(Zxid zxid, SessionId id) {
         return Refused.of(zxid, ErrorCode.SESSION_EXPIRED, "session " + id + " is over, or this is not its password");
     }
 

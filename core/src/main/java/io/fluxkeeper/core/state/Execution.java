@@ -155,7 +155,7 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
     public Outcome onWrite(Write given) {
         Write write = given.knownTo(sessions.settings().semanticsVersion());
         WriteStamp stamp = write.stamp();
-        WriteReply instead = stamp == null ? null : sessions.whyNotExecute(zxid, stamp, write.generation());
+        WriteReply instead = stamp == null ? null : sessions.checkWrite(zxid, stamp, write.generation());
         if (instead != null) {
             return Outcome.answer(instead);
         }
@@ -173,7 +173,7 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
     @Override
     public Outcome onWhen(When choice) {
         WriteStamp stamp = choice.stamp();
-        WriteReply instead = stamp == null ? null : sessions.whyNotExecute(zxid, stamp, choice.generation());
+        WriteReply instead = stamp == null ? null : sessions.checkWrite(zxid, stamp, choice.generation());
         if (instead != null) {
             return Outcome.answer(instead);
         }
@@ -243,7 +243,7 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
 
     @Override
     public Outcome onRefusedWrite(RefusedWrite write) {
-        WriteReply instead = sessions.whyNotExecute(zxid, write.stamp(), write.generation());
+        WriteReply instead = sessions.checkWrite(zxid, write.stamp(), write.generation());
         if (instead != null) {
             return Outcome.answer(instead);
         }
@@ -254,7 +254,7 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
 
     @Override
     public Outcome onOpenSession(OpenSession open) {
-        Refused refused = sessions.whyNotOpen(zxid);
+        Refused refused = sessions.checkOpen(zxid);
         return refused != null
                 ? Outcome.answer(refused)
                 : opened(sessions.opened(zxid, open.timeoutMillis(), open.passwordHash()));
@@ -262,7 +262,7 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
 
     @Override
     public Outcome onAttachSession(AttachSession attach) {
-        Refused refused = sessions.whyNotAttach(zxid, attach.session(), attach.passwordHash());
+        Refused refused = sessions.checkAttach(zxid, attach.session(), attach.passwordHash());
         return refused != null ? Outcome.answer(refused) : opened(sessions.attached(zxid, attach.session()));
     }
 
@@ -280,13 +280,13 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
 
     @Override
     public Outcome onCloseSession(CloseSession close) {
-        WriteReply instead = sessions.whyNotExecute(zxid, close.stamp(), close.generation());
+        WriteReply instead = sessions.checkWrite(zxid, close.stamp(), close.generation());
         return instead != null ? Outcome.answer(instead) : ended(close.stamp().session(), close.stamp());
     }
 
     @Override
     public Outcome onExpireSession(ExpireSession expire) {
-        Refused refused = sessions.whyNotExpire(zxid, expire.session(), expire.generation());
+        Refused refused = sessions.checkExpire(zxid, expire.session(), expire.generation());
         return refused != null ? Outcome.answer(refused) : ended(expire.session(), null);
     }
 

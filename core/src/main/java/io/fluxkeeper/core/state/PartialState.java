@@ -4,7 +4,7 @@ import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.consensus.ChainHash;
-import io.fluxkeeper.core.session.Setting;
+import io.fluxkeeper.core.session.SettingDefinition;
 import io.fluxkeeper.core.store.RowPage;
 import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.store.StateMeta;
@@ -188,8 +188,8 @@ public final class PartialState {
         }
         rows.putIfAbsent(SemanticsVersion.SETTING, (long) version);
         rows.putIfAbsent(StateMachine.TIME_SETTING, 0L);
-        for (Setting setting : Setting.of(Math.toIntExact(rows.getOrDefault(SemanticsVersion.SETTING, 0L)))) {
-            long assumed = setting.name().equals(Setting.ENFORCE_ACLS) ? 1 : setting.initial();
+        for (SettingDefinition setting : SettingDefinition.of(Math.toIntExact(rows.getOrDefault(SemanticsVersion.SETTING, 0L)))) {
+            long assumed = setting.name().equals(SettingDefinition.ENFORCE_ACLS) ? 1 : setting.initial();
             if (rows.putIfAbsent(setting.name(), assumed) == null) {
                 losses.add("the setting " + setting.name() + ", which is now " + assumed);
             }

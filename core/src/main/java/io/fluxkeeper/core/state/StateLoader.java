@@ -165,7 +165,7 @@ final class StateLoader implements StateMachine.Loader {
     private @Nullable String whyOtherVersion() {
         TreeMap<String, Long> ofEnsemble = new TreeMap<>(settings);
         ofEnsemble.remove(StateMachine.TIME_SETTING);
-        String ofSettings = EnsembleSettings.whyOtherVersion(ofEnsemble, knows);
+        String ofSettings = EnsembleSettings.checkSupported(ofEnsemble, knows);
         if (ofSettings != null) {
             return ofSettings;
         }

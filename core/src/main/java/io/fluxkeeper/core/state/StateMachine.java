@@ -339,13 +339,13 @@ public final class StateMachine {
 
     /** The size of the dirty rows in bytes. */
     public long untoldBytes() {
-        return rows.bytes() + tree.untoldBytes() + sessions.untoldBytes();
+        return rows.bytes() + tree.untoldBytes() + sessions.dirtyBytes();
     }
 
     /** Returns the row changes since the last call, in order, for the store. */
     public List<StateChange> takeChanges() {
         tree.tellRows(rows);
-        sessions.tellReplyRows(rows);
+        sessions.flushReplyRows(rows);
         return rows.takeChanges();
     }
 

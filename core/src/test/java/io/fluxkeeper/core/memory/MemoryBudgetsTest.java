@@ -3,7 +3,7 @@ package io.fluxkeeper.core.memory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
-import io.fluxkeeper.core.session.Setting;
+import io.fluxkeeper.core.session.SettingDefinition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,6 +38,6 @@ class MemoryBudgetsTest {
                 .containsEntry("change log", ReplicaConfig.Bounds.DEFAULT.changeLogMemoryBytes())
                 .containsEntry(
                         "recorded replies",
-                        Setting.named(Setting.REPLY_BYTES_TOTAL_MAX).initial());
+                        SettingDefinition.named(SettingDefinition.REPLY_BYTES_TOTAL_MAX).initial());
     }
 }

@@ -67,8 +67,8 @@ class EnsembleSettingsTest {
         EnsembleSettings newest = FOUNDING.with(changes("semanticsVersion", SemanticsVersion.known()));
 
         assertThat(newest.byName().keySet())
-                .containsExactlyElementsOf(Setting.of(SemanticsVersion.known()).stream()
-                        .map(Setting::name)
+                .containsExactlyElementsOf(SettingDefinition.of(SemanticsVersion.known()).stream()
+                        .map(SettingDefinition::name)
                         .toList());
         assertThat(EnsembleSettings.ofNames(newest.byName())).isEqualTo(newest);
         TreeMap<String, Long> more = new TreeMap<>(newest.byName());

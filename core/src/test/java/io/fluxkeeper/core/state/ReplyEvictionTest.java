@@ -11,7 +11,7 @@ import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WriteReplyCodec;
 import io.fluxkeeper.core.session.RecordedReplies;
-import io.fluxkeeper.core.session.Setting;
+import io.fluxkeeper.core.session.SettingDefinition;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +32,7 @@ class ReplyEvictionTest {
         peer.apply(new Transaction.ChangeSettings(new TreeMap<>(Map.of(
                 SemanticsVersion.SETTING,
                 (long) SemanticsVersion.REPLY_EVICTION,
-                Setting.REPLY_BYTES_TOTAL_MAX,
+                SettingDefinition.REPLY_BYTES_TOTAL_MAX,
                 LIMIT))));
     }
 

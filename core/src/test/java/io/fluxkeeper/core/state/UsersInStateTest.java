@@ -10,7 +10,7 @@ import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
-import io.fluxkeeper.core.session.Setting;
+import io.fluxkeeper.core.session.SettingDefinition;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Identity;
@@ -31,7 +31,7 @@ class UsersInStateTest {
 
     private ServerReply raise() {
         return harness.apply(new Transaction.ChangeSettings(new TreeMap<>(
-                        Map.of(SemanticsVersion.SETTING, (long) SemanticsVersion.USERS, Setting.ENFORCE_ACLS, 1L))))
+                        Map.of(SemanticsVersion.SETTING, (long) SemanticsVersion.USERS, SettingDefinition.ENFORCE_ACLS, 1L))))
                 .reply();
     }
 
@@ -83,7 +83,7 @@ class UsersInStateTest {
     void nobodyElseWritesUsers() {
         raise();
         write(OPERATOR, create(Users.PATH, Users.ACL));
-        harness.apply(new Transaction.ChangeSettings(new TreeMap<>(Map.of(Setting.ENFORCE_ACLS, 0L))));
+        harness.apply(new Transaction.ChangeSettings(new TreeMap<>(Map.of(SettingDefinition.ENFORCE_ACLS, 0L))));
         assertThat(write(ANNA, create(Users.pathOf("anna"), null))).isInstanceOf(Refused.class);
         assertThat(write(OPERATOR, create(Users.pathOf("anna"), Users.ACL))).isInstanceOf(ServerReply.Created.class);
         assertThat(write(ANNA, new Operation.SetData(new ZnodePath(Users.pathOf("anna")), null, null)))

@@ -7,7 +7,7 @@ import io.fluxkeeper.core.backup.BackupWriter;
 import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.session.EnsembleSettings;
-import io.fluxkeeper.core.session.Setting;
+import io.fluxkeeper.core.session.SettingDefinition;
 import io.fluxkeeper.core.state.StateDigest;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.store.StateChunk;
@@ -178,7 +178,7 @@ final class Conversion {
     private TreeMap<String, Long> settings() {
         TreeMap<String, Long> changes =
                 new TreeMap<>(Map.of(SemanticsVersion.SETTING, (long) SemanticsVersion.known()));
-        changes.put(Setting.ENFORCE_ACLS, 1L);
+        changes.put(SettingDefinition.ENFORCE_ACLS, 1L);
         TreeMap<String, Long> all =
                 new TreeMap<>(EnsembleSettings.DEFAULT.with(changes).byName());
         all.put(StateMachine.TIME_SETTING, newest);

@@ -21,9 +21,9 @@ final class NextVersion {
         program = new EditedProgram(directory);
         program.edit("SemanticsVersion", "return REPLY_EVICTION;", "return " + semanticsVersion + ";");
         program.edit(
-                "session/Setting",
+                "session/SettingDefinition",
                 "fixed(\"endedSessionsMax\", FIRST, 64),",
-                "fixed(\"endedSessionsMax\", FIRST, 64),\nnew Setting(\"" + SETTING + "\", " + semanticsVersion
+                "fixed(\"endedSessionsMax\", FIRST, 64),\nnew SettingDefinition(\"" + SETTING + "\", " + semanticsVersion
                         + ", 5, 0, 9),");
         program.edit(
                 "tree/Znode",

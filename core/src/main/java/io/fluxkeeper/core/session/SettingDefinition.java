@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param min the smallest allowed value
  * @param max the largest allowed value; less than {@code min} for a setting that cannot be changed
  */
-public record Setting(String name, int since, long initial, long min, long max) {
+public record SettingDefinition(String name, int since, long initial, long min, long max) {
     private static final int FIRST = SemanticsVersion.FOUNDING;
     private static final long HOUR_MILLIS = 3_600_000;
 
@@ -29,38 +29,38 @@ public record Setting(String name, int since, long initial, long min, long max) 
     public static final String ENFORCE_ACLS = "enforceAcls";
 
     /** All settings that this release supports, by name. */
-    private static final Map<String, Setting> ALL = byName(List.of(
+    private static final Map<String, SettingDefinition> ALL = byName(List.of(
             fixed(SemanticsVersion.SETTING, FIRST, SemanticsVersion.FOUNDING),
-            new Setting("sessionTimeoutMillisMin", FIRST, 1_000, 100, HOUR_MILLIS),
-            new Setting("sessionTimeoutMillisMax", FIRST, 60_000, 1_000, 24 * HOUR_MILLIS),
-            new Setting("sessionsMax", FIRST, 100_000, 1, 1_000_000),
+            new SettingDefinition("sessionTimeoutMillisMin", FIRST, 1_000, 100, HOUR_MILLIS),
+            new SettingDefinition("sessionTimeoutMillisMax", FIRST, 60_000, 1_000, 24 * HOUR_MILLIS),
+            new SettingDefinition("sessionsMax", FIRST, 100_000, 1, 1_000_000),
             fixed("windowWritesMax", FIRST, 1_024),
             fixed("replyTableBytesMax", FIRST, 4 << 20),
-            new Setting(CONTAINER_CHECK_MILLIS, SemanticsVersion.CONTAINERS, 60_000, 100, 24 * HOUR_MILLIS),
-            new Setting("ephemeralsMax", FIRST, 10_000, 0, 100_000),
-            new Setting(ENFORCE_ACLS, SemanticsVersion.ACCESS_CONTROL, 0, 0, 1),
+            new SettingDefinition(CONTAINER_CHECK_MILLIS, SemanticsVersion.CONTAINERS, 60_000, 100, 24 * HOUR_MILLIS),
+            new SettingDefinition("ephemeralsMax", FIRST, 10_000, 0, 100_000),
+            new SettingDefinition(ENFORCE_ACLS, SemanticsVersion.ACCESS_CONTROL, 0, 0, 1),
             fixed("endedSessionsMax", FIRST, 64),
-            new Setting(REPLY_BYTES_TOTAL_MAX, SemanticsVersion.REPLY_EVICTION, 8 << 20, 1 << 20, 1 << 30),
+            new SettingDefinition(REPLY_BYTES_TOTAL_MAX, SemanticsVersion.REPLY_EVICTION, 8 << 20, 1 << 20, 1 << 30),
             fixed("changeLogCountMax", FIRST, 500_000),
             fixed("changeLogBytesMax", FIRST, 128 << 20)));
 
-    private static Setting fixed(String name, int since, long initial) {
-        return new Setting(name, since, initial, 0, -1);
+    private static SettingDefinition fixed(String name, int since, long initial) {
+        return new SettingDefinition(name, since, initial, 0, -1);
     }
 
-    private static Map<String, Setting> byName(List<Setting> settings) {
-        Map<String, Setting> byName = new TreeMap<>();
+    private static Map<String, SettingDefinition> byName(List<SettingDefinition> settings) {
+        Map<String, SettingDefinition> byName = new TreeMap<>();
         settings.forEach(setting -> byName.put(setting.name(), setting));
         return byName;
     }
 
     /** Returns null for an unknown name. */
-    public static @Nullable Setting named(String name) {
+    public static @Nullable SettingDefinition named(String name) {
         return ALL.get(name);
     }
 
     /** The settings that exist in that semantics version, sorted by name. */
-    public static List<Setting> of(int semanticsVersion) {
+    public static List<SettingDefinition> of(int semanticsVersion) {
         return ALL.values().stream()
                 .filter(setting -> setting.since() <= semanticsVersion)
                 .toList();
