@@ -79,7 +79,7 @@ final class GrayFailures {
     void runScenario() {
         List<SimulatedPeer> peers = simulation.peers();
         boolean quiet =
-                seed < Operator.FIRST_SEED && simulation.options().bounds().counterMax() > 10_000;
+                seed < UpgradeOperator.FIRST_SEED && simulation.options().bounds().counterMax() > 10_000;
         if (!quiet || peers.size() < 3) {
             return;
         }

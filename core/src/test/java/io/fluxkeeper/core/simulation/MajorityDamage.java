@@ -38,7 +38,7 @@ final class MajorityDamage {
     MajorityDamage(Simulation simulation, long seed) {
         this.simulation = simulation;
         this.random = new SplittableRandom(~seed * 59);
-        this.enabled = seed / Operator.FIRST_SEED == FIRST_SEED / Operator.FIRST_SEED;
+        this.enabled = seed / UpgradeOperator.FIRST_SEED == FIRST_SEED / UpgradeOperator.FIRST_SEED;
     }
 
     /** Whether clients must pause. */

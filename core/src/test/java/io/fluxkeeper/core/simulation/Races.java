@@ -145,12 +145,12 @@ final class Races {
      * connected.
      */
     void outrunFollower() {
-        List<LineClient> clients = simulation.clientsInLine();
+        List<FifoClient> clients = simulation.clientsInLine();
         boolean forgetful = simulation.options().bounds().historyCount() < LONG_HISTORY;
         if (clients.isEmpty() || !forgetful || own.nextInt(1_000) >= OUTRUN) {
             return;
         }
-        LineClient client = clients.get(own.nextInt(clients.size()));
+        FifoClient client = clients.get(own.nextInt(clients.size()));
         int written = 1 + own.nextInt(3);
         int back = written + FOLDED_TICKS + own.nextInt(30);
         simulation.peersUp().stream()

@@ -82,7 +82,7 @@ final class SimulatedNetwork {
     private final EventQueue events;
     private final SplittableRandom random;
     private final SimulationOptions.Network options;
-    private final Leftovers leftovers;
+    private final StaleMessages leftovers;
     private final TreeMap<PeerId, Endpoint> endpoints = new TreeMap<>();
     private final List<Link> links = new ArrayList<>();
     private final TreeSet<Direction> blocked = new TreeSet<>();
@@ -92,7 +92,7 @@ final class SimulatedNetwork {
     private long lastLink;
 
     SimulatedNetwork(
-            EventQueue events, SplittableRandom random, SimulationOptions.Network options, Leftovers leftovers) {
+            EventQueue events, SplittableRandom random, SimulationOptions.Network options, StaleMessages leftovers) {
         this.events = events;
         this.random = random;
         this.options = options;
@@ -225,7 +225,7 @@ final class SimulatedNetwork {
     }
 
     /** Delivers a stale message, usually before the real response, which needs a round trip. */
-    private void comeAgain(Leftovers.Leftover leftover, PeerId from, PeerId to) {
+    private void comeAgain(StaleMessages.Leftover leftover, PeerId from, PeerId to) {
         events.in(1, () -> {
             if (endpoint(to).isUp() && endpoint(to).incarnation() == leftover.incarnation()) {
                 endpoint(to).received(from, leftover.link(), leftover.message());

@@ -62,8 +62,8 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
     private final SortedSet<Long> watching = new TreeSet<>();
 
     private @Nullable Replica replica;
-    private @Nullable StateTransfers transfers;
-    private @Nullable ValueReads values;
+    private @Nullable SimulatedStoreThread transfers;
+    private @Nullable SimulatedBlobThread values;
     private @Nullable Repairs repairs;
     /** The peer list that the process was started with. */
     private SortedSet<PeerId> line = new TreeSet<>();
@@ -164,11 +164,11 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
     }
 
     /** Returns null while the peer is down. */
-    @Nullable StateTransfers transfers() {
+    @Nullable SimulatedStoreThread transfers() {
         return transfers;
     }
 
-    ValueReads values() {
+    SimulatedBlobThread values() {
         return values;
     }
 
@@ -228,9 +228,9 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
             simulation.faults().damageDetected(struck);
         }
         struck = null;
-        transfers = new StateTransfers(simulation, this, random.split(), recovered);
+        transfers = new SimulatedStoreThread(simulation, this, random.split(), recovered);
         repairs = new Repairs(simulation, this);
-        values = new ValueReads(simulation, this, recovered.values(), random);
+        values = new SimulatedBlobThread(simulation, this, recovered.values(), random);
         event(
                 recovered.log().last().value(),
                 () -> "starts at " + recovered.log().last() + " committed "

@@ -80,22 +80,22 @@ final class Simulation {
     private final SimulatedNetwork network;
     private final Faults faults;
     private final GrayFailures grayFailures;
-    private final Operator operator;
-    private final Mistakes mistakes;
-    private final WrittenMembers writtenMembers;
+    private final UpgradeOperator operator;
+    private final OperatorMistakes mistakes;
+    private final MembershipOperator writtenMembers;
     private final Relocations relocations;
-    private final AcceptedLoss acceptedLoss;
-    private final Permissions permissions;
+    private final UnsafeRecoveries acceptedLoss;
+    private final AclOperator permissions;
     private final Corruption corruption;
     private final MajorityDamage majorityDamage;
     private final TreeMap<PeerId, SimulatedPeer> peers = new TreeMap<>();
     private final TreeMap<PeerId, SimulatedDisk> disks = new TreeMap<>();
     private final List<SimulatedClient> clients = new ArrayList<>();
-    private final List<LineClient> clientsInLine = new ArrayList<>();
+    private final List<FifoClient> clientsInLine = new ArrayList<>();
     private final Model model;
     private final OneLeader oneLeader = new OneLeader();
     private final Registers registers = new Registers(OperationMix.REGISTER);
-    private final Survivors survivors = new Survivors(this);
+    private final StaleClients survivors = new StaleClients(this);
     private final Checkers checkers;
     private final SplittableRandom elections;
     private long tick;
@@ -150,17 +150,17 @@ final class Simulation {
         options = SimulationOptions.draw(random.split());
         trace = new Trace(events, text, reader);
         trace.event("options", seed, options::toString);
-        Leftovers leftovers = new Leftovers(options.leftovers(), added.split());
+        StaleMessages leftovers = new StaleMessages(options.leftovers(), added.split());
         network = new SimulatedNetwork(events, random.split(), options.network(), leftovers);
         faults = new Faults(this, random.split(), added.split());
         grayFailures = new GrayFailures(this, seed);
-        operator = new Operator(this, seed);
-        permissions = new Permissions(this, seed);
+        operator = new UpgradeOperator(this, seed);
+        permissions = new AclOperator(this, seed);
         model = new Model(operator.foundingVersion(), permissions.isAtWork());
-        mistakes = new Mistakes(this, seed);
-        writtenMembers = new WrittenMembers(this, seed);
+        mistakes = new OperatorMistakes(this, seed);
+        writtenMembers = new MembershipOperator(this, seed);
         relocations = new Relocations(this, seed);
-        acceptedLoss = new AcceptedLoss(this, seed);
+        acceptedLoss = new UnsafeRecoveries(this, seed);
         corruption = new Corruption(this, seed);
         majorityDamage = new MajorityDamage(this, seed);
         for (int i = 1; i <= options.peers(); i++) {
@@ -174,7 +174,7 @@ final class Simulation {
             clients.add(new SimulatedClient(this, i, options.writesPerClient(), random.split()));
         }
         for (int i = 0; i < inLine(seed); i++) {
-            clientsInLine.add(new LineClient(this, FIRST_IN_LINE + i, added.split()));
+            clientsInLine.add(new FifoClient(this, FIRST_IN_LINE + i, added.split()));
         }
         elections = random.split();
         List<Checker> all = new ArrayList<>(List.of(
@@ -341,7 +341,7 @@ final class Simulation {
         }
         if (!acceptedLoss.isParted()) {
             clients.forEach(SimulatedClient::tick);
-            clientsInLine.forEach(LineClient::tick);
+            clientsInLine.forEach(FifoClient::tick);
         }
         operator.tick();
         mistakes.tick();
@@ -367,7 +367,7 @@ final class Simulation {
 
     private boolean isDone(List<SimulatedPeer> sound) {
         return clients.stream().allMatch(SimulatedClient::isDone)
-                && clientsInLine.stream().allMatch(LineClient::isDone)
+                && clientsInLine.stream().allMatch(FifoClient::isDone)
                 && sound.stream()
                         .allMatch(peer -> peer.isUp()
                                 && !peer.isStopping()
@@ -451,7 +451,7 @@ final class Simulation {
             peer.take(new ReplicaInput.ConnectionClosed(close.connection()));
             writtenMembers.closed(peer, close.connection());
             clients.stream().filter(c -> c.owns(close.connection())).forEach(SimulatedClient::gone);
-            clientsInLine.stream().filter(c -> c.owns(close.connection())).forEach(LineClient::gone);
+            clientsInLine.stream().filter(c -> c.owns(close.connection())).forEach(FifoClient::gone);
         }
     }
 
@@ -480,7 +480,7 @@ final class Simulation {
     /** The history may fork from now on: stops the clients and disables all checkers but this one. */
     void historiesPart(Checker histories) {
         clients.forEach(SimulatedClient::gone);
-        clientsInLine.forEach(LineClient::gone);
+        clientsInLine.forEach(FifoClient::gone);
         checkers.tellOnly(histories);
     }
 
@@ -519,7 +519,7 @@ final class Simulation {
 
     void peerGone(PeerId id) {
         clients.stream().filter(client -> client.isAt(id)).forEach(SimulatedClient::gone);
-        clientsInLine.stream().filter(client -> client.isAt(id)).forEach(LineClient::gone);
+        clientsInLine.stream().filter(client -> client.isAt(id)).forEach(FifoClient::gone);
     }
 
     AtomicBroadcast newBroadcast(Ensemble ensemble, RecoveredLog log) {
@@ -554,7 +554,7 @@ final class Simulation {
         return clients;
     }
 
-    List<LineClient> clientsInLine() {
+    List<FifoClient> clientsInLine() {
         return clientsInLine;
     }
 
@@ -591,7 +591,7 @@ final class Simulation {
         return large ? seed + LargeValues.FIRST_SEED : seed;
     }
 
-    Operator operator() {
+    UpgradeOperator operator() {
         return operator;
     }
 
@@ -608,11 +608,11 @@ final class Simulation {
         return corruption;
     }
 
-    Mistakes mistakes() {
+    OperatorMistakes mistakes() {
         return mistakes;
     }
 
-    AcceptedLoss acceptedLoss() {
+    UnsafeRecoveries acceptedLoss() {
         return acceptedLoss;
     }
 

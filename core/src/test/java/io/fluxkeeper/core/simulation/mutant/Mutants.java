@@ -470,9 +470,9 @@ public final class Mutants {
                     CLIENTS,
                     LINES,
                     UPGRADES,
-                    MembersMutants.ALL,
+                    MembershipMutants.ALL,
                     AccessMutants.ALL,
-                    ValueMutants.ALL,
+                    BlobMutants.ALL,
                     RepairMutants.ALL,
                     GrayMutants.ALL)
             .flatMap(List::stream)

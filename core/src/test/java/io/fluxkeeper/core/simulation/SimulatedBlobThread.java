@@ -13,7 +13,7 @@ import java.io.IOException;
 import java.util.SplittableRandom;
 
 /** The blob thread of one process. Reads and repairs of blobs each complete after a simulated delay. */
-final class ValueReads {
+final class SimulatedBlobThread {
     private final Simulation simulation;
     private final SimulatedPeer peer;
     private final BlobFiles values;
@@ -21,7 +21,7 @@ final class ValueReads {
     private final BlobReader reader;
     private boolean scheduled;
 
-    ValueReads(Simulation simulation, SimulatedPeer peer, BlobFiles values, SplittableRandom random) {
+    SimulatedBlobThread(Simulation simulation, SimulatedPeer peer, BlobFiles values, SplittableRandom random) {
         this.simulation = simulation;
         this.peer = peer;
         this.values = values;

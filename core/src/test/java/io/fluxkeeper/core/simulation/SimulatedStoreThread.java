@@ -25,7 +25,7 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
 /** The store of one process. Flushes, checkpoints and snapshot transfers each complete after a simulated delay. */
-final class StateTransfers {
+final class SimulatedStoreThread {
     private static final int CHUNK_BYTES = 2_000;
 
     private final Simulation simulation;
@@ -37,7 +37,7 @@ final class StateTransfers {
     private boolean committing;
     private boolean cleaning;
 
-    StateTransfers(
+    SimulatedStoreThread(
             Simulation simulation, SimulatedPeer peer, SplittableRandom random, PeerRecovery.Recovered recovered) {
         this.simulation = simulation;
         this.peer = peer;
@@ -194,7 +194,7 @@ final class StateTransfers {
     }
 
     private void fetch(Effect.FetchSnapshot fetch, Zxid lastChange) throws IOException {
-        StateTransfers from = simulation.peer(fetch.from()).transfers();
+        SimulatedStoreThread from = simulation.peer(fetch.from()).transfers();
         StateStore.Pin pin = from == null ? null : from.pins.get(fetch.transfer());
         boolean linked = simulation.network().isUp(peer.id, fetch.from(), fetch.link());
         if (pin == null || !linked || random.nextInt(20) == 0) {

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * {@code core/docs/testing.md}.
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
-class SimulationTest {
+class SimulationIT {
     private static final String CONSENSUS = "zab";
 
     @Test
@@ -38,8 +38,8 @@ class SimulationTest {
     void noSeedBreaksAPromiseOverAnUpgrade(String consensus) throws InterruptedException {
         long containersDeleted = 0;
         // Only one run in ten lasts long enough after the upgrade to delete a container.
-        for (long first = Operator.FIRST_SEED + 1;
-                containersDeleted == 0 && first < Operator.FIRST_SEED + 150;
+        for (long first = UpgradeOperator.FIRST_SEED + 1;
+                containersDeleted == 0 && first < UpgradeOperator.FIRST_SEED + 150;
                 first += 15) {
             containersDeleted = new SimulationRun(consensus, false, each -> {})
                     .run(first, first + 14)
@@ -53,7 +53,7 @@ class SimulationTest {
     @ValueSource(strings = {"zab", "multi-paxos"})
     void noSeedLosesAnythingByAnOperatorsMistake(String consensus) throws InterruptedException {
         SimulationRun.Totals totals =
-                new SimulationRun(consensus, false, each -> {}).run(Mistakes.FIRST_SEED + 1, Mistakes.FIRST_SEED + 30);
+                new SimulationRun(consensus, false, each -> {}).run(OperatorMistakes.FIRST_SEED + 1, OperatorMistakes.FIRST_SEED + 30);
         assertThat(totals.memberSets()).isGreaterThan(totals.seeds());
         assertThat(totals.restored()).isPositive();
     }
@@ -62,7 +62,7 @@ class SimulationTest {
     @ValueSource(strings = {"zab", "multi-paxos"})
     void noSeedLosesMoreThanItsOperatorAccepts(String consensus) throws InterruptedException {
         SimulationRun.Totals totals = new SimulationRun(consensus, false, each -> {})
-                .run(AcceptedLoss.FIRST_SEED + 1, AcceptedLoss.FIRST_SEED + 5);
+                .run(UnsafeRecoveries.FIRST_SEED + 1, UnsafeRecoveries.FIRST_SEED + 5);
         assertThat(totals.wentAlone()).isPositive();
     }
 
@@ -71,7 +71,7 @@ class SimulationTest {
     @ValueSource(strings = {"zab", "multi-paxos"})
     void noSeedShowsWhatWasClosedBefore(String consensus) throws InterruptedException {
         SimulationRun.Totals totals = new SimulationRun(consensus, false, each -> {})
-                .run(Permissions.FIRST_SEED + 1, Permissions.FIRST_SEED + 15);
+                .run(AclOperator.FIRST_SEED + 1, AclOperator.FIRST_SEED + 15);
         assertThat(totals.denied()).isPositive();
         assertThat(totals.expired()).isPositive();
     }
@@ -88,7 +88,7 @@ class SimulationTest {
     @ValueSource(strings = {"zab", "multi-paxos"})
     void noSeedBreaksAPromiseWhileMembersComeAndGo(String consensus) throws InterruptedException {
         SimulationRun.Totals totals = new SimulationRun(consensus, false, each -> {})
-                .run(WrittenMembers.FIRST_SEED + 1, WrittenMembers.FIRST_SEED + 12);
+                .run(MembershipOperator.FIRST_SEED + 1, MembershipOperator.FIRST_SEED + 12);
         assertThat(totals.memberSets()).isGreaterThan(2 * totals.seeds());
     }
 
@@ -118,7 +118,7 @@ class SimulationTest {
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
     void noSeedLosesALargeValue(String consensus) throws InterruptedException {
-        for (long kind = 0; kind <= WrittenMembers.FIRST_SEED; kind += Operator.FIRST_SEED) {
+        for (long kind = 0; kind <= MembershipOperator.FIRST_SEED; kind += UpgradeOperator.FIRST_SEED) {
             long first = LargeValues.FIRST_SEED + kind + 1;
             new SimulationRun(consensus, false, each -> {}).run(first, first + 3);
         }

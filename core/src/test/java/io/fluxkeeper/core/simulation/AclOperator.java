@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * acknowledged, no peer may show the znode to a guest. The operator also creates TTL znodes. Active for seeds from
  * {@link #FIRST_SEED} up to {@link OperationMix#RICH_SEED}; other runs do not enforce ACLs.
  */
-final class Permissions {
+final class AclOperator {
     static final long FIRST_SEED = 4_000_000;
 
     private static final List<Identity> OPERATOR = List.of(Identity.SUPER);
@@ -52,7 +52,7 @@ final class Permissions {
     private long values;
     private int refusals;
 
-    Permissions(Simulation simulation, long seed) {
+    AclOperator(Simulation simulation, long seed) {
         this.simulation = simulation;
         this.random = new SplittableRandom(~seed * 43);
         this.atWork = seed >= FIRST_SEED && seed < OperationMix.RICH_SEED;
@@ -152,7 +152,7 @@ final class Permissions {
     }
 
     /** @param before the last change acknowledged to the operator when the request was sent */
-    private record Asked(Permissions permissions, List<Identity> who, ClientRequest request, Zxid before)
+    private record Asked(AclOperator permissions, List<Identity> who, ClientRequest request, Zxid before)
             implements ReplyHandle {
         @Override
         public void deliver(ServerReply reply, Zxid applied) {

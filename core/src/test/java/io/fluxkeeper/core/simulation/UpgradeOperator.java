@@ -17,10 +17,10 @@ import java.util.TreeMap;
 
 /**
  * Simulates rolling upgrades and occasional downgrades, requests the newest semantics version until it is enabled, and
- * then changes settings. Active for seeds from {@link #FIRST_SEED} up to those of {@link Mistakes}. In all other runs,
+ * then changes settings. Active for seeds from {@link #FIRST_SEED} up to those of {@link OperatorMistakes}. In all other runs,
  * every peer has the newest release, the newest semantics version applies from the start, and settings do not change.
  */
-final class Operator {
+final class UpgradeOperator {
     /** The first seed whose peers run different releases. */
     static final long FIRST_SEED = 1_000_000;
 
@@ -43,17 +43,17 @@ final class Operator {
     private boolean raised;
     private int changedWhenHealed;
 
-    private record Asked(Operator operator, long number, ClientRequest.ChangeSettings request) implements ReplyHandle {
+    private record Asked(UpgradeOperator operator, long number, ClientRequest.ChangeSettings request) implements ReplyHandle {
         @Override
         public void deliver(ServerReply reply, Zxid applied) {
             operator.replied(this, reply);
         }
     }
 
-    Operator(Simulation simulation, long seed) {
+    UpgradeOperator(Simulation simulation, long seed) {
         this.simulation = simulation;
         this.random = new SplittableRandom(~seed * 31);
-        this.atWork = seed >= FIRST_SEED && seed < Mistakes.FIRST_SEED;
+        this.atWork = seed >= FIRST_SEED && seed < OperatorMistakes.FIRST_SEED;
     }
 
     /** Whether peers run different releases in this run. */

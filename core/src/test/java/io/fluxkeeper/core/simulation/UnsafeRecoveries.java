@@ -22,9 +22,9 @@ import java.util.TreeSet;
  * Simulates an operator who leaves {@code --accept-loss} on the command line of some or all peers, and partitions long
  * enough to trigger unsafe recovery. The history may then fork, so client guarantees are not checked. Instead, one
  * history must serve in the end, a peer with another history must keep and report it, and no delivered entry may be
- * lost. Active for seeds from {@link #FIRST_SEED} up to those of {@link Permissions}.
+ * lost. Active for seeds from {@link #FIRST_SEED} up to those of {@link AclOperator}.
  */
-final class AcceptedLoss {
+final class UnsafeRecoveries {
     static final long FIRST_SEED = 3_000_000;
 
     /** Longer than a peer waits for a leader before it forces a new configuration. */
@@ -43,10 +43,10 @@ final class AcceptedLoss {
     private boolean parted;
     private int written;
 
-    AcceptedLoss(Simulation simulation, long seed) {
+    UnsafeRecoveries(Simulation simulation, long seed) {
         this.simulation = simulation;
         this.random = new SplittableRandom(~seed * 41);
-        this.atWork = seed >= FIRST_SEED && seed < Permissions.FIRST_SEED;
+        this.atWork = seed >= FIRST_SEED && seed < AclOperator.FIRST_SEED;
         this.leftEverywhere = atWork && seed % 3 == 0;
     }
 

@@ -15,7 +15,7 @@ import java.util.TreeMap;
  * arrives at the worst time, while the receiver awaits a response of that type from that peer, which random delays
  * almost never achieve.
  */
-final class Leftovers {
+final class StaleMessages {
     /** @param incarnation identifies the receiving process; a later process never had that link */
     record Leftover(long link, int incarnation, PeerMessage message) {}
 
@@ -27,7 +27,7 @@ final class Leftovers {
     private final TreeMap<Direction, Map<Class<?>, Leftover>> dead = new TreeMap<>();
 
     /** @param perThousand how many of 1,000 messages trigger a stale message; 0 disables recording */
-    Leftovers(int perThousand, SplittableRandom random) {
+    StaleMessages(int perThousand, SplittableRandom random) {
         this.perThousand = perThousand;
         this.random = random;
     }

@@ -3,7 +3,7 @@ package io.fluxkeeper.core.simulation.mutant;
 import java.util.List;
 
 /** Mutants of the membership and quorum rules. Names follow the convention of {@link Mutants}. */
-final class MembersMutants {
+final class MembershipMutants {
     private static final String DISAGREEMENT =
             "committed is durable, a quorum an epoch, leader completeness, delivered prefix, one promise an epoch, "
                     + "one leader an epoch, equal digests, sync is linearizable, registers, replica invariant";
@@ -194,5 +194,5 @@ final class MembersMutants {
                             "            peer.statusChanged();\n            peer.log.commit(initialLast);\n")
                     .whereMembersAreWritten());
 
-    private MembersMutants() {}
+    private MembershipMutants() {}
 }

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Mutants of blob storage. */
-final class ValueMutants {
+final class BlobMutants {
     private static final String LOST = "values are kept, durable is kept";
     private static final String HEALS = "damage heals";
 
@@ -102,5 +102,5 @@ final class ValueMutants {
             .map(Mutant::whereValuesAreLarge)
             .toList();
 
-    private ValueMutants() {}
+    private BlobMutants() {}
 }

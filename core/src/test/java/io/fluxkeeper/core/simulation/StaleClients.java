@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * For the backup case, the other history matches this run up to some point and then forks. A watch may resume only if
  * everything it has seen also happened here; otherwise it must get an error or the current state.
  */
-final class Survivors {
+final class StaleClients {
     private static final int PATIENCE_TICKS = 500;
 
     /** More than the items of any state and its changes. */
@@ -69,7 +69,7 @@ final class Survivors {
     private final Simulation simulation;
     private final List<Survivor> all = new ArrayList<>();
 
-    Survivors(Simulation simulation) {
+    StaleClients(Simulation simulation) {
         this.simulation = simulation;
     }
 

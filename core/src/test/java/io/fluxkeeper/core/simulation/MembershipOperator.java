@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * seeds from {@link #FIRST_SEED} up to those of {@link MajorityDamage}; for lower seeds the members come from the
  * command line.
  */
-final class WrittenMembers {
+final class MembershipOperator {
     static final long FIRST_SEED = 6_000_000;
 
     private static final int COME_UP_MAX = 20;
@@ -68,7 +68,7 @@ final class WrittenMembers {
     /** Whether the list in the tree may differ from the desired one. */
     private boolean due;
 
-    WrittenMembers(Simulation simulation, long seed) {
+    MembershipOperator(Simulation simulation, long seed) {
         this.simulation = simulation;
         this.random = new SplittableRandom(~seed * 47);
         this.atWork = seed >= FIRST_SEED && seed < MajorityDamage.FIRST_SEED;
@@ -179,7 +179,7 @@ final class WrittenMembers {
         simulation.trace().event("operator", members.size(), () -> "wants " + members);
     }
 
-    private record Asked(WrittenMembers operator, MemberList list, SimulatedPeer peer, int process)
+    private record Asked(MembershipOperator operator, MemberList list, SimulatedPeer peer, int process)
             implements ReplyHandle {
         @Override
         public void deliver(ServerReply reply, Zxid applied) {

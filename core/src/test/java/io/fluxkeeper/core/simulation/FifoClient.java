@@ -29,17 +29,17 @@ import org.jspecify.annotations.Nullable;
  * watches in one pipeline. When the connection drops, it loses its in-flight requests, resumes its session at another
  * peer and restores its watches there.
  */
-final class LineClient {
+final class FifoClient {
     /** An in-flight request. */
     private static final class Sent implements ReplyHandle {
-        private final LineClient client;
+        private final FifoClient client;
         private final long connection;
         private final FifoRequest request;
 
         /** The call as reported to the checkers; null if none of them needs it. */
         private final @Nullable Call call;
 
-        private Sent(LineClient client, FifoRequest request, @Nullable Call call) {
+        private Sent(FifoClient client, FifoRequest request, @Nullable Call call) {
             this.client = client;
             this.connection = client.connection;
             this.request = request;
@@ -98,7 +98,7 @@ final class LineClient {
     private long silentUntil;
     private long heartbeatAt;
 
-    LineClient(Simulation simulation, int number, SplittableRandom random) {
+    FifoClient(Simulation simulation, int number, SplittableRandom random) {
         this.simulation = simulation;
         this.habits = simulation.options().clientHabits();
         this.number = number;
