@@ -2,7 +2,7 @@ package io.fluxkeeper.core.admission;
 
 import io.fluxkeeper.core.binary.MalformedBytesException;
 import io.fluxkeeper.core.memory.MemoryBudgets;
-import io.fluxkeeper.core.state.Draft;
+import io.fluxkeeper.core.state.EncodedTransaction;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.state.Transaction;
 import io.fluxkeeper.core.tree.TreeGrowth;
@@ -25,7 +25,7 @@ public final class TreeSizeLimit {
     }
 
     /** Why the transaction must be rejected; null if it may be proposed. */
-    public @Nullable String violation(Draft draft, StateMachine state) {
+    public @Nullable String violation(EncodedTransaction draft, StateMachine state) {
         if (bytesMax == 0 || state.treeBytes() < withReserve) {
             return null;
         }

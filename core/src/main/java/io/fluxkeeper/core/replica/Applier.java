@@ -97,7 +97,7 @@ final class Applier {
             return;
         }
         int executed = 0;
-        while (executed < due.size() && (executed == 0 || context.state.untoldBytes() < SLICE_BYTES)) {
+        while (executed < due.size() && (executed == 0 || context.state.dirtyBytes() < SLICE_BYTES)) {
             execute(due.get(executed++), effects);
         }
         backlog = executed < due.size();

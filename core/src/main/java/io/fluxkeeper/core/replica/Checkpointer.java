@@ -62,17 +62,17 @@ final class Checkpointer {
     void endOfBatch(List<ReplicaEffect> effects) {
         StateMachine state = context.state;
         StateMeta flushed = flushedMeta;
-        boolean full = state.untoldBytes() >= bounds.bytesMax();
-        if (areRowsDue() || full && (flushed == null || state.bytesAhead() < bounds.bytesMax() / 2)) {
+        boolean full = state.dirtyBytes() >= bounds.bytesMax();
+        if (areRowsDue() || full && (flushed == null || state.fullBlockBytes() < bounds.bytesMax() / 2)) {
             flushAll(effects);
         } else if (full && flushed != null) {
-            effects.add(new ReplicaEffect.FlushRows(state.takeAhead(flushed)));
+            effects.add(new ReplicaEffect.FlushRows(state.takeFullBlocks(flushed)));
         }
     }
 
     /** Whether to flush all dirty rows now. Always true during shutdown. */
     private boolean areRowsDue() {
-        int rows = context.state.untoldChanges();
+        int rows = context.state.dirtyRowCount();
         return context.tick >= (rows <= bounds.fewRows() ? fewDueTick : manyDueTick)
                 || context.shuttingDown
                 || rows >= bounds.rowsMax()
@@ -84,7 +84,7 @@ final class Checkpointer {
      * the receiver's own state.
      */
     void flushForSnapshot(List<ReplicaEffect> effects) {
-        if (context.state.untoldChanges() > bounds.fewRows()) {
+        if (context.state.dirtyRowCount() > bounds.fewRows()) {
             flushAll(effects);
         }
     }

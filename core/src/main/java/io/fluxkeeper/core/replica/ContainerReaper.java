@@ -1,6 +1,6 @@
 package io.fluxkeeper.core.replica;
 
-import io.fluxkeeper.core.state.Draft;
+import io.fluxkeeper.core.state.EncodedTransaction;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.state.Transaction;
 import io.fluxkeeper.core.tree.Znode;
@@ -73,6 +73,6 @@ final class ContainerReaper implements ReplicaProcessor {
         }
         Transaction.Origin origin = context.ownOrigin();
         Transaction.Body body = new Transaction.DeleteContainer(new ZnodePath(path), container.pzxid());
-        return sequencer.propose(Draft.of(origin, body), context.nowMillis, state, context.effects) != null;
+        return sequencer.propose(EncodedTransaction.of(origin, body), context.nowMillis, state, context.effects) != null;
     }
 }

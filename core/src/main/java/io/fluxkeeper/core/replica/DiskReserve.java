@@ -2,7 +2,7 @@ package io.fluxkeeper.core.replica;
 
 import io.fluxkeeper.core.binary.MalformedBytesException;
 import io.fluxkeeper.core.protocol.Operation;
-import io.fluxkeeper.core.state.Draft;
+import io.fluxkeeper.core.state.EncodedTransaction;
 import io.fluxkeeper.core.state.Transaction;
 
 /**
@@ -31,7 +31,7 @@ final class DiskReserve {
     }
 
     /** @return whether the transaction may be proposed; if so, it has been charged to its budget */
-    boolean admit(Draft encoded) {
+    boolean admit(EncodedTransaction encoded) {
         Transaction.Body body;
         try {
             body = encoded.decode().body();

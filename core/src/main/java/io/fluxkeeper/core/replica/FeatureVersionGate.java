@@ -9,7 +9,7 @@ import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.session.SettingDefinition;
-import io.fluxkeeper.core.state.Draft;
+import io.fluxkeeper.core.state.EncodedTransaction;
 import io.fluxkeeper.core.state.Transaction;
 import io.fluxkeeper.core.state.TransactionCodec;
 import io.fluxkeeper.core.tree.ReservedPaths;
@@ -83,7 +83,7 @@ final class FeatureVersionGate {
 
     /** Raises the version of a new ensemble once all its peers are connected. */
     void tick(LeaderSequencer sequencer) {
-        int newest = context.state.knows();
+        int newest = context.state.supportedVersion();
         if (bootstrapping && context.isLeading() && sequencer.isOpen(context.state) && checkUpgrade(newest) == null) {
             Transaction.Origin origin = context.ownOrigin();
             SortedMap<String, Long> changes = new TreeMap<>(Map.of(SemanticsVersion.SETTING, (long) newest));
@@ -91,7 +91,7 @@ final class FeatureVersionGate {
                 changes.put(SettingDefinition.ENFORCE_ACLS, 1L); // no client of a new ensemble relies on unenforced ACLs
             }
             Transaction.Body raise = new Transaction.ChangeSettings(changes);
-            bootstrapping = sequencer.propose(Draft.of(origin, raise), context.nowMillis, context.state, context.effects) == null;
+            bootstrapping = sequencer.propose(EncodedTransaction.of(origin, raise), context.nowMillis, context.state, context.effects) == null;
         }
     }
 
@@ -137,7 +137,7 @@ final class FeatureVersionGate {
     }
 
     /** On a follower: returns an error if the leader is too old for the transaction; otherwise null. */
-    @Nullable String checkForward(Draft encoded) {
+    @Nullable String checkForward(EncodedTransaction encoded) {
         PeerId leader = context.status.leader();
         Linked of = leader == null ? null : linked.get(leader);
         return !encoded.isNew() || of != null && of.knows >= SemanticsVersion.CHANGEABLE_SETTINGS
@@ -147,7 +147,7 @@ final class FeatureVersionGate {
     }
 
     /** On the leader: returns why the transaction must not be proposed; null if it may be. */
-    LeaderSequencer.@Nullable ProposalRejection checkPropose(Draft encoded) {
+    LeaderSequencer.@Nullable ProposalRejection checkPropose(EncodedTransaction encoded) {
         if (!encoded.isNew()) {
             return null;
         }
@@ -219,7 +219,7 @@ final class FeatureVersionGate {
         for (PeerId peer : context.config.ensemble().peers()) {
             Linked of = linked.get(peer);
             Integer others = of == null ? null : of.knows;
-            peers.add(new PeerSupport(peer, peer.equals(self()) ? Integer.valueOf(context.state.knows()) : others));
+            peers.add(new PeerSupport(peer, peer.equals(self()) ? Integer.valueOf(context.state.supportedVersion()) : others));
         }
         return peers;
     }

@@ -99,7 +99,7 @@ final class FifoReadProcessor implements FifoRequest.Answerer<FifoQueue> {
         Znode znode = context.state.tree().get(request.path());
         boolean hidden = znode == null
                 ? Users.isWithin(request.path()) && !AccessRules.isSuper(queue.identities) // also hide which users do not exist
-                : !context.state.shows(znode, queue.identities);
+                : !context.state.mayRead(znode, queue.identities);
         return new ServerReply.WatchesFound(context.state.applied(), found || hidden);
     }
 

@@ -5,7 +5,7 @@ import io.fluxkeeper.core.consensus.AtomicBroadcast.Availability;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage.ForwardedRequest;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage.RequestRefused;
-import io.fluxkeeper.core.state.Draft;
+import io.fluxkeeper.core.state.EncodedTransaction;
 import java.util.ArrayDeque;
 
 /**
@@ -67,7 +67,7 @@ final class ForwardedWriteProcessor implements ReplicaProcessor {
                 request.session(),
                 request.generation(),
                 request.cxid(),
-                new Draft(request.payload()),
+                new EncodedTransaction(request.payload()),
                 context.nowMillis,
                 context.state,
                 context.effects);

@@ -7,7 +7,7 @@ import io.fluxkeeper.core.consensus.AtomicBroadcast;
 import io.fluxkeeper.core.consensus.Effects;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.WriteStamp;
-import io.fluxkeeper.core.state.Draft;
+import io.fluxkeeper.core.state.EncodedTransaction;
 import io.fluxkeeper.core.state.LogTime;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.state.Transaction;
@@ -114,7 +114,7 @@ final class LeaderSequencer {
             SessionId session,
             long generation,
             long cxid,
-            Draft encoded,
+            EncodedTransaction encoded,
             long nowMillis,
             StateMachine state,
             Effects effects) {
@@ -165,10 +165,10 @@ final class LeaderSequencer {
     }
 
     /** A rejected write still consumes its cxid, so that the session's later deletes are not blocked by a gap. */
-    private static Draft asRejectedWrite(Draft encoded, String treeFull) {
+    private static EncodedTransaction asRejectedWrite(EncodedTransaction encoded, String treeFull) {
         Transaction transaction = encoded.decode();
         Transaction.Body body = transaction.body();
-        return Draft.of(
+        return EncodedTransaction.of(
                 transaction.origin(),
                 new Transaction.RefusedWrite(
                         Objects.requireNonNull(body.stamp()), body.generation(), ErrorCode.TREE_FULL, "", treeFull));
@@ -194,7 +194,7 @@ final class LeaderSequencer {
      *
      * @return its zxid; null if too many proposals are in flight or this leader is stepping down
      */
-    @Nullable Zxid propose(Draft encoded, long nowMillis, StateMachine state, Effects effects) {
+    @Nullable Zxid propose(EncodedTransaction encoded, long nowMillis, StateMachine state, Effects effects) {
         long last = lastTimeMillis == null ? state.lastTimeMillis() : lastTimeMillis;
         long time = LogTime.next(last, nowMillis, state.semanticsVersion());
         lastTimeMillis = time;

@@ -3,7 +3,7 @@ package io.fluxkeeper.core.replica;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.admission.Verdict;
 import io.fluxkeeper.core.replica.contract.ReplyHandle;
-import io.fluxkeeper.core.state.Draft;
+import io.fluxkeeper.core.state.EncodedTransaction;
 import io.fluxkeeper.core.znode.Identity;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +31,7 @@ final class PendingWrite {
      */
     final boolean retryable;
 
-    final Draft transaction;
+    final EncodedTransaction transaction;
 
     /** The password to return when a session is opened or attached; empty for a write. */
     final byte[] password;
@@ -64,7 +64,7 @@ final class PendingWrite {
             long generation,
             long cxid,
             boolean retryable,
-            Draft transaction,
+            EncodedTransaction transaction,
             byte[] password,
             long receivedAtTick) {
         this.number = number;

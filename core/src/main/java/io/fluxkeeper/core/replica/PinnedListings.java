@@ -164,7 +164,7 @@ final class PinnedListings {
             return ended(request);
         }
         ServerReply denied =
-                context.state.whyNotRead(pin.path, Acl.READ, from.identities()); // the ACL may have changed
+                context.state.checkRead(pin.path, Acl.READ, from.identities()); // the ACL may have changed
         if (denied != null) {
             end(pin);
             return denied;

@@ -11,7 +11,7 @@ import io.fluxkeeper.core.replica.contract.ReplicaMessage.Touches;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage.TouchesCounted;
 import io.fluxkeeper.core.replica.contract.ReplyHandle;
 import io.fluxkeeper.core.state.Applied;
-import io.fluxkeeper.core.state.Draft;
+import io.fluxkeeper.core.state.EncodedTransaction;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.state.Transaction;
 import java.util.ArrayDeque;
@@ -266,7 +266,7 @@ final class SessionProcessor implements ReplicaProcessor {
 
     private @Nullable Zxid proposeExpiry(StateMachine.SessionView session) {
         Transaction.Origin origin = context.ownOrigin();
-        Draft end = Draft.of(origin, new Transaction.ExpireSession(session.id(), session.generation()));
+        EncodedTransaction end = EncodedTransaction.of(origin, new Transaction.ExpireSession(session.id(), session.generation()));
         return sequencer.propose(end, context.nowMillis, context.state, context.effects);
     }
 

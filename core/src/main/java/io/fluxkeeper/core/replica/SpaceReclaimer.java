@@ -1,7 +1,7 @@
 package io.fluxkeeper.core.replica;
 
 import io.fluxkeeper.core.SemanticsVersion;
-import io.fluxkeeper.core.state.Draft;
+import io.fluxkeeper.core.state.EncodedTransaction;
 import io.fluxkeeper.core.state.Transaction;
 
 /**
@@ -51,7 +51,7 @@ final class SpaceReclaimer implements ReplicaProcessor {
         if (!sequencer.isOpen(context.state) || !context.broadcast.hasDiskReserve()) {
             return false;
         }
-        Draft encoded = Draft.of(context.ownOrigin(), new Transaction.TruncateChangeLog());
+        EncodedTransaction encoded = EncodedTransaction.of(context.ownOrigin(), new Transaction.TruncateChangeLog());
         return sequencer.propose(encoded, context.nowMillis, context.state, context.effects) != null;
     }
 }

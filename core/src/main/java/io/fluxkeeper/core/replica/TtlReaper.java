@@ -1,6 +1,6 @@
 package io.fluxkeeper.core.replica;
 
-import io.fluxkeeper.core.state.Draft;
+import io.fluxkeeper.core.state.EncodedTransaction;
 import io.fluxkeeper.core.state.Transaction;
 import io.fluxkeeper.core.tree.ZnodeTree.Expiry;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -52,6 +52,6 @@ final class TtlReaper implements ReplicaProcessor {
     private boolean propose(Expiry expiry) {
         Transaction.Origin origin = context.ownOrigin();
         Transaction.Body body = new Transaction.DeleteExpired(new ZnodePath(expiry.path()), expiry.atMillis());
-        return sequencer.propose(Draft.of(origin, body), context.nowMillis, context.state, context.effects) != null;
+        return sequencer.propose(EncodedTransaction.of(origin, body), context.nowMillis, context.state, context.effects) != null;
     }
 }

@@ -17,7 +17,7 @@ import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage.ForwardedRequest;
 import io.fluxkeeper.core.replica.contract.ReplyHandle;
 import io.fluxkeeper.core.state.Applied;
-import io.fluxkeeper.core.state.Draft;
+import io.fluxkeeper.core.state.EncodedTransaction;
 import io.fluxkeeper.core.state.Transaction;
 import io.fluxkeeper.core.znode.Identity;
 import java.util.List;
@@ -246,7 +246,7 @@ final class WriteProcessor implements ReplicaProcessor {
                 generation,
                 cxid,
                 retryable,
-                Draft.of(origin, body, scratch),
+                EncodedTransaction.of(origin, body, scratch),
                 password,
                 context.tick);
         pending.cost = cost;

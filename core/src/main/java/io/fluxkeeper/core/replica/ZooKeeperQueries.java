@@ -38,14 +38,14 @@ final class ZooKeeperQueries {
         if (!ofUsers && state.tree().get(path) == null) {
             return noNode(state, path);
         }
-        ServerReply denied = state.whyNotRead(new ZnodePath(ofUsers ? Users.PATH : path), Acl.READ, identities);
+        ServerReply denied = state.checkRead(new ZnodePath(ofUsers ? Users.PATH : path), Acl.READ, identities);
         if (denied != null) {
             return denied;
         }
         if (state.tree().get(path) == null) {
             return noNode(state, path);
         }
-        int count = state.tree().descendants(path, COUNTED_MAX, znode -> state.shows(znode, identities));
+        int count = state.tree().descendants(path, COUNTED_MAX, znode -> state.mayRead(znode, identities));
         return count > COUNTED_MAX && !path.equals(ZnodePath.ROOT.value())
                 ? refused(state, ErrorCode.REPLY_TOO_LARGE, path, "has more than " + COUNTED_MAX + " znodes below it")
                 : new ServerReply.Counted(state.applied(), count);

@@ -90,7 +90,7 @@ final class CombinedReads {
                     : new ListedChild(name, null, null);
         }
         Znode znode = state.tree().get(path.value());
-        if (znode == null || !state.shows(znode, who)) {
+        if (znode == null || !state.mayRead(znode, who)) {
             return new ListedChild(name, null, null);
         }
         Stat stat = znode.stat();

@@ -182,15 +182,15 @@ public final class PeerRecovery {
      */
     private PersistedMembership begin(Options options) throws IOException {
         SortedSet<PeerId> configured = options.ensemble();
-        PersistedMembership memory = remembered();
+        PersistedMembership memory = readMembership();
         if (configured == null) {
             return memory;
         }
         JointConfig members = memory.members();
-        if (members != null && !acceptLoss && !canFind(members, configured, memory.hasMemberList())) {
+        if (members != null && !acceptLoss && !canReachQuorum(members, configured, memory.hasMemberList())) {
             throw new DataDirectoryException(
                     "The data directory " + files.location() + " belongs to an ensemble of the peers "
-                            + members.describe() + ", and this peer is started with " + inWords(configured)
+                            + members.describe() + ", and this peer is started with " + describe(configured)
                             + ", which cannot form a majority of them. Start it with all of these peers in --ensemble, and keep the"
                             + " directory. If the others are lost for good, start it once with --accept-loss.");
         }
@@ -213,7 +213,7 @@ public final class PeerRecovery {
      *
      * @param written whether the state has a member list with addresses
      */
-    private static boolean canFind(JointConfig members, SortedSet<PeerId> configured, boolean written) {
+    private static boolean canReachQuorum(JointConfig members, SortedSet<PeerId> configured, boolean written) {
         return written || members.quorum().isReachedBy(configured);
     }
 
@@ -230,7 +230,7 @@ public final class PeerRecovery {
         }
     }
 
-    private PersistedMembership remembered() throws IOException {
+    private PersistedMembership readMembership() throws IOException {
         try {
             return EnsembleFile.read(files);
         } catch (EnsembleFile.Damaged damaged) {
@@ -240,7 +240,7 @@ public final class PeerRecovery {
         }
     }
 
-    private static String inWords(SortedSet<PeerId> configured) {
+    private static String describe(SortedSet<PeerId> configured) {
         return configured.size() == 1
                 ? "peer " + configured.first() + " alone"
                 : "the peers "
@@ -265,12 +265,12 @@ public final class PeerRecovery {
             if (acceptLoss) {
                 stores.keepAllBut(opened.fileName());
             } else {
-                stores.keepDamaged(selection.givenUp(opened));
+                stores.keepDamaged(selection.abandonedFile(opened));
             }
             stores.deleteAllBut(opened.fileName());
             DistrustedState.clear(files);
             Zxid committed = Zxid.max(journal.committed(), opened.meta().applied());
-            Zxid applied = execute(opened, committed);
+            Zxid applied = replay(opened, committed);
             if (!acceptLoss && journal.membership() == Membership.FOUNDED) {
                 forgetDamaged(opened, selection.replacesListed(opened));
             }
@@ -323,9 +323,9 @@ public final class PeerRecovery {
      *
      * @param rebuilt whether the state was rebuilt and must be committed first
      */
-    private void forgetDamaged(StateStore sound, boolean rebuilt) throws IOException {
+    private void forgetDamaged(StateStore intact, boolean rebuilt) throws IOException {
         if (rebuilt) {
-            sound.commit();
+            intact.commit();
         }
         stores.deleteDamaged();
     }
@@ -333,7 +333,7 @@ public final class PeerRecovery {
     /**
      * Replays the entries known to be committed, flushes the changes to the store, and returns the last applied zxid.
      */
-    private Zxid execute(StateStore into, Zxid committed) throws IOException {
+    private Zxid replay(StateStore into, Zxid committed) throws IOException {
         StateMachine state = selection.state();
         Zxid applied = into.meta().applied();
         ReplicatedEntry last = null;
@@ -341,8 +341,8 @@ public final class PeerRecovery {
             if (entry.zxid().isAfter(applied) && !entry.zxid().isAfter(committed)) {
                 state.apply(entry.zxid(), entry.payload());
                 last = entry;
-                if (state.untoldBytes() > UNCOMMITTED_BYTES_MAX) {
-                    fold(into, entry);
+                if (state.dirtyBytes() > UNCOMMITTED_BYTES_MAX) {
+                    flush(into, entry);
                     into.commit();
                     state.committed(entry.zxid(), CHANGE_LOG_BYTES_KEPT);
                 }
@@ -351,11 +351,11 @@ public final class PeerRecovery {
         if (last == null) {
             return applied;
         }
-        fold(into, last);
+        flush(into, last);
         return last.zxid();
     }
 
-    private void fold(StateStore into, ReplicatedEntry last) throws IOException {
+    private void flush(StateStore into, ReplicatedEntry last) throws IOException {
         StateMachine state = selection.state();
         into.fold(new StateDelta(last.zxid(), last.chain(), state.digest(), state.takeChanges()));
     }

@@ -49,7 +49,7 @@ final class StateLoader implements StateMachine.Loader {
 
     private long digest;
     private boolean empty = true;
-    private @Nullable String wrong;
+    private @Nullable String firstError;
 
     /** Describes the first row in an unknown format. Later rows only contribute to the digest. */
     private @Nullable String unknown;
@@ -78,18 +78,18 @@ final class StateLoader implements StateMachine.Loader {
                 ? 0
                 : RowHash.ofRow(RowHash.ofKey(table, key), value, value.length);
         digest += hash;
-        boolean readable = wrong == null && unknown == null;
+        boolean readable = firstError == null && unknown == null;
         try {
             if (readable || table == StateTable.SETTINGS) { // the settings identify the version
                 String problem = restore(table, key, value, hash);
-                wrong = wrong != null || problem == null ? wrong : where(table, key) + problem;
+                firstError = firstError != null || problem == null ? firstError : where(table, key) + problem;
             } else if (table == StateTable.CHANGES) {
                 digest += StateRows.hashOfBlock(key, value);
             }
         } catch (UnknownFormatException e) {
             unknown = where(table, key) + e.getMessage();
         } catch (MalformedBytesException | IllegalArgumentException e) { // the latter: an invalid number or path
-            wrong = wrong != null ? wrong : where(table, key) + e.getMessage();
+            firstError = firstError != null ? firstError : where(table, key) + e.getMessage();
         }
     }
 
@@ -99,12 +99,12 @@ final class StateLoader implements StateMachine.Loader {
 
     @Override
     public StateMachine finish(StateMeta meta) throws DamagedStateException, OtherVersionException {
-        String otherVersion = digest == meta.digest() ? whyOtherVersion() : null;
+        String otherVersion = digest == meta.digest() ? checkVersion() : null;
         if (otherVersion != null) {
             throw new OtherVersionException(otherVersion);
         }
-        if (wrong != null) {
-            throw new DamagedStateException(wrong);
+        if (firstError != null) {
+            throw new DamagedStateException(firstError);
         }
         if (digest != meta.digest()) {
             throw new DamagedStateException("the rows have digest " + StateRows.hex(digest) + ", but "
@@ -162,7 +162,7 @@ final class StateLoader implements StateMachine.Loader {
     }
 
     /** Returns null if this release supports the state's semantics version and row formats; otherwise the reason. */
-    private @Nullable String whyOtherVersion() {
+    private @Nullable String checkVersion() {
         TreeMap<String, Long> ofEnsemble = new TreeMap<>(settings);
         ofEnsemble.remove(StateMachine.TIME_SETTING);
         String ofSettings = EnsembleSettings.checkSupported(ofEnsemble, knows);
@@ -174,13 +174,13 @@ final class StateLoader implements StateMachine.Loader {
 
     /** Creates the change log, once all settings are loaded. */
     private void beginChanges() {
-        if (wrong != null || unknown != null) {
+        if (firstError != null || unknown != null) {
             return;
         }
         try {
             changes = emptyLog(settingsOfRows());
         } catch (IllegalArgumentException | ArithmeticException e) {
-            wrong = "settings: " + e.getMessage();
+            firstError = "settings: " + e.getMessage();
         }
     }
 

@@ -59,13 +59,13 @@ public final class StateMachine {
     private final SessionTable sessions;
     private final ChangeLog changes;
     private final StateRows rows;
-    private final int knows;
+    private final int supportedVersion;
     private final Reader reader = new Reader(List.of(Identity.SUPER));
     private Zxid applied;
     private long lastTimeMillis;
 
     /** Whether the initial rows (built-in znodes and settings) still have to be generated for the store. */
-    private boolean foundingRowsDue;
+    private boolean initialRowsDue;
 
     /** A new, empty state. */
     public StateMachine() {
@@ -75,31 +75,31 @@ public final class StateMachine {
     /**
      * A new, empty state.
      *
-     * @param founding the initial settings; must be the same on all peers
+     * @param initialSettings the initial settings; must be the same on all peers
      */
-    public StateMachine(EnsembleSettings founding) {
-        this(founding, Zxid.ZERO);
+    public StateMachine(EnsembleSettings initialSettings) {
+        this(initialSettings, Zxid.ZERO);
     }
 
     /**
      * An empty state at that zxid. Its digest is 0, like that of an empty store. The first transaction adds the rows
      * for the built-in znodes and the settings.
      */
-    public StateMachine(EnsembleSettings founding, Zxid applied) {
-        this(founding, applied, SemanticsVersion.known());
+    public StateMachine(EnsembleSettings initialSettings, Zxid applied) {
+        this(initialSettings, applied, SemanticsVersion.known());
     }
 
-    /** @param knows the newest semantics version that this state machine supports */
-    StateMachine(EnsembleSettings founding, Zxid applied, int knows) {
+    /** @param supportedVersion the newest semantics version that this state machine supports */
+    StateMachine(EnsembleSettings initialSettings, Zxid applied, int supportedVersion) {
         this(
                 ZnodeTree.withBuiltIns(),
-                new SessionTable(founding),
-                emptyLog(founding),
+                new SessionTable(initialSettings),
+                emptyLog(initialSettings),
                 new StateRows(0),
                 applied,
                 0,
-                knows);
-        foundingRowsDue = true;
+                supportedVersion);
+        initialRowsDue = true;
     }
 
     /** A loaded state. */
@@ -110,14 +110,14 @@ public final class StateMachine {
             StateRows rows,
             Zxid applied,
             long lastTimeMillis,
-            int knows) {
+            int supportedVersion) {
         this.tree = tree;
         this.sessions = sessions;
         this.changes = changes;
         this.rows = rows;
         this.applied = applied;
         this.lastTimeMillis = lastTimeMillis;
-        this.knows = knows;
+        this.supportedVersion = supportedVersion;
     }
 
     /**
@@ -129,8 +129,8 @@ public final class StateMachine {
     public Applied apply(Zxid zxid, byte[] payload) {
         Invariant.check(zxid.isAfter(applied), "cannot apply %s: %s is already applied", zxid, applied);
         applied = zxid;
-        if (foundingRowsDue) {
-            addFoundingRows();
+        if (initialRowsDue) {
+            addInitialRows();
         }
         if (payload.length == 0) {
             return execution(zxid, payload).nothing();
@@ -148,7 +148,7 @@ public final class StateMachine {
         } catch (MalformedBytesException e) {
             return execution(zxid, payload).refused(null, e);
         }
-        passTime(transaction.timeMillis());
+        advanceTime(transaction.timeMillis());
         return execution(zxid, payload).run(transaction, values);
     }
 
@@ -158,7 +158,7 @@ public final class StateMachine {
     }
 
     private void requireKnown(Transaction transaction) {
-        if (transaction.body() instanceof Transaction.ChangeSettings change && change.semanticsVersion() > knows) {
+        if (transaction.body() instanceof Transaction.ChangeSettings change && change.semanticsVersion() > supportedVersion) {
             throw new UnknownFormatException("semantics version " + change.semanticsVersion() + " is not known");
         }
     }
@@ -172,21 +172,21 @@ public final class StateMachine {
      * Answers a read from the current state.
      *
      * @param replyBytesMax the size limit for the data or the listed names
-     * @param who the reader's authenticated identities
+     * @param identities the reader's authenticated identities
      */
-    public ServerReply read(ClientRequest.ReadRequest request, int replyBytesMax, List<Identity> who) {
+    public ServerReply read(ClientRequest.ReadRequest request, int replyBytesMax, List<Identity> identities) {
         ZnodePath path = request.subject();
         if (!tree.hasAcls() && (path == null || !Users.isWithin(path.value()))) {
             return request.readBy(reader, replyBytesMax);
         }
-        ServerReply denied = path == null ? null : whyNotRead(path, request.permission(), who);
+        ServerReply denied = path == null ? null : checkRead(path, request.permission(), identities);
         String used = path == null ? null : QuotaPaths.usedIn(path.value());
         if (denied == null && used != null) {
-            denied = whyNotRead(new ZnodePath(used), Acl.ADMIN, who); // usage also counts unreadable znodes
+            denied = checkRead(new ZnodePath(used), Acl.ADMIN, identities); // usage also counts unreadable znodes
         }
-        ServerReply reply = denied == null ? request.readBy(new Reader(who), replyBytesMax) : denied;
+        ServerReply reply = denied == null ? request.readBy(new Reader(identities), replyBytesMax) : denied;
         return reply instanceof ServerReply.Access access && sessions.enforcesAcls()
-                ? withoutSecrets(access, who)
+                ? withoutSecrets(access, identities)
                 : reply;
     }
 
@@ -251,10 +251,10 @@ public final class StateMachine {
 
     /** The number of paths that exceed their soft quota; 0 if the semantics version does not support quotas. */
     public int quotasExceeded() {
-        return heedsQuotas() ? tree.quotas().exceededCount() : 0;
+        return enforcesQuotas() ? tree.quotas().exceededCount() : 0;
     }
 
-    private boolean heedsQuotas() {
+    private boolean enforcesQuotas() {
         return semanticsVersion() >= SemanticsVersion.QUOTAS;
     }
 
@@ -265,15 +265,15 @@ public final class StateMachine {
     }
 
     /** Returns an error if the client lacks the permission on the znode; null if it has it, or the znode is absent. */
-    public @Nullable ServerReply whyNotRead(ZnodePath path, int permission, List<Identity> who) {
+    public @Nullable ServerReply checkRead(ZnodePath path, int permission, List<Identity> identities) {
         if (Users.isWithin(path.value())
                 && semanticsVersion() >= SemanticsVersion.USERS
-                && !AccessRules.isSuper(who)) { // do not even reveal whether the user exists
+                && !AccessRules.isSuper(identities)) { // do not even reveal whether the user exists
             return Refused.at(applied, ErrorCode.NO_AUTH, path.value(), "only operators may read " + Users.PATH);
         }
         Znode znode = tree.get(path.value());
         return znode == null
-                        || AccessRules.allow(znode.acl(), permission, Standing.of(who, tree), sessions.enforcesAcls())
+                        || AccessRules.allow(znode.acl(), permission, Standing.of(identities, tree), sessions.enforcesAcls())
                 ? null
                 : Refused.at(
                         applied,
@@ -284,14 +284,14 @@ public final class StateMachine {
     }
 
     /** Whether a client with these identities may read the znode. */
-    public boolean shows(Znode znode, List<Identity> who) {
-        return AccessRules.allow(znode.acl(), Acl.READ, Standing.of(who, tree), sessions.enforcesAcls());
+    public boolean mayRead(Znode znode, List<Identity> identities) {
+        return AccessRules.allow(znode.acl(), Acl.READ, Standing.of(identities, tree), sessions.enforcesAcls());
     }
 
     /** Hides password digests from clients without ADMIN permission, since a digest allows offline guessing. */
-    private ServerReply withoutSecrets(ServerReply.Access access, List<Identity> who) {
+    private ServerReply withoutSecrets(ServerReply.Access access, List<Identity> identities) {
         List<Acl> acl = access.acl();
-        return acl == null || AccessRules.allow(acl, Acl.ADMIN, Standing.of(who, tree))
+        return acl == null || AccessRules.allow(acl, Acl.ADMIN, Standing.of(identities, tree))
                 ? access
                 : new ServerReply.Access(
                         access.zxid(), acl.stream().map(Acl::withoutSecret).toList(), access.stat());
@@ -323,8 +323,8 @@ public final class StateMachine {
     }
 
     /** The newest semantics version that this release supports. */
-    public int knows() {
-        return knows;
+    public int supportedVersion() {
+        return supportedVersion;
     }
 
     /** The current ensemble settings. */
@@ -333,12 +333,12 @@ public final class StateMachine {
     }
 
     /** The approximate number of dirty rows that {@link #takeChanges} would return. */
-    public int untoldChanges() {
+    public int dirtyRowCount() {
         return rows.count() + tree.untoldRows();
     }
 
     /** The size of the dirty rows in bytes. */
-    public long untoldBytes() {
+    public long dirtyBytes() {
         return rows.bytes() + tree.untoldBytes() + sessions.dirtyBytes();
     }
 
@@ -349,18 +349,18 @@ public final class StateMachine {
         return rows.takeChanges();
     }
 
-    /** The part of {@link #untoldBytes} in full change log blocks, which can be flushed ahead of the other rows. */
-    public long bytesAhead() {
-        return rows.bytesAhead();
+    /** The part of {@link #dirtyBytes} in full change log blocks, which can be flushed ahead of the other rows. */
+    public long fullBlockBytes() {
+        return rows.fullBlockBytes();
     }
 
     /**
      * Removes and returns the full change log blocks.
      *
-     * @param told the state's metadata at the last call of {@link #takeChanges}
+     * @param flushed the state's metadata at the last call of {@link #takeChanges}
      */
-    public StateDelta takeAhead(StateMeta told) {
-        return rows.takeAhead(told);
+    public StateDelta takeFullBlocks(StateMeta flushed) {
+        return rows.takeFullBlocks(flushed);
     }
 
     /** An order-independent digest of all rows. Equal states have equal digests. */
@@ -460,15 +460,15 @@ public final class StateMachine {
     /**
      * Like {@link #loader()}.
      *
-     * @param founding the settings to use if the store is empty
+     * @param initialSettings the settings to use if the store is empty
      */
-    public static Loader loader(EnsembleSettings founding) {
-        return loader(founding, SemanticsVersion.known());
+    public static Loader loader(EnsembleSettings initialSettings) {
+        return loader(initialSettings, SemanticsVersion.known());
     }
 
-    /** @param knows the newest semantics version that this release supports */
-    static Loader loader(EnsembleSettings founding, int knows) {
-        return loader(founding, knows, Zxid.ZERO);
+    /** @param supportedVersion the newest semantics version that this release supports */
+    static Loader loader(EnsembleSettings initialSettings, int supportedVersion) {
+        return loader(initialSettings, supportedVersion, Zxid.ZERO);
     }
 
     /**
@@ -476,12 +476,12 @@ public final class StateMachine {
      *
      * @param lastChange the last change in this peer's own state, for {@link #lineageSince}
      */
-    public static Loader loader(EnsembleSettings founding, Zxid lastChange) {
-        return loader(founding, SemanticsVersion.known(), lastChange);
+    public static Loader loader(EnsembleSettings initialSettings, Zxid lastChange) {
+        return loader(initialSettings, SemanticsVersion.known(), lastChange);
     }
 
-    private static Loader loader(EnsembleSettings founding, int knows, Zxid lastChange) {
-        return new StateLoader(founding, knows, lastChange);
+    private static Loader loader(EnsembleSettings initialSettings, int supportedVersion, Zxid lastChange) {
+        return new StateLoader(initialSettings, supportedVersion, lastChange);
     }
 
     static ChangeLog emptyLog(EnsembleSettings settings) {
@@ -522,8 +522,8 @@ public final class StateMachine {
         }
     }
 
-    private void addFoundingRows() {
-        foundingRowsDue = false;
+    private void addInitialRows() {
+        initialRowsDue = false;
         tree.tellOfBuiltIns(rows);
         for (Map.Entry<String, Long> setting : sessions.settings().byName().entrySet()) {
             rows.settingChanged(setting.getKey(), null, setting.getValue());
@@ -531,7 +531,7 @@ public final class StateMachine {
         rows.settingChanged(TIME_SETTING, null, lastTimeMillis);
     }
 
-    private void passTime(long timeMillis) {
+    private void advanceTime(long timeMillis) {
         long next = LogTime.next(lastTimeMillis, timeMillis, semanticsVersion());
         if (next != lastTimeMillis) {
             rows.settingChanged(TIME_SETTING, lastTimeMillis, next);
@@ -604,7 +604,7 @@ public final class StateMachine {
     private @Nullable Znode shown(ZnodePath path) {
         Znode znode = tree.get(path.value());
         String used =
-                znode == null || tree.quotas().isEmpty() || !heedsQuotas() ? null : QuotaPaths.usedIn(path.value());
+                znode == null || tree.quotas().isEmpty() || !enforcesQuotas() ? null : QuotaPaths.usedIn(path.value());
         Quotas.Quota quota = used == null ? null : tree.quotas().of(used);
         return znode == null || quota == null
                 ? znode

@@ -75,22 +75,22 @@ final class StateRows implements ZnodeTree.Sink, SessionTable.Sink, ChangeLog.Si
         return bytes + fullBytes;
     }
 
-    /** The size of the blocks that {@link #takeAhead} would return. */
-    long bytesAhead() {
+    /** The size of the blocks that {@link #takeFullBlocks} would return. */
+    long fullBlockBytes() {
         return fullBytes;
     }
 
     /**
      * Removes and returns only the full blocks.
      *
-     * @param told the metadata of the last flushed state
+     * @param flushed the metadata of the last flushed state
      */
-    StateDelta takeAhead(StateMeta told) {
-        Zxid last = told.applied();
+    StateDelta takeFullBlocks(StateMeta flushed) {
+        Zxid last = flushed.applied();
         for (FullBlock each : full) {
             last = each.block.goAhead();
         }
-        return new StateDelta(told.applied(), told.chain(), told.digest(), takeFull(), 0, last);
+        return new StateDelta(flushed.applied(), flushed.chain(), flushed.digest(), takeFull(), 0, last);
     }
 
     private List<StateChange> takeFull() {

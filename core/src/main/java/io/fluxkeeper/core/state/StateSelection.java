@@ -105,11 +105,11 @@ final class StateSelection {
         }
         if (DistrustedState.isMarked(files)) {
             repairable = false;
-            return beginAgain("The state was found to differ from the quorum's");
+            return resetHistory("The state was found to differ from the quorum's");
         }
         String file = journal.stateFile();
         if (file.isEmpty()) {
-            return beginAgain("The beginning of the journal is lost, so the current state file is unknown", true);
+            return resetHistory("The beginning of the journal is lost, so the current state file is unknown", true);
         }
         if (!stores.exists(file)) {
             journal.refuseMissingStateFile();
@@ -131,7 +131,7 @@ final class StateSelection {
             return chosen;
         }
         DamagedHistory saved =
-                journal.isAlone() ? DamagedHistory.salvage(files, stores, emptied ? givenUp(chosen) : "", self) : null;
+                journal.isAlone() ? DamagedHistory.salvage(files, stores, emptied ? abandonedFile(chosen) : "", self) : null;
         if (saved == null) {
             if (emptied) {
                 journal.note(
@@ -170,13 +170,13 @@ final class StateSelection {
         }
         journal.extendBackTo(meta.applied(), meta.chain());
         if (journal.base().isAfter(meta.applied())) {
-            return beginAgain(
+            return resetHistory(
                     "The journal begins at " + journal.base() + ", after the state at " + meta.applied(), true);
         }
         Long chain = chainAt(meta.applied());
         if (chain == null || chain != meta.chain()) {
             repairable &= journal.damageFound() != null;
-            return beginAgain("The journal and the state file have different histories at " + meta.applied());
+            return resetHistory("The journal and the state file have different histories at " + meta.applied());
         }
         return opened;
     }
@@ -236,7 +236,7 @@ final class StateSelection {
     /** Rebuilds the state from the journal if that is complete; otherwise leaves it to the other peers. */
     private StateStore rebuild(String why) throws IOException {
         if (!journal.base().equals(Zxid.ZERO)) {
-            return beginAgain(why);
+            return resetHistory(why);
         }
         closeStore();
         state = emptyStateMachine();
@@ -244,18 +244,18 @@ final class StateSelection {
         return stores.open(journal.stateFile());
     }
 
-    private StateStore beginAgain(String why) throws IOException {
-        return beginAgain(why, false);
+    private StateStore resetHistory(String why) throws IOException {
+        return resetHistory(why, false);
     }
 
     /**
      * Discards the journal's entries. If only the journal is damaged, or loss is accepted, history restarts at the
      * newest intact checkpoint, since no other peer may have that much. Otherwise it restarts empty.
      */
-    private StateStore beginAgain(String why, boolean journalAtFault) throws IOException {
+    private StateStore resetHistory(String why, boolean journalAtFault) throws IOException {
         closeStore();
         journal.loseVote(why);
-        String left = acceptLoss || journalAtFault ? newestSoundState() : null;
+        String left = acceptLoss || journalAtFault ? newestIntactState() : null;
         if (left != null) {
             StateStore opened = stores.open(left);
             store = opened;
@@ -274,7 +274,7 @@ final class StateSelection {
     }
 
     /** The newest intact, non-empty state file; null if there is none. */
-    private @Nullable String newestSoundState() throws IOException {
+    private @Nullable String newestIntactState() throws IOException {
         String newest = null;
         Zxid applied = Zxid.ZERO;
         for (String name : stores.names()) {
@@ -313,7 +313,7 @@ final class StateSelection {
      * The state file that this startup has abandoned; empty for none. The journal may not name it, if the journal is
      * damaged or an earlier startup was interrupted.
      */
-    String givenUp(StateStore opened) throws IOException {
+    String abandonedFile(StateStore opened) throws IOException {
         List<String> others = new ArrayList<>(stores.names());
         others.remove(opened.fileName());
         if (others.contains(listed)) {

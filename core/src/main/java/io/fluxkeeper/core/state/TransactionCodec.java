@@ -64,7 +64,7 @@ public final class TransactionCodec {
 
     private static final int SCRATCH_BYTES_MAX = 256 << 10;
 
-    private static final SeenWriters WRITERS = new SeenWriters();
+    private static final IdentityCache WRITERS = new IdentityCache();
 
     private TransactionCodec() {}
 

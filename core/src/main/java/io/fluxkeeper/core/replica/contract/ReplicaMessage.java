@@ -5,7 +5,7 @@ import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.PeerMessage;
 import io.fluxkeeper.core.protocol.ErrorCode;
-import io.fluxkeeper.core.state.Draft;
+import io.fluxkeeper.core.state.EncodedTransaction;
 import java.util.List;
 
 /**
@@ -50,7 +50,7 @@ public sealed interface ReplicaMessage extends PeerMessage {
      * @param session the session of a sequenced write; {@link SessionId#NONE} for any other request
      * @param generation the session's generation at the origin; 0 without a session
      * @param cxid 0 without a session
-     * @param payload the bytes of a {@link Draft}; the leader takes ownership of the array
+     * @param payload the bytes of a {@link EncodedTransaction}; the leader takes ownership of the array
      */
     record ForwardedRequest(long epoch, long number, SessionId session, long generation, long cxid, byte[] payload)
             implements ReplicaMessage {

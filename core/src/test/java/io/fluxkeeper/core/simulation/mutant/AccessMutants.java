@@ -49,7 +49,7 @@ final class AccessMutants {
                             "a read needs no permission",
                             "permissions, reads",
                             "state/StateMachine",
-                            "ServerReply denied = path == null ? null : whyNotRead(path, request.permission(), who);",
+                            "ServerReply denied = path == null ? null : checkRead(path, request.permission(), identities);",
                             "ServerReply denied = null;")
                     .whereAclsChange(),
             Mutant.of(

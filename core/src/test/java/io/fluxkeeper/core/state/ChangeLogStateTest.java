@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The change log as part of the replicated state: its cost per write, and that it is identical on all peers. */
-class ChangesInStateTest {
+class ChangeLogStateTest {
     private final StateHarness harness = new StateHarness(new StateMachine(keeping(64)));
 
     private static EnsembleSettings keeping(int changes) {

@@ -6,10 +6,10 @@ import io.fluxkeeper.core.SessionId;
 import org.junit.jupiter.api.Test;
 
 /** The bytes submitted to the log do not change when the encoded transaction is used again. */
-class DraftTest {
+class EncodedTransactionTest {
     private static final Transaction.Body BODY = new Transaction.ExpireSession(new SessionId(5), 7);
 
-    private final Draft draft = Draft.of(StateHarness.transaction(0, BODY).origin(), BODY);
+    private final EncodedTransaction draft = EncodedTransaction.of(StateHarness.transaction(0, BODY).origin(), BODY);
 
     @Test
     void aDraftThatIsTakenAgainGivesOtherBytes() {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
  * An internal error rejects the transaction identically on every peer; one that would leave the state half-changed is
  * thrown.
  */
-class DefectsTest {
+class InternalErrorsTest {
     private static final String MESSAGE = "a defect of the server met this request; nothing was applied";
 
     private final ZnodeTree tree = ZnodeTree.withBuiltIns();

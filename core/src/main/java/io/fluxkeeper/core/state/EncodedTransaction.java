@@ -6,21 +6,21 @@ import io.fluxkeeper.core.binary.BinaryWriter;
  * An encoded transaction that has not been proposed yet. The leader writes the timestamp into the array, and the log
  * keeps that array without copying it. {@code take} therefore transfers ownership, and later calls return a copy.
  */
-public final class Draft {
+public final class EncodedTransaction {
     private byte[] bytes;
     private boolean taken;
 
     /** @param bytes received from another peer; this object takes ownership of the array */
-    public Draft(byte[] bytes) {
+    public EncodedTransaction(byte[] bytes) {
         this.bytes = bytes;
     }
 
     /** @param scratch a buffer that is cleared first and may be reused immediately */
-    public static Draft of(Transaction.Origin origin, Transaction.Body body, BinaryWriter scratch) {
-        return new Draft(TransactionCodec.encode(0, origin, body, scratch));
+    public static EncodedTransaction of(Transaction.Origin origin, Transaction.Body body, BinaryWriter scratch) {
+        return new EncodedTransaction(TransactionCodec.encode(0, origin, body, scratch));
     }
 
-    public static Draft of(Transaction.Origin origin, Transaction.Body body) {
+    public static EncodedTransaction of(Transaction.Origin origin, Transaction.Body body) {
         return of(origin, body, new BinaryWriter());
     }
 

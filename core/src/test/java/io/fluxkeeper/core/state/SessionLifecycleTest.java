@@ -23,7 +23,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /** The lifecycle of a session. */
-class SessionLifeTest {
+class SessionLifecycleTest {
     private final StateHarness harness = new StateHarness();
 
     @Test

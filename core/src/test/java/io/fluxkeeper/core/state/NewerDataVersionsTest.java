@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Data written by a newer version is not damage: startup rejects it with a clear message and leaves it unchanged. */
-class OtherVersionsTest {
+class NewerDataVersionsTest {
     private static final PeerId SELF = new PeerId(1);
     private static final Zxid APPLIED = Zxid.of(1, 60);
 

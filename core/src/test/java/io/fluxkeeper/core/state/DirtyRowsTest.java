@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Changed rows are flushed to the store periodically; rows created and deleted between flushes never reach it. */
-class ToldToStoreTest {
+class DirtyRowsTest {
     private final StateHarness harness = new StateHarness();
 
     @Test

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Decodes the identities in a transaction, with a cache. The same clients write repeatedly, and decoding and validating
  * their identities would take longer than the rest of a small transaction.
  */
-final class SeenWriters {
+final class IdentityCache {
     /** The number of cache slots; a power of two. Each slot keeps the last writer that hashed to it. */
     private static final int KEPT_MAX = 1 << 8;
 
@@ -21,30 +21,30 @@ final class SeenWriters {
     private record Seen(byte[] bytes, List<Identity> who) {}
 
     /** Shared between threads without locking. Entries are immutable, and a lost update is only a cache miss. */
-    private final @Nullable Seen[] places = new Seen[KEPT_MAX];
+    private final @Nullable Seen[] slots = new Seen[KEPT_MAX];
 
     /** @param in must have nothing left but the identities */
     List<Identity> read(BinaryReader in) {
         int length = in.remaining();
         if (length > BYTES_MAX) {
-            return readAnew(in);
+            return decode(in);
         }
         int hash = in.hashOfRemaining();
-        int place = (hash ^ hash >>> 16) & KEPT_MAX - 1;
-        Seen seen = places[place];
+        int slot = (hash ^ hash >>> 16) & KEPT_MAX - 1;
+        Seen seen = slots[slot];
         if (seen != null && in.remainingEquals(seen.bytes)) {
             in.skip(length);
             return seen.who;
         }
         byte[] bytes = in.readRaw(length);
         BinaryReader again = new BinaryReader(bytes);
-        List<Identity> who = readAnew(again);
+        List<Identity> who = decode(again);
         again.requireEnd();
-        places[place] = new Seen(bytes, who);
+        slots[slot] = new Seen(bytes, who);
         return who;
     }
 
-    private static List<Identity> readAnew(BinaryReader in) {
+    private static List<Identity> decode(BinaryReader in) {
         int count = in.readCount(1);
         List<Identity> identities = new ArrayList<>(Math.min(count, 64)); // do not trust count for the allocation
         for (int i = 0; i < count; i++) {
