@@ -61,7 +61,7 @@ final class MemberListFilter implements BackupReader.ChunkConsumer {
         }
         StateChunk left = chunk.table() == StateTable.ZNODES ? without(LIST, chunk) : chunk;
         if (value != null) {
-            left.showTo(named);
+            left.forEachRow(named);
         }
         return left;
     }

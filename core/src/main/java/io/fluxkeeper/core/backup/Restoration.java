@@ -19,7 +19,7 @@ import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.state.Transaction;
 import io.fluxkeeper.core.state.TransactionCodec;
 import io.fluxkeeper.core.store.DamagedStateException;
-import io.fluxkeeper.core.store.OtherVersionException;
+import io.fluxkeeper.core.store.UnsupportedStateVersionException;
 import io.fluxkeeper.core.store.StateDirectory;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateStores.StateReceiver;
@@ -132,7 +132,7 @@ public final class Restoration {
                             chunk.table(), chunk.keys().get(row), chunk.values().get(row));
                 }
             }));
-        } catch (OtherVersionException | DamagedStateException unusable) {
+        } catch (UnsupportedStateVersionException | DamagedStateException unusable) {
             throw new DamagedBackupException("the backup " + unusable.getMessage());
         }
     }

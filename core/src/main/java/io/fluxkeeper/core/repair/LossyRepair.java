@@ -128,7 +128,7 @@ public final class LossyRepair {
                 .filter(copy -> Objects.equals(copy.meta(), base.meta()))
                 .toList();
         return (table, visitor) -> {
-            StateCopy.RowSink sink = rows -> rows.showTo(visitor);
+            StateCopy.RowSink sink = rows -> rows.forEachRow(visitor);
             List<RowPage.Range> left = new ArrayList<>();
             for (RowPage.Range gap : base.read(RowPage.Range.of(table), others, sink)) {
                 left.addAll(StateCopy.merge(sameCheckpoint, gap, sink));

@@ -11,7 +11,7 @@ import io.fluxkeeper.core.journal.BlobFiles;
 import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.store.DamagedStateException;
-import io.fluxkeeper.core.store.OtherVersionException;
+import io.fluxkeeper.core.store.UnsupportedStateVersionException;
 import io.fluxkeeper.core.store.StateDirectory;
 import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.core.tree.ZnodeTree;
@@ -81,7 +81,7 @@ public final class DirectoryCheck {
             values(named, state.tree());
         } catch (DamagedStateException damaged) {
             results.add(new Result("state", false, String.valueOf(damaged.getMessage())));
-        } catch (OtherVersionException newer) {
+        } catch (UnsupportedStateVersionException newer) {
             throw new DataDirectoryException(
                     "The state file " + name + " " + newer.getMessage() + ": use a newer version.");
         }

@@ -114,7 +114,7 @@ public final class Scrubber {
             }
             if (chunks.hasNext()) {
                 StateChunk chunk = chunks.next();
-                chunk.showTo(named);
+                chunk.forEachRow(named);
                 digest.accept(chunk);
                 return chunk.values().stream().mapToLong(row -> row.length).sum();
             }

@@ -60,7 +60,7 @@ public final class PartialState {
                 List<RowPage.Range> gaps = new ArrayList<>();
                 for (RowPage.Range rest = RowPage.Range.of(table); rest != null; ) {
                     RowPage page = file.read(rest, PAGE_BYTES);
-                    page.rows().showTo(visitor);
+                    page.rows().forEachRow(visitor);
                     RowPage.Range gap = page.gapIn(rest);
                     if (gap != null) {
                         gaps.add(gap);

@@ -357,6 +357,6 @@ public final class PeerRecovery {
 
     private void flush(StateStore into, ReplicatedEntry last) throws IOException {
         StateMachine state = selection.state();
-        into.fold(new StateDelta(last.zxid(), last.chain(), state.digest(), state.takeChanges()));
+        into.stage(new StateDelta(last.zxid(), last.chain(), state.digest(), state.takeChanges()));
     }
 }

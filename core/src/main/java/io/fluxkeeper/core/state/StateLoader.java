@@ -11,7 +11,7 @@ import io.fluxkeeper.core.session.RecordedReplies;
 import io.fluxkeeper.core.session.Session;
 import io.fluxkeeper.core.session.SessionTable;
 import io.fluxkeeper.core.store.DamagedStateException;
-import io.fluxkeeper.core.store.OtherVersionException;
+import io.fluxkeeper.core.store.UnsupportedStateVersionException;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateTable;
 import io.fluxkeeper.core.tree.Znode;
@@ -98,10 +98,10 @@ final class StateLoader implements StateMachine.Loader {
     }
 
     @Override
-    public StateMachine finish(StateMeta meta) throws DamagedStateException, OtherVersionException {
+    public StateMachine finish(StateMeta meta) throws DamagedStateException, UnsupportedStateVersionException {
         String otherVersion = digest == meta.digest() ? checkVersion() : null;
         if (otherVersion != null) {
-            throw new OtherVersionException(otherVersion);
+            throw new UnsupportedStateVersionException(otherVersion);
         }
         if (firstError != null) {
             throw new DamagedStateException(firstError);

@@ -18,7 +18,7 @@ import io.fluxkeeper.core.session.LiveSession;
 import io.fluxkeeper.core.session.Session;
 import io.fluxkeeper.core.session.SessionTable;
 import io.fluxkeeper.core.store.DamagedStateException;
-import io.fluxkeeper.core.store.OtherVersionException;
+import io.fluxkeeper.core.store.UnsupportedStateVersionException;
 import io.fluxkeeper.core.store.StateChange;
 import io.fluxkeeper.core.store.StateDelta;
 import io.fluxkeeper.core.store.StateMeta;
@@ -494,9 +494,9 @@ public final class StateMachine {
          * Returns the loaded state.
          *
          * @throws DamagedStateException if the digest differs from the one in {@code meta}, or a row is invalid
-         * @throws OtherVersionException if the digest matches but a newer release wrote the state
+         * @throws UnsupportedStateVersionException if the digest matches but a newer release wrote the state
          */
-        StateMachine finish(StateMeta meta) throws DamagedStateException, OtherVersionException;
+        StateMachine finish(StateMeta meta) throws DamagedStateException, UnsupportedStateVersionException;
     }
 
     /** A read-only view of a session. */

@@ -14,7 +14,7 @@ import io.fluxkeeper.core.journal.JournalRecovery;
 import io.fluxkeeper.core.journal.BlobFiles;
 import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.store.DamagedStateException;
-import io.fluxkeeper.core.store.OtherVersionException;
+import io.fluxkeeper.core.store.UnsupportedStateVersionException;
 import io.fluxkeeper.core.store.StateDelta;
 import io.fluxkeeper.core.store.StateDirectory;
 import io.fluxkeeper.core.store.StateMeta;
@@ -149,7 +149,7 @@ final class StateSelection {
         for (ReplicatedEntry entry : ReplicatedEntry.rechained(meta.chain(), saved.entries())) {
             state.apply(entry.zxid(), entry.payload());
             meta = new StateMeta(entry.zxid(), entry.chain(), state.digest());
-            opened.fold(new StateDelta(meta.applied(), meta.chain(), meta.digest(), state.takeChanges()));
+            opened.stage(new StateDelta(meta.applied(), meta.chain(), meta.digest(), state.takeChanges()));
         }
         opened.commit();
         journal.restartAt(opened.fileName(), meta.applied(), meta.chain());
@@ -197,7 +197,7 @@ final class StateSelection {
         });
         try {
             return loader.finish(opened.meta());
-        } catch (OtherVersionException newer) {
+        } catch (UnsupportedStateVersionException newer) {
             throw new DataDirectoryException("The state file " + opened.fileName() + " in " + files.location() + " "
                     + newer.getMessage() + ": start a newer version.");
         }

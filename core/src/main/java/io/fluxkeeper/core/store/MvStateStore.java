@@ -52,11 +52,11 @@ final class MvStateStore implements StateStore {
     private final PeerId peer;
     private final Map<StateTable, MVMap<String, byte[]>> tables = new EnumMap<>(StateTable.class);
     private final MVMap<String, byte[]> metaMap;
-    private final Tidying tidying;
+    private final StateFileCompactor compactor;
     private final PendingChanges pending = new PendingChanges();
     private StateMeta meta = new StateMeta(Zxid.ZERO, 0, 0);
     private int pins;
-    private boolean metDamage;
+    private boolean damageFound;
 
     private MvStateStore(FileSystemPort files, StateFile file, Closeable lock, String fileName, PeerId peer) {
         this.files = files;
@@ -69,14 +69,14 @@ final class MvStateStore implements StateStore {
             tables.put(table, openMap(store, table.name()));
         }
         this.metaMap = openMap(store, META_MAP);
-        this.tidying = new Tidying(file, store, tables);
+        this.compactor = new StateFileCompactor(file, store, tables);
     }
 
     /** Opens an existing state file. */
-    static MvStateStore open(FileSystemPort files, String name, PeerId peer, int knows) throws IOException {
+    static MvStateStore open(FileSystemPort files, String name, PeerId peer, int supportedVersion) throws IOException {
         MvStateStore opened = start(files, name, peer);
         try {
-            opened.meta = opened.readMeta(formatOf(knows));
+            opened.meta = opened.readMeta(formatOf(supportedVersion));
             opened.dropBlocksAhead();
             return opened;
         } catch (IOException | RuntimeException unusable) {
@@ -160,13 +160,13 @@ final class MvStateStore implements StateStore {
     @Override
     public void load(StateVisitor visitor) throws IOException {
         try {
-            show(visitor);
+            visitAll(visitor);
         } catch (UncheckedIOException unreadable) {
             throw unreadable.getCause();
         }
     }
 
-    private void show(StateVisitor visitor) throws DamagedStateException {
+    private void visitAll(StateVisitor visitor) throws DamagedStateException {
         for (StateTable table : StateTable.STORED) {
             MvRows rows = new MvRows(table, table(table), null);
             while (rows.hasNext()) {
@@ -187,7 +187,7 @@ final class MvStateStore implements StateStore {
     }
 
     @Override
-    public void fold(StateDelta delta) {
+    public void stage(StateDelta delta) {
         pending.add(delta);
     }
 
@@ -199,24 +199,24 @@ final class MvStateStore implements StateStore {
     @Override
     public void commit() throws IOException {
         StateMeta next = pending.meta();
-        if (next != null || hasRoomToGain()) {
+        if (next != null || needsCompaction()) {
             long sizeBefore = next == null ? file.size() : -1;
             try {
                 pending.drainTo(this::put);
                 if (pins == 0) { // compaction cannot free space while a version is pinned
-                    tidying.beforeCommit();
+                    compactor.beforeCommit();
                 }
                 writeMeta(next == null ? meta : next);
             } catch (MVStoreException | IllegalStateException failure) {
-                throw cannotWrite(failure);
+                throw writeError(failure);
             }
-            tidying.afterCommit(sizeBefore);
+            compactor.afterCommit(sizeBefore);
         }
     }
 
     @Override
-    public boolean hasRoomToGain() {
-        return pins == 0 && tidying.isWorthwhile();
+    public boolean needsCompaction() {
+        return pins == 0 && compactor.isWorthwhile();
     }
 
     /**
@@ -235,7 +235,7 @@ final class MvStateStore implements StateStore {
         try {
             store.commit();
         } catch (MVStoreException | IllegalStateException failure) {
-            throw cannotWrite(failure);
+            throw writeError(failure);
         }
     }
 
@@ -244,12 +244,12 @@ final class MvStateStore implements StateStore {
         try {
             writeMeta(next);
         } catch (MVStoreException | IllegalStateException failure) {
-            throw cannotWrite(failure);
+            throw writeError(failure);
         }
     }
 
     /** Reports the root cause: MVStore's message only gives a file position, which does not help the operator. */
-    private IOException cannotWrite(RuntimeException failure) {
+    private IOException writeError(RuntimeException failure) {
         if (failure instanceof MVStoreException corrupt && corrupt.getErrorCode() == DataUtils.ERROR_FILE_CORRUPT) {
             return readError(fileName, corrupt); // a commit reads the pages that it changes
         }
@@ -264,7 +264,7 @@ final class MvStateStore implements StateStore {
         Invariant.check(
                 !meta.applied().isAfter(next.applied()), "%s must not move backwards from %s to %s", fileName, meta, next);
         metaMap.put(META_KEY, encode(next));
-        file.nameNextChunk();
+        file.forceHeaderWrite();
         store.commit();
         store.sync();
         checkOpen();
@@ -309,8 +309,8 @@ final class MvStateStore implements StateStore {
 
     @Override
     public boolean pollDamage() {
-        boolean met = metDamage;
-        metDamage = false;
+        boolean met = damageFound;
+        damageFound = false;
         return met;
     }
 
@@ -402,7 +402,7 @@ final class MvStateStore implements StateStore {
                         + ", and this is peer " + peer + ": correct the peer id or the data directory.");
             }
             return new StateMeta(new Zxid(in.readLong()), in.readLong(), in.readLong());
-        } catch (MalformedBytesException | IllegalArgumentException senseless) {
+        } catch (MalformedBytesException | IllegalArgumentException invalid) {
             throw new DamagedStateException(fileName + " has an invalid meta record");
         }
     }
@@ -444,7 +444,7 @@ final class MvStateStore implements StateStore {
 
         @Override
         public Iterator<StateChunk> chunks(int chunkBytes) {
-            return new ChunkIterator(chunkBytes, () -> metDamage = true, table -> {
+            return new ChunkIterator(chunkBytes, () -> damageFound = true, table -> {
                 MVMap<String, byte[]> version = versions.get(table);
                 if (version == null || closed) {
                     throw new IllegalStateException("the pin is closed");

@@ -20,19 +20,19 @@ public final class MvStateStores implements StateDirectory {
 
     private final FileSystemPort files;
     private final PeerId peer;
-    private final int knows;
+    private final int supportedVersion;
     /** A repair and a snapshot transfer may choose names at the same time. */
-    private final Object naming = new Object();
+    private final Object namingLock = new Object();
 
     public MvStateStores(FileSystemPort files, PeerId peer) {
         this(files, peer, SemanticsVersion.known());
     }
 
-    /** @param knows the newest semantics version that this server supports; files of a newer version are rejected */
-    public MvStateStores(FileSystemPort files, PeerId peer, int knows) {
+    /** @param supportedVersion the newest semantics version that this server supports; files of a newer version are rejected */
+    public MvStateStores(FileSystemPort files, PeerId peer, int supportedVersion) {
         this.files = files;
         this.peer = peer;
-        this.knows = knows;
+        this.supportedVersion = supportedVersion;
     }
 
     @Override
@@ -40,13 +40,13 @@ public final class MvStateStores implements StateDirectory {
         if (!exists(fileName)) {
             throw new DamagedStateException("state file " + fileName + " does not exist");
         }
-        return MvStateStore.open(files, fileName, peer, knows);
+        return MvStateStore.open(files, fileName, peer, supportedVersion);
     }
 
     @Override
     public StateReceiver receive() throws IOException {
         String name;
-        synchronized (naming) {
+        synchronized (namingLock) {
             name = StateFileNames.freeReceiving(files.list()::contains);
             files.create(name).close();
         }
@@ -176,7 +176,7 @@ public final class MvStateStores implements StateDirectory {
             store.finish(meta);
             store.close();
             String finalName;
-            synchronized (naming) {
+            synchronized (namingLock) {
                 finalName = StateFileNames.free(meta.applied(), files.list()::contains);
                 files.rename(name, finalName);
             }

@@ -41,13 +41,13 @@ final class PendingChanges {
                 "the store received the delta for %s after a newer one",
                 delta.applied());
         for (StateChange change : delta.changes()) {
-            fold(Objects.requireNonNull(changes.get(change.table())), change);
+            merge(Objects.requireNonNull(changes.get(change.table())), change);
         }
         meta = new StateMeta(delta.applied(), delta.chain(), delta.digest());
     }
 
     /** A key that is added and removed between two commits, as most replies are, never reaches the store. */
-    private void fold(Map<String, Pending> ofTable, StateChange change) {
+    private void merge(Map<String, Pending> ofTable, StateChange change) {
         Pending pending = ofTable.get(change.key());
         if (pending == null) {
             pending = new Pending(change.added());

@@ -22,7 +22,7 @@ public record StateChunk(StateTable table, List<String> keys, List<byte[]> value
     }
 
     /** Passes each row to the visitor. */
-    public void showTo(StateVisitor visitor) {
+    public void forEachRow(StateVisitor visitor) {
         for (int row = 0; row < keys.size(); row++) {
             visitor.accept(table, keys.get(row), values.get(row));
         }

@@ -53,7 +53,7 @@ final class StateFile extends RandomAccessStore {
 
     private final FileSystemPort.OpenFile file;
     private int bufferBytes = 1 << 20;
-    private @Nullable WriteBuffer kept;
+    private @Nullable WriteBuffer reusableBuffer;
 
     /** @param file closed when this object is closed */
     StateFile(String name, FileSystemPort.OpenFile file) throws IOException {
@@ -63,7 +63,7 @@ final class StateFile extends RandomAccessStore {
         init(name, false);
         setSize(file.size());
         if (size() > SMALL_BYTES_MAX && !(file instanceof ReadOnlyFile)) {
-            kept = largestBuffer(); // allocate before loading the state fills the heap
+            reusableBuffer = largestBuffer(); // allocate before loading the state fills the heap
         }
     }
 
@@ -89,7 +89,7 @@ final class StateFile extends RandomAccessStore {
      * Forces the next commit to rewrite the header, which points to the newest chunk. By default MVStore does so only
      * occasionally and finds later chunks by following a chain; after a crash, an overwritten chunk breaks that chain.
      */
-    void nameNextChunk() {
+    void forceHeaderWrite() {
         storeHeader.put(CLEAN_MARK, 1);
     }
 
@@ -114,16 +114,16 @@ final class StateFile extends RandomAccessStore {
      */
     @Override
     protected void readStoreHeader(boolean recoveryMode) {
-        super.readStoreHeader(recoveryMode || !isNewestSound());
+        super.readStoreHeader(recoveryMode || !isNewestChunkValid());
     }
 
     /** Whether both header copies point to a valid chunk. The header of a new file points to none. */
-    private boolean isNewestSound() {
+    private boolean isNewestChunkValid() {
         String header = new String(readFully((SFChunk) null, 0, 2 * BLOCK_BYTES).array(), StandardCharsets.ISO_8859_1);
-        return isNewestSound(header.substring(0, BLOCK_BYTES)) && isNewestSound(header.substring(BLOCK_BYTES));
+        return isNewestChunkValid(header.substring(0, BLOCK_BYTES)) && isNewestChunkValid(header.substring(BLOCK_BYTES));
     }
 
-    private boolean isNewestSound(String header) {
+    private boolean isNewestChunkValid(String header) {
         Matcher block = BLOCK.matcher(header);
         Matcher chunk = CHUNK.matcher(header);
         if (!block.find() || !chunk.find()) {
@@ -138,9 +138,9 @@ final class StateFile extends RandomAccessStore {
     }
 
     /** Computes the file's space usage. Visits every chunk: about one per commit, over three rewrites of the state. */
-    StateFileUse use() {
+    StateFileUsage usage() {
         Map<Integer, SFChunk> chunks = getChunks();
-        return StateFileUse.of(size(), chunks.values());
+        return StateFileUsage.of(size(), chunks.values());
     }
 
     @Override
@@ -218,8 +218,8 @@ final class StateFile extends RandomAccessStore {
 
     @Override
     public WriteBuffer getWriteBuffer() {
-        WriteBuffer buffer = kept;
-        kept = null;
+        WriteBuffer buffer = reusableBuffer;
+        reusableBuffer = null;
         return buffer == null ? new WriteBuffer(bufferBytes) : buffer;
     }
 
@@ -232,7 +232,7 @@ final class StateFile extends RandomAccessStore {
         if (buffer.capacity() > SMALL_BYTES_MAX && bufferBytes < KEPT_BYTES_MAX) {
             bufferBytes = KEPT_BYTES_MAX;
         } else {
-            kept = buffer.clear(); // clear() also shrinks a grown buffer to its initial size
+            reusableBuffer = buffer.clear(); // clear() also shrinks a grown buffer to its initial size
         }
     }
 }

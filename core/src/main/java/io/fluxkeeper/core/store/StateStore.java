@@ -28,7 +28,7 @@ public interface StateStore extends AutoCloseable {
     StateChunk read(StateTable table, String fromKey, int bytesMax) throws IOException;
 
     /** Buffers a delta. It is neither durable nor visible to {@link #pin} until {@link #commit}. */
-    void fold(StateDelta delta) throws IOException;
+    void stage(StateDelta delta) throws IOException;
 
     /** The approximate size of the buffered changes. */
     long uncommittedBytes();
@@ -37,7 +37,7 @@ public interface StateStore extends AutoCloseable {
     void commit() throws IOException;
 
     /** Whether the file needs compaction, so that another {@link #commit} helps even with no buffered changes. */
-    default boolean hasRoomToGain() {
+    default boolean needsCompaction() {
         return false;
     }
 
@@ -47,7 +47,7 @@ public interface StateStore extends AutoCloseable {
      * @param anyway whether to search for such blobs even if little was written since the last search
      * @return whether more steps remain
      */
-    default boolean clean(boolean anyway) throws IOException {
+    default boolean reclaimStep(boolean anyway) throws IOException {
         return false;
     }
 

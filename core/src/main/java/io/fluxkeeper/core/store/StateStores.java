@@ -44,7 +44,7 @@ public interface StateStores {
      * @param follows whether a leader has confirmed this peer's data; if this peer leads, it may have continued without
      *     the corrupt state, so that file is kept
      */
-    default void inService(boolean follows) throws IOException {
+    default void onServing(boolean follows) throws IOException {
         if (follows) {
             deleteDamaged();
         }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * version from the last durable one to the last committed one. Corruption is detected on open or load.
  */
 public final class VersionedStateFiles implements StateDirectory {
-    private final TreeMap<String, StateFile> files = new TreeMap<>();
+    private final TreeMap<String, SimulatedStateFile> files = new TreeMap<>();
 
     /** One committed version. Immutable. */
     private record Version(StateMeta meta, Map<StateTable, TreeMap<String, byte[]>> rows) {
@@ -32,13 +32,13 @@ public final class VersionedStateFiles implements StateDirectory {
         }
     }
 
-    private static final class StateFile {
+    private static final class SimulatedStateFile {
         /** The first version is durable; a crash may lose the others. */
         final List<Version> versions = new ArrayList<>();
 
         boolean unreadable;
 
-        StateFile(Version first) {
+        SimulatedStateFile(Version first) {
             versions.add(first);
         }
 
@@ -57,14 +57,14 @@ public final class VersionedStateFiles implements StateDirectory {
 
     /** Makes everything committed so far durable. */
     public void synced() {
-        for (StateFile file : files.values()) {
+        for (SimulatedStateFile file : files.values()) {
             file.versions.subList(0, file.versions.size() - 1).clear();
         }
     }
 
     /** Simulates a crash: each file reverts to a random version between the last synced and the last committed. */
     public void crash(RandomGenerator random) {
-        for (StateFile file : files.values()) {
+        for (SimulatedStateFile file : files.values()) {
             int kept = random.nextInt(file.versions.size());
             Version version = file.versions.get(kept);
             file.versions.clear();
@@ -84,7 +84,7 @@ public final class VersionedStateFiles implements StateDirectory {
     public VersionedStateFiles copy() {
         VersionedStateFiles copy = new VersionedStateFiles();
         files.forEach((name, file) -> {
-            StateFile same = new StateFile(file.versions.get(0));
+            SimulatedStateFile same = new SimulatedStateFile(file.versions.get(0));
             same.versions.addAll(file.versions.subList(1, file.versions.size()));
             same.unreadable = file.unreadable;
             copy.files.put(name, same);
@@ -100,7 +100,7 @@ public final class VersionedStateFiles implements StateDirectory {
 
     /** @return false if the file has nothing that this kind of corruption could affect */
     public boolean damage(String fileName, Damage damage, RandomGenerator random) {
-        StateFile file = files.get(fileName);
+        SimulatedStateFile file = files.get(fileName);
         if (file == null) {
             return false;
         }
@@ -136,7 +136,7 @@ public final class VersionedStateFiles implements StateDirectory {
 
     /** @return false when there is no such row */
     public boolean flipBit(String fileName, StateTable table, String key) {
-        StateFile file = files.get(fileName);
+        SimulatedStateFile file = files.get(fileName);
         byte[] stored = file == null ? null : file.last().table(table).get(key);
         if (stored == null) {
             return false;
@@ -147,7 +147,7 @@ public final class VersionedStateFiles implements StateDirectory {
 
     @Override
     public StateStore open(String fileName) throws IOException {
-        StateFile file = files.get(fileName);
+        SimulatedStateFile file = files.get(fileName);
         if (file == null) {
             throw new DamagedStateException("state file " + fileName + " does not exist");
         }
@@ -228,14 +228,14 @@ public final class VersionedStateFiles implements StateDirectory {
 
     @Override
     public StateSalvage salvage(String fileName) throws IOException {
-        StateFile file = files.get(fileName);
+        SimulatedStateFile file = files.get(fileName);
         if (file == null) {
             throw new DamagedStateException("state file " + fileName + " does not exist");
         }
         return new Salvage(file);
     }
 
-    private record Salvage(StateFile file) implements StateSalvage {
+    private record Salvage(SimulatedStateFile file) implements StateSalvage {
 
         @Override
         public @Nullable StateMeta meta() {
@@ -266,10 +266,10 @@ public final class VersionedStateFiles implements StateDirectory {
 
     private static final class Store implements StateStore {
         private final String fileName;
-        private final StateFile file;
+        private final SimulatedStateFile file;
         private final PendingChanges pending = new PendingChanges();
 
-        Store(String fileName, StateFile file) {
+        Store(String fileName, SimulatedStateFile file) {
             this.fileName = fileName;
             this.file = file;
         }
@@ -299,7 +299,7 @@ public final class VersionedStateFiles implements StateDirectory {
         }
 
         @Override
-        public void fold(StateDelta delta) {
+        public void stage(StateDelta delta) {
             pending.add(delta);
         }
 
@@ -410,7 +410,7 @@ public final class VersionedStateFiles implements StateDirectory {
         @Override
         public String finish(StateMeta meta) {
             String name = StateFileNames.free(meta.applied(), files::containsKey);
-            files.put(name, new StateFile(new Version(meta, rows)));
+            files.put(name, new SimulatedStateFile(new Version(meta, rows)));
             return name;
         }
 

@@ -53,7 +53,7 @@ final class Marking implements Closeable {
 
     private boolean readOn() throws IOException {
         if (chunks.hasNext()) {
-            chunks.next().showTo(named);
+            chunks.next().forEachRow(named);
             return true;
         }
         inUse = inUse == null ? List.copyOf(named.sorted()) : inUse;

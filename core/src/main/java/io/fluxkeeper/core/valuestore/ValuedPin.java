@@ -87,7 +87,7 @@ final class ValuedPin implements StateStore.Pin {
             }
             if (left == null) {
                 StateChunk chunk = ofRows.next();
-                chunk.showTo(named);
+                chunk.forEachRow(named);
                 return chunk;
             }
             try {

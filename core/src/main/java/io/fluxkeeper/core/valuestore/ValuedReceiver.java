@@ -34,7 +34,7 @@ final class ValuedReceiver implements StateStores.StateReceiver {
             acceptValues(chunk);
         } else if (expected == null) {
             rows.accept(chunk);
-            chunk.showTo(named);
+            chunk.forEachRow(named);
         } else {
             throw new DamagedStateException("the state has rows after its large values");
         }

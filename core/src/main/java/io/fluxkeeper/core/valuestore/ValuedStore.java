@@ -37,7 +37,7 @@ final class ValuedStore implements StateStore {
     }
 
     @Override
-    public boolean clean(boolean anyway) throws IOException {
+    public boolean reclaimStep(boolean anyway) throws IOException {
 
         Sweep running = sweep;
         if (running == null) {
@@ -59,15 +59,15 @@ final class ValuedStore implements StateStore {
     private void commitAgain() throws IOException {
         if (!folded) {
             StateMeta same = rows.meta();
-            rows.fold(new StateDelta(same.applied(), same.chain(), same.digest(), List.of()));
+            rows.stage(new StateDelta(same.applied(), same.chain(), same.digest(), List.of()));
         }
         commit();
     }
 
     @Override
-    public void fold(StateDelta delta) throws IOException {
+    public void stage(StateDelta delta) throws IOException {
         folded = true;
-        rows.fold(delta);
+        rows.stage(delta);
     }
 
     @Override
@@ -134,8 +134,8 @@ final class ValuedStore implements StateStore {
     }
 
     @Override
-    public boolean hasRoomToGain() {
-        return rows.hasRoomToGain();
+    public boolean needsCompaction() {
+        return rows.needsCompaction();
     }
 
     @Override

@@ -70,8 +70,8 @@ public final class ValuedStores implements StateStores {
     }
 
     @Override
-    public void inService(boolean follows) throws IOException {
+    public void onServing(boolean follows) throws IOException {
         healing = false;
-        states.inService(follows);
+        states.onServing(follows);
     }
 }

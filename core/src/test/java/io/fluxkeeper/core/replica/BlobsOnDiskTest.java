@@ -163,7 +163,7 @@ class BlobsOnDiskTest {
     void onAFullDiskNothingIsMovedAndWhatNobodyNeedsStillGoes() throws IOException {
         overwriteAll();
         long before = retiredBytes();
-        peer.recovered.store().clean(true);
+        peer.recovered.store().reclaimStep(true);
         peer.commit();
         files.setFreeBytes(VALUE_BYTES / 2);
 

@@ -131,7 +131,7 @@ final class SinglePeerOnDisk {
             inputs.add(new ReplicaInput.Consensus(
                     new Input.Persisted(persist.batch().number())));
         } else if (effect instanceof ReplicaEffect.FlushRows fold) {
-            recovered.store().fold(fold.delta());
+            recovered.store().stage(fold.delta());
             folded.add(fold.delta());
         } else if (effect instanceof ReplicaEffect.TrimJournal trim) {
             recovered.journal().trim(trim.zxid());
@@ -198,7 +198,7 @@ final class SinglePeerOnDisk {
     void clean() throws IOException {
         boolean more = true;
         while (more) {
-            more = recovered.store().clean(true);
+            more = recovered.store().reclaimStep(true);
         }
     }
 }

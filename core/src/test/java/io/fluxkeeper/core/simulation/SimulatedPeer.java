@@ -497,7 +497,7 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         } else if (effect instanceof ReplicaEffect.AppliedUpTo applied) {
             simulation.checkers().digest(id, applied.zxid(), replica.view().digest());
         } else if (effect instanceof ReplicaEffect.FlushRows fold) {
-            transfers.fold(store -> store.fold(fold.delta()));
+            transfers.fold(store -> store.stage(fold.delta()));
             if (fold.delta().ahead() != null) {
                 transfers.commitAhead(fold.delta().ahead());
             }

@@ -68,14 +68,14 @@ final class SimulatedStoreThread {
     }
 
     void inService(boolean follows) throws IOException {
-        stores.inService(follows);
+        stores.onServing(follows);
     }
 
     /** The blob references of the znodes in the last checkpoint. */
     List<ValueName> namesOfZnodes() {
         NamedValues named = new NamedValues();
         try {
-            store.read(StateTable.ZNODES, "", Integer.MAX_VALUE).showTo(named);
+            store.read(StateTable.ZNODES, "", Integer.MAX_VALUE).forEachRow(named);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -146,7 +146,7 @@ final class SimulatedStoreThread {
     /** Compaction shares a thread with checkpoints, so no checkpoint is half-written between its steps. */
     private void clean() throws IOException {
         peer.disk().states().synced();
-        cleaning = store.clean(true);
+        cleaning = store.reclaimStep(true);
         peer.disk().states().synced();
         if (cleaning) {
             peer.later(random.nextInt(8), this::clean);

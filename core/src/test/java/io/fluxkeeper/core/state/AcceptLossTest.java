@@ -51,7 +51,7 @@ class AcceptLossTest {
             peer.openSessions(30);
             peer.commitState(Zxid.of(1, 20));
             long digest = peer.recovered.state().digest();
-            peer.recovered.store().fold(new StateDelta(Zxid.of(1, 20), 666, digest, List.of()));
+            peer.recovered.store().stage(new StateDelta(Zxid.of(1, 20), 666, digest, List.of()));
             peer.recovered.store().commit();
         }
         assertThatThrownBy(() -> start(false)).hasMessageStartingWith("The journal and the state file have different histories");

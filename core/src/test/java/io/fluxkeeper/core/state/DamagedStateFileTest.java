@@ -111,6 +111,6 @@ class DamagedStateFileTest {
     }
 
     private static void fold(StateStore store, StateHarness harness) throws IOException {
-        store.fold(new StateDelta(harness.state.applied(), 0, harness.state.digest(), harness.stored));
+        store.stage(new StateDelta(harness.state.applied(), 0, harness.state.digest(), harness.stored));
     }
 }

@@ -34,7 +34,7 @@ public final class DivergedState {
             // one.
             Zxid far = new Zxid(meta.applied().value() + 1_000_000);
             state.apply(far, payload);
-            recovered.store().fold(new StateDelta(meta.applied(), meta.chain(), state.digest(), state.takeChanges()));
+            recovered.store().stage(new StateDelta(meta.applied(), meta.chain(), state.digest(), state.takeChanges()));
             recovered.store().commit();
         }
     }

@@ -138,7 +138,7 @@ class NewerDataVersionsTest {
             String stored = table.storedKey(key);
             long digest = meta.digest() - hash(table, stored, before) + hash(table, stored, after);
             StateChange change = new StateChange(table, key, after, 0, false);
-            peer.recovered.store().fold(new StateDelta(meta.applied(), meta.chain(), digest, List.of(change)));
+            peer.recovered.store().stage(new StateDelta(meta.applied(), meta.chain(), digest, List.of(change)));
             peer.recovered.store().commit();
         }
     }

@@ -245,7 +245,7 @@ class PaxosRecoveryTest {
                 recovered.state().apply(slot(number), payload(number));
                 recovered
                         .store()
-                        .fold(new StateDelta(
+                        .stage(new StateDelta(
                                 slot(number),
                                 chains.get(number - 1),
                                 recovered.state().digest(),

@@ -263,7 +263,7 @@ class PeerRecoveryTest {
         try (StartedPeer peer = start()) {
             peer.found();
             peer.openSessions(5);
-            peer.recovered.store().fold(new StateDelta(Zxid.of(1, 2), 666, 0, List.of()));
+            peer.recovered.store().stage(new StateDelta(Zxid.of(1, 2), 666, 0, List.of()));
             peer.recovered.store().commit();
         }
         try (StartedPeer peer = start()) {

@@ -65,7 +65,7 @@ final class StartedPeer implements AutoCloseable {
                 recovered.state().apply(entry.zxid(), entry.payload());
                 recovered
                         .store()
-                        .fold(new StateDelta(
+                        .stage(new StateDelta(
                                 entry.zxid(),
                                 entry.chain(),
                                 recovered.state().digest(),

@@ -17,7 +17,7 @@ import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WriteStamp;
 import io.fluxkeeper.core.store.DamagedStateException;
-import io.fluxkeeper.core.store.OtherVersionException;
+import io.fluxkeeper.core.store.UnsupportedStateVersionException;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateTable;
 import io.fluxkeeper.core.watch.ChangeLog;
@@ -179,7 +179,7 @@ class StateLoaderTest {
         harness.table(StateTable.SETTINGS).put("later", new byte[8]);
 
         assertThatThrownBy(() -> harness.load(new StateMeta(harness.zxid, 0, digestOfRows())))
-                .isInstanceOf(OtherVersionException.class)
+                .isInstanceOf(UnsupportedStateVersionException.class)
                 .hasMessage("has settings that this version does not know: [later]");
     }
 
@@ -191,7 +191,7 @@ class StateLoaderTest {
         Objects.requireNonNull(harness.table(StateTable.ZNODES).get("\u0001a"))[0] = 7;
 
         assertThatThrownBy(() -> harness.load(new StateMeta(harness.zxid, 0, digestOfRows())))
-                .isInstanceOf(OtherVersionException.class)
+                .isInstanceOf(UnsupportedStateVersionException.class)
                 .hasMessage("has semantics version 9; this version knows up to " + SemanticsVersion.known());
     }
 

@@ -113,9 +113,9 @@ class MvStateStoresTest implements StateStoreContract {
         String file;
         try (StateStore store = newStore()) {
             file = store.fileName();
-            store.fold(delta(1, put(StateTable.ZNODES, "/a", "A")));
+            store.stage(delta(1, put(StateTable.ZNODES, "/a", "A")));
             store.commit();
-            store.fold(delta(2, put(StateTable.ZNODES, "/a", "B")));
+            store.stage(delta(2, put(StateTable.ZNODES, "/a", "B")));
             Thread.currentThread().interrupt();
             assertThatThrownBy(store::commit).isInstanceOf(IOException.class);
             assertThat(Thread.interrupted()).isTrue();
@@ -206,7 +206,7 @@ class MvStateStoresTest implements StateStoreContract {
     /** Writes a state with the single row /a. */
     private String write(String value) throws IOException {
         try (StateStore store = newStore()) {
-            store.fold(delta(1, put(StateTable.ZNODES, "/a", value)));
+            store.stage(delta(1, put(StateTable.ZNODES, "/a", value)));
             store.commit();
             return store.fileName();
         }

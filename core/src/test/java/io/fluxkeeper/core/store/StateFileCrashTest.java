@@ -139,12 +139,12 @@ class StateFileCrashTest {
                 String key = String.format("/row-%04d", random.nextInt(ROWS));
                 if (random.nextInt(4) == 0) {
                     state.remove(key);
-                    store.fold(delta(++zxid, remove(StateTable.ZNODES, key)));
+                    store.stage(delta(++zxid, remove(StateTable.ZNODES, key)));
                 } else {
                     String value =
                             String.valueOf((char) ('a' + random.nextInt(26))).repeat(random.nextInt(2_000));
                     state.put(key, value);
-                    store.fold(delta(++zxid, put(StateTable.ZNODES, key, value)));
+                    store.stage(delta(++zxid, put(StateTable.ZNODES, key, value)));
                 }
             }
         }

@@ -32,8 +32,8 @@ interface StateStoreContract {
         String file;
         try (StateStore store = newStore()) {
             file = store.fileName();
-            store.fold(delta(7, put(StateTable.SETTINGS, "limit", "9"), put(StateTable.ZNODES, "/b", "B")));
-            store.fold(delta(8, put(StateTable.ZNODES, "/a", "A")));
+            store.stage(delta(7, put(StateTable.SETTINGS, "limit", "9"), put(StateTable.ZNODES, "/b", "B")));
+            store.stage(delta(8, put(StateTable.ZNODES, "/a", "A")));
             assertThat(store.uncommittedBytes()).isPositive();
             store.commit();
             assertThat(store.uncommittedBytes()).isZero();
@@ -49,7 +49,7 @@ interface StateStoreContract {
     @Test
     default void aSubtreeIsContiguous() throws IOException {
         try (StateStore store = newStore()) {
-            store.fold(delta(
+            store.stage(delta(
                     1,
                     put(StateTable.ZNODES, "/a!", "2"),
                     put(StateTable.ZNODES, "/a/b", "1"),
@@ -62,14 +62,14 @@ interface StateStoreContract {
     @Test
     default void readsRowsOfTheLastCommittedVersionFromAKeyOn() throws IOException {
         try (StateStore store = newStore()) {
-            store.fold(delta(
+            store.stage(delta(
                     1,
                     put(StateTable.CHANGES, "0001", "one"),
                     put(StateTable.CHANGES, "0003", "three"),
                     put(StateTable.CHANGES, "0005", "five"),
                     put(StateTable.SETTINGS, "0004", "else")));
             store.commit();
-            store.fold(delta(2, put(StateTable.CHANGES, "0004", "later")));
+            store.stage(delta(2, put(StateTable.CHANGES, "0004", "later")));
 
             assertThat(rows(store.read(StateTable.CHANGES, "0002", 1_000)))
                     .containsExactly("CHANGES 0003=three", "CHANGES 0005=five");
@@ -83,9 +83,9 @@ interface StateStoreContract {
         String file;
         try (StateStore store = newStore()) {
             file = store.fileName();
-            store.fold(delta(1, put(StateTable.ZNODES, "/a", "first")));
+            store.stage(delta(1, put(StateTable.ZNODES, "/a", "first")));
             store.commit();
-            store.fold(delta(2, put(StateTable.ZNODES, "/a", "second"), put(StateTable.ZNODES, "/b", "b")));
+            store.stage(delta(2, put(StateTable.ZNODES, "/a", "second"), put(StateTable.ZNODES, "/b", "b")));
             assertThat(rows(store)).containsExactly("ZNODES /a=first");
         }
         try (StateStore store = stores().open(file)) {
@@ -98,11 +98,11 @@ interface StateStoreContract {
     @Test
     default void uncommittedBytesAreThoseOfTheKeysAndValuesThatACommitWouldWrite() throws IOException {
         try (StateStore store = newStore()) {
-            store.fold(delta(1, added("/a", "0123456789"), added("/b", "x")));
+            store.stage(delta(1, added("/a", "0123456789"), added("/b", "x")));
             assertThat(store.uncommittedBytes()).isEqualTo(2 + 10 + 2 + 1);
-            store.fold(delta(2, put(StateTable.ZNODES, "/a", "012")));
+            store.stage(delta(2, put(StateTable.ZNODES, "/a", "012")));
             assertThat(store.uncommittedBytes()).isEqualTo(2 + 3 + 2 + 1);
-            store.fold(delta(3, remove(StateTable.ZNODES, "/a")));
+            store.stage(delta(3, remove(StateTable.ZNODES, "/a")));
             assertThat(store.uncommittedBytes()).isEqualTo(2 + 1);
         }
     }
@@ -115,13 +115,13 @@ interface StateStoreContract {
             out.writeRaw(bytes("x"), 0, 1);
         };
         try (StateStore store = newStore()) {
-            store.fold(delta(1, put(StateTable.ZNODES, "/removed", "r")));
+            store.stage(delta(1, put(StateTable.ZNODES, "/removed", "r")));
             store.commit();
             for (int i = 2; i < 50; i++) {
-                store.fold(delta(i, new StateChange(StateTable.ZNODES, "/hot", counting, 1, false)));
+                store.stage(delta(i, new StateChange(StateTable.ZNODES, "/hot", counting, 1, false)));
             }
-            store.fold(delta(50, remove(StateTable.ZNODES, "/removed"), put(StateTable.ZNODES, "/short", "s")));
-            store.fold(delta(51, remove(StateTable.ZNODES, "/short"), remove(StateTable.ZNODES, "/never")));
+            store.stage(delta(50, remove(StateTable.ZNODES, "/removed"), put(StateTable.ZNODES, "/short", "s")));
+            store.stage(delta(51, remove(StateTable.ZNODES, "/short"), remove(StateTable.ZNODES, "/never")));
             store.commit();
             assertThat(rows(store)).containsExactly("ZNODES /hot=x");
             assertThat(encoded[0]).isEqualTo(1);
@@ -131,12 +131,12 @@ interface StateStoreContract {
     @Test
     default void aKeyThatComesAndGoesBetweenTwoVersionsIsNotStoredAndOneThatWasThereIsRemoved() throws IOException {
         try (StateStore store = newStore()) {
-            store.fold(delta(1, added("/stored", "s"), added("/brief", "b"), remove(StateTable.ZNODES, "/brief")));
+            store.stage(delta(1, added("/stored", "s"), added("/brief", "b"), remove(StateTable.ZNODES, "/brief")));
             store.commit();
             assertThat(rows(store)).containsExactly("ZNODES /stored=s");
-            store.fold(delta(2, remove(StateTable.ZNODES, "/stored"), added("/stored", "again")));
-            store.fold(delta(3, remove(StateTable.ZNODES, "/stored"), added("/brief", "b")));
-            store.fold(delta(4, remove(StateTable.ZNODES, "/brief"), added("/brief", "stays")));
+            store.stage(delta(2, remove(StateTable.ZNODES, "/stored"), added("/stored", "again")));
+            store.stage(delta(3, remove(StateTable.ZNODES, "/stored"), added("/brief", "b")));
+            store.stage(delta(4, remove(StateTable.ZNODES, "/brief"), added("/brief", "stays")));
             store.commit();
             assertThat(rows(store)).containsExactly("ZNODES /brief=stays");
         }
@@ -152,7 +152,7 @@ interface StateStoreContract {
                 List<String> seen = new ArrayList<>();
                 for (int round = 2; round < 22; round++) {
                     fill(store, round, 300);
-                    store.fold(delta(100L * round + 1, remove(StateTable.ZNODES, "/key-" + round)));
+                    store.stage(delta(100L * round + 1, remove(StateTable.ZNODES, "/key-" + round)));
                     store.commit();
                     seen.addAll(rows(chunks.next()));
                 }
@@ -170,7 +170,7 @@ interface StateStoreContract {
         List<String> sent;
         try (StateStore store = newStore()) {
             fill(store, 1, 200);
-            store.fold(delta(101, put(StateTable.SESSIONS, "s1", "session"), put(StateTable.ENDED, "e", "ended")));
+            store.stage(delta(101, put(StateTable.SESSIONS, "s1", "session"), put(StateTable.ENDED, "e", "ended")));
             store.commit();
             sent = rows(store);
             StateStores.StateReceiver receiver = stores().receive();
@@ -257,7 +257,7 @@ interface StateStoreContract {
         for (int i = 0; i < count; i++) {
             changes[i] = put(StateTable.ZNODES, "/key-" + i, "value " + i + " of round " + round);
         }
-        store.fold(delta(100L * round, changes));
+        store.stage(delta(100L * round, changes));
         store.commit();
     }
 

@@ -18,7 +18,7 @@ class VersionedStateFilesTest implements StateStoreContract {
     @Test
     void aFlippedBitIsFoundWhenTheStateIsLoaded() throws IOException {
         StateStore store = newStore();
-        store.fold(StateStoreContract.delta(1, StateStoreContract.put(StateTable.ZNODES, "/a", "A")));
+        store.stage(StateStoreContract.delta(1, StateStoreContract.put(StateTable.ZNODES, "/a", "A")));
         store.commit();
         assertThat(stores.flipBit(store.fileName(), StateTable.ZNODES, StateTable.ZNODES.storedKey("/a")))
                 .isTrue();

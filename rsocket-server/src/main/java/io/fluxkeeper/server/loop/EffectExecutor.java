@@ -140,7 +140,7 @@ public final class EffectExecutor implements Consumer<List<ReplicaEffect>> {
             listener.statusChanged(effect.status());
             if (effect.status().serving()) {
                 boolean follows = effect.status().role() == Role.FOLLOWING;
-                store.execute((inUse, files) -> files.inService(follows));
+                store.execute((inUse, files) -> files.onServing(follows));
             }
         }
 

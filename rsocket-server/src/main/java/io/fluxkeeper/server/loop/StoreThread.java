@@ -198,7 +198,7 @@ public final class StoreThread implements StoreTasks, PlainThread.Work {
         if (uncommitted && store.uncommittedBytes() + fold.bytes() > settings.commitBytes()) {
             commit(); // a commit goes through a single buffer of limited size
         }
-        store.fold(fold.delta());
+        store.stage(fold.delta());
         loggedBytes += fold.delta().loggedBytes();
         if (!uncommitted) {
             uncommitted = true;
@@ -250,7 +250,7 @@ public final class StoreThread implements StoreTasks, PlainThread.Work {
         loggedBytes = 0;
         lastCommitNanos = System.nanoTime() - start;
         commits.record(Duration.ofNanos(lastCommitNanos));
-        uncommitted = store.hasRoomToGain();
+        uncommitted = store.needsCompaction();
         long soon = System.nanoTime() + CLEAN_AFTER_COMMIT.toNanos();
         if (diskLow.getAsBoolean() && soon - cleanAtNanos < 0) {
             cleanAtNanos = soon;
@@ -279,7 +279,7 @@ public final class StoreThread implements StoreTasks, PlainThread.Work {
         if (anyway) {
             cleanAtNanos = System.nanoTime() + CLEAN_INTERVAL.toNanos();
         }
-        return store.clean(anyway);
+        return store.reclaimStep(anyway);
     }
 
     @Override

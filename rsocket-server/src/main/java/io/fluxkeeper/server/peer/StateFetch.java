@@ -174,7 +174,7 @@ final class StateFetch implements CoreSubscriber<Payload> {
             throws IOException {
         // The receiver checks the CRC first, so that no unverified data reaches the state machine.
         into.accept(chunk);
-        chunk.showTo(also);
+        chunk.forEachRow(also);
         chunks++;
     }
 

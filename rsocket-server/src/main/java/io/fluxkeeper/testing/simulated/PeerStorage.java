@@ -98,7 +98,7 @@ final class PeerStorage {
     }
 
     void fold(StateDelta delta) {
-        now(() -> store.fold(delta));
+        now(() -> store.stage(delta));
         if (!commitDue) {
             commitDue = true;
             process.after(COMMIT_NANOS, () -> now(this::commit));
@@ -110,7 +110,7 @@ final class PeerStorage {
         store.commit();
         boolean cleaning = true;
         while (cleaning) {
-            cleaning = store.clean(false);
+            cleaning = store.reclaimStep(false);
         }
         states.synced();
         tell(new Input.Checkpointed(store.meta().applied()));

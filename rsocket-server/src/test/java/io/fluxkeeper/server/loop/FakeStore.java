@@ -51,7 +51,7 @@ public final class FakeStore implements StateStore, StateStores {
     }
 
     @Override
-    public void fold(StateDelta delta) throws IOException {
+    public void stage(StateDelta delta) throws IOException {
         foldsAllowed.acquireUninterruptibly();
         if (fails) {
             throw new IOException("the disk is gone");

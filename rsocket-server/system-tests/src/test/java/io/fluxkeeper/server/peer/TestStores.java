@@ -219,7 +219,7 @@ final class TestStores implements StoreTasks, StateStores, AutoCloseable {
         }
 
         @Override
-        public void fold(StateDelta delta) {
+        public void stage(StateDelta delta) {
             throw new UnsupportedOperationException();
         }
 

@@ -13,7 +13,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /** The disk usage of a state file under ongoing writes. */
-class StateFileRoomTest {
+class StateFileSizeTest {
     private static final int ROWS = 3_000;
     private static final int ROW_BYTES = 1_000;
     private static final long STATE_BYTES = (long) ROWS * ROW_BYTES;
@@ -41,7 +41,7 @@ class StateFileRoomTest {
         try (StateStore store = filled()) {
             for (int row = 0; row < ROWS; row++) {
                 if (row % 50 != 0) {
-                    store.fold(delta(++zxid, remove(StateTable.ZNODES, "/row-" + row)));
+                    store.stage(delta(++zxid, remove(StateTable.ZNODES, "/row-" + row)));
                 }
             }
             commitWhileItHelps(store);
@@ -54,11 +54,11 @@ class StateFileRoomTest {
     void theYoungestRowsOfAStateMoveToWhereTheOthersWere() throws IOException {
         try (StateStore store = filled()) {
             for (int row = ROWS; row < ROWS + 300; row++) {
-                store.fold(delta(++zxid, put(StateTable.ZNODES, "/row-" + row, value())));
+                store.stage(delta(++zxid, put(StateTable.ZNODES, "/row-" + row, value())));
             }
             store.commit();
             for (int row = 0; row < ROWS; row++) {
-                store.fold(delta(++zxid, remove(StateTable.ZNODES, "/row-" + row)));
+                store.stage(delta(++zxid, remove(StateTable.ZNODES, "/row-" + row)));
             }
             commitWhileItHelps(store);
             assertThat(fileBytes(store)).isLessThanOrEqualTo(1 << 20);
@@ -70,14 +70,14 @@ class StateFileRoomTest {
         do {
             store.commit();
             assertThat(++commits).isLessThan(100);
-        } while (store.hasRoomToGain());
+        } while (store.needsCompaction());
     }
 
     private StateStore filled() throws IOException {
         MvStateStores stores = new MvStateStores(files, new PeerId(1));
         StateStore store = stores.open(stores.receive().finish(StateStoreContract.meta(0)));
         for (int row = 0; row < ROWS; row++) {
-            store.fold(delta(++zxid, put(StateTable.ZNODES, "/row-" + row, value())));
+            store.stage(delta(++zxid, put(StateTable.ZNODES, "/row-" + row, value())));
         }
         store.commit();
         return store;
@@ -85,7 +85,7 @@ class StateFileRoomTest {
 
     private void overwrite(StateStore store, int rows) throws IOException {
         for (int i = 0; i < rows; i++) {
-            store.fold(delta(++zxid, put(StateTable.ZNODES, "/row-" + random.nextInt(ROWS), value())));
+            store.stage(delta(++zxid, put(StateTable.ZNODES, "/row-" + random.nextInt(ROWS), value())));
         }
     }
 

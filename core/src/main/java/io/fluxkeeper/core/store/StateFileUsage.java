@@ -12,14 +12,14 @@ import org.h2.mvstore.SFChunk;
  * @param inUse the size of the chunks that contain live rows
  * @param free the space between chunks
  */
-record StateFileUse(long file, long state, long inUse, long free) {
+record StateFileUsage(long file, long state, long inUse, long free) {
     /** MVStore's unit for the length of a chunk. */
     private static final int BLOCK_BYTES = 4096;
 
     /** Files up to this size are never compacted. */
     private static final long SMALL_BYTES_MAX = 1 << 20;
 
-    static StateFileUse of(long file, Collection<SFChunk> chunks) {
+    static StateFileUsage of(long file, Collection<SFChunk> chunks) {
         long state = 0;
         long inUse = 0;
         long free = file;
@@ -29,7 +29,7 @@ record StateFileUse(long file, long state, long inUse, long free) {
             inUse += chunk.maxLenLive > 0 ? length : 0;
             free -= length;
         }
-        return new StateFileUse(file, state, inUse, free);
+        return new StateFileUsage(file, state, inUse, free);
     }
 
     boolean isSmall() {

@@ -6,11 +6,11 @@ import java.io.IOException;
  * The stored state is intact and matches its digest, but was written by a newer version that this server cannot read.
  * It must be neither repaired nor deleted.
  */
-public final class OtherVersionException extends IOException {
+public final class UnsupportedStateVersionException extends IOException {
     private static final long serialVersionUID = 1L;
 
     /** @param message what was found and what is supported; completes a sentence about the state file */
-    public OtherVersionException(String message) {
+    public UnsupportedStateVersionException(String message) {
         super(message);
     }
 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * into that region.
  * </ul>
  */
-final class Tidying {
+final class StateFileCompactor {
     /** The minimum rewrite budget of a commit. Within the bounds, the budget is a quarter of the wasted space. */
     private static final int MOVED_BYTES_MIN = 256 << 10;
 
@@ -25,19 +25,19 @@ final class Tidying {
     private static final int MOVED_BYTES_MAX = 8 << 20;
 
     /** Compaction gives up after this many consecutive compaction-only commits that do not change the file size. */
-    private static final int FRUITLESS_COMMITS_MAX = 16;
+    private static final int INEFFECTIVE_COMMITS_MAX = 16;
 
     private final StateFile file;
     private final MVStore store;
     private final Map<StateTable, MVMap<String, byte[]>> tables;
 
     /** The position at which the full rewrite continues; null if none is in progress. */
-    private @Nullable Place walk;
+    private @Nullable RowPosition walk;
 
-    private int fruitlessCommits;
+    private int ineffectiveCommits;
     private boolean isWorthwhile;
 
-    Tidying(StateFile file, MVStore store, Map<StateTable, MVMap<String, byte[]>> tables) {
+    StateFileCompactor(StateFile file, MVStore store, Map<StateTable, MVMap<String, byte[]>> tables) {
         this.file = file;
         this.store = store;
         this.tables = tables;
@@ -45,7 +45,7 @@ final class Tidying {
 
     /** Called after all changes of the commit have been written to the maps. */
     void beforeCommit() {
-        StateFileUse use = file.use();
+        StateFileUsage use = file.usage();
         if (!use.isLarge()) {
             walk = null;
             return;
@@ -54,16 +54,16 @@ final class Tidying {
             store.compact(100, movedBytesMax(use.excess()));
         }
         if (use.excess() <= 0 && (walk != null || use.hasHole())) {
-            walk = rewriteFrom(walk == null ? Place.START : walk, movedBytesMax(use.free()));
+            walk = rewriteFrom(walk == null ? RowPosition.START : walk, movedBytesMax(use.free()));
         }
     }
 
-    private static int movedBytesMax(long tooMuch) {
-        return (int) Math.min(MOVED_BYTES_MAX, Math.max(MOVED_BYTES_MIN, tooMuch / 4));
+    private static int movedBytesMax(long wastedBytes) {
+        return (int) Math.min(MOVED_BYTES_MAX, Math.max(MOVED_BYTES_MIN, wastedBytes / 4));
     }
 
     /** @return the position at which to continue, or null if the end of the state was reached */
-    private @Nullable Place rewriteFrom(Place from, int bytesMax) {
+    private @Nullable RowPosition rewriteFrom(RowPosition from, int bytesMax) {
         long bytes = 0;
         for (StateTable table : StateTable.STORED) {
             if (table.compareTo(from.table()) < 0) {
@@ -74,7 +74,7 @@ final class Tidying {
             while (rows.hasNext()) {
                 String key = rows.next();
                 if (bytes > bytesMax) {
-                    return new Place(table, key);
+                    return new RowPosition(table, key);
                 }
                 map.put(key, rows.getValue());
                 bytes += key.length() + rows.getValue().length;
@@ -85,10 +85,10 @@ final class Tidying {
 
     /** @param sizeBefore the file size before a compaction-only commit; -1 if the commit contained changes */
     void afterCommit(long sizeBefore) {
-        fruitlessCommits = file.size() == sizeBefore && walk == null ? fruitlessCommits + 1 : 0;
-        StateFileUse use = file.use();
+        ineffectiveCommits = file.size() == sizeBefore && walk == null ? ineffectiveCommits + 1 : 0;
+        StateFileUsage use = file.usage();
         boolean isKnown = sizeBefore >= 0; // MVStore accounts for superseded rows one commit later
-        isWorthwhile = fruitlessCommits < FRUITLESS_COMMITS_MAX && (isKnown ? use.isLarge() : !use.isSmall());
+        isWorthwhile = ineffectiveCommits < INEFFECTIVE_COMMITS_MAX && (isKnown ? use.isLarge() : !use.isSmall());
     }
 
     /** Whether another commit may shrink the file. */
@@ -97,7 +97,7 @@ final class Tidying {
     }
 
     /** @param key null for the first key of the table */
-    private record Place(StateTable table, @Nullable String key) {
-        static final Place START = new Place(StateTable.values()[0], null);
+    private record RowPosition(StateTable table, @Nullable String key) {
+        static final RowPosition START = new RowPosition(StateTable.values()[0], null);
     }
 }
