@@ -33,7 +33,7 @@ final class BackupValues implements Closeable {
     }
 
     void want(Znode znode) {
-        ValueName name = znode.valueName();
+        ValueName name = znode.blobRef();
         if (name != null) {
             wanted.add(name);
         }
@@ -53,7 +53,7 @@ final class BackupValues implements Closeable {
 
     /** Returns a znode's data. Call this only after all chunks have been read. */
     byte @Nullable [] dataOf(ZnodePath path, Znode znode) throws IOException {
-        ValueName name = znode.valueName();
+        ValueName name = znode.blobRef();
         if (name == null) {
             return znode.data();
         }

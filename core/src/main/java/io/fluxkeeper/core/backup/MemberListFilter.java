@@ -39,7 +39,7 @@ final class MemberListFilter implements BackupReader.ChunkConsumer {
 
     @Override
     public void accept(StateChunk chunk) throws IOException {
-        StateChunk left = list == null ? chunk : withoutList(chunk, list.valueName());
+        StateChunk left = list == null ? chunk : withoutList(chunk, list.blobRef());
         if (!left.keys().isEmpty()) {
             digest.accept(left);
             next.accept(left);

@@ -23,7 +23,7 @@ import io.fluxkeeper.core.store.UnsupportedStateVersionException;
 import io.fluxkeeper.core.store.StateDirectory;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateStores.StateReceiver;
-import io.fluxkeeper.core.tree.PlanAccess;
+import io.fluxkeeper.core.tree.WriteAuthorizer;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.io.IOException;
@@ -195,7 +195,7 @@ public final class Restoration {
      * session would not learn that its later writes are gone, and would again hold locks that it had released.
      */
     private static List<byte[]> firstTransactions(StateMachine state) {
-        Operation forget = new Operation.SetData(ZnodePath.of(PlanAccess.CONFIG), new byte[0], -1);
+        Operation forget = new Operation.SetData(ZnodePath.of(WriteAuthorizer.CONFIG), new byte[0], -1);
         List<byte[]> transactions = new ArrayList<>();
         transactions.add(encode(state, new Transaction.Write(null, 0, true, List.of(forget), List.of(Identity.SUPER))));
         for (StateMachine.SessionView session : state.sessions()) {

@@ -3,7 +3,7 @@ package io.fluxkeeper.core.replica;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ClientRequest.ReadRequest;
 import io.fluxkeeper.core.protocol.LogSanitizer;
-import io.fluxkeeper.core.tree.Standing;
+import io.fluxkeeper.core.tree.EffectiveIdentities;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
 import io.fluxkeeper.core.znode.AccessRules;
@@ -82,7 +82,7 @@ final class AclDryRun {
         Znode znode = tree.get(path);
         if (znode != null
                 && !Users.isWithin(path)
-                && !AccessRules.allow(znode.acl(), permission, Standing.of(identities, tree))) {
+                && !AccessRules.allow(znode.acl(), permission, EffectiveIdentities.of(identities, tree))) {
             reportDenied((permission == Acl.ADMIN ? "ADMIN on " : "READ on ") + path, identities);
         }
     }

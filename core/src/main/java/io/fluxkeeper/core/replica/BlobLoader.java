@@ -61,7 +61,7 @@ final class BlobLoader implements ReplicaProcessor {
 
     @Override
     public void stateReplaced() {
-        context.state.tree().values().comeFrom(forClients);
+        context.state.tree().values().setSource(forClients);
     }
 
     @Override
@@ -81,7 +81,7 @@ final class BlobLoader implements ReplicaProcessor {
 
     void applied(List<Change> changes) {
         for (int i = 0; i < changes.size(); i++) {
-            ValueName name = changes.get(i).valueName();
+            ValueName name = changes.get(i).blobRef();
             byte[] data = changes.get(i).data();
             if (name != null && data != null) {
                 cache.written(name, data);

@@ -6,7 +6,7 @@ import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.JointConfig;
 import io.fluxkeeper.core.consensus.Quorum;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
-import io.fluxkeeper.core.tree.TreeValues;
+import io.fluxkeeper.core.tree.ZnodeDataSource;
 import io.fluxkeeper.core.value.ValueCondition;
 import io.fluxkeeper.core.value.ValueName;
 import java.util.ArrayDeque;
@@ -82,7 +82,7 @@ final class BlobRepair implements ReplicaProcessor {
         boolean wasLost = lost.remove(name);
         if (condition == ValueCondition.LOST) {
             lost.add(name);
-            context.state.tree().values().lose(name);
+            context.state.tree().values().markLost(name);
             if (!wasDamaged && !wasLost) {
                 sources.values().forEach(source -> source.unasked.add(name));
             }
@@ -102,7 +102,7 @@ final class BlobRepair implements ReplicaProcessor {
     /** A snapshot marks the blobs that its sender had lost. Replaces those marks with the ones for this disk. */
     @Override
     public void stateReplaced() {
-        context.state.tree().values().loseOnly(lost);
+        context.state.tree().values().setLost(lost);
     }
 
     @Override
@@ -163,6 +163,6 @@ final class BlobRepair implements ReplicaProcessor {
         Set<ValueName> names = new TreeSet<>(damaged);
         lost.addAll(names);
         damaged.clear();
-        effects.accept(new ReplicaEffect.DeclareBlobsLost(names, TreeValues.describe(context.state.tree(), names)));
+        effects.accept(new ReplicaEffect.DeclareBlobsLost(names, ZnodeDataSource.describe(context.state.tree(), names)));
     }
 }

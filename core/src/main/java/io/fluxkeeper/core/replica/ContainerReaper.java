@@ -56,7 +56,7 @@ final class ContainerReaper implements ReplicaProcessor {
     private @Nullable String deleteSome(String after) {
         String last = after;
         int left = DELETIONS_PER_TICK_MAX;
-        for (String path : context.state.tree().leftContainers(after, DELETIONS_PER_TICK_MAX)) {
+        for (String path : context.state.tree().emptiedContainers(after, DELETIONS_PER_TICK_MAX)) {
             if (!propose(context.state, path)) {
                 return last; // the leader cannot accept more proposals now
             }

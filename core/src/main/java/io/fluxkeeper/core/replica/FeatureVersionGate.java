@@ -191,9 +191,9 @@ final class FeatureVersionGate {
     }
 
     private @Nullable String checkUpgrade(int version) {
-        String conflictingPath = ReservedPaths.planted(context.state.tree(), context.state.semanticsVersion(), version);
+        String conflictingPath = ReservedPaths.findConflict(context.state.tree(), context.state.semanticsVersion(), version);
         if (conflictingPath != null) {
-            return ReservedPaths.inWords(conflictingPath);
+            return ReservedPaths.conflictMessage(conflictingPath);
         }
         for (PeerSupport peer : peers()) {
             if (peer.knows == null) {

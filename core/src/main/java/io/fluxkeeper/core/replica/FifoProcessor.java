@@ -12,7 +12,7 @@ import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.state.Applied;
 import io.fluxkeeper.core.tree.Change;
-import io.fluxkeeper.core.tree.Standing;
+import io.fluxkeeper.core.tree.EffectiveIdentities;
 import io.fluxkeeper.core.watch.EventBatch;
 import io.fluxkeeper.core.watch.PendingEvents;
 import io.fluxkeeper.core.watch.Registrations;
@@ -114,7 +114,7 @@ final class FifoProcessor implements ReplicaProcessor, FifoRequest.Handler<Queue
 
         private List<Identity> identitiesOf(long connection) {
             FifoQueue queue = queues.get(connection);
-            return queue == null ? List.of() : Standing.of(queue.identities, context.state.tree());
+            return queue == null ? List.of() : EffectiveIdentities.of(queue.identities, context.state.tree());
         }
     }
 

@@ -3,7 +3,7 @@ package io.fluxkeeper.core.replica;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.replica.contract.PeerAccess;
 import io.fluxkeeper.core.state.StateMachine;
-import io.fluxkeeper.core.tree.PlanAccess;
+import io.fluxkeeper.core.tree.WriteAuthorizer;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
 import io.fluxkeeper.core.znode.AccessRules;
@@ -117,7 +117,7 @@ final class OperatorPolicy {
 
     /** Data imported from ZooKeeper has an ACL on {@code /zookeeper/config} even if no user has ever set one. */
     private static boolean hasAcls(ZnodeTree tree) {
-        Znode config = tree.get(PlanAccess.CONFIG);
+        Znode config = tree.get(WriteAuthorizer.CONFIG);
         return tree.aclCount() > (config == null || config.acl() == null ? 0 : 1);
     }
 

@@ -65,7 +65,7 @@ final class QuotaMonitor implements ReplicaProcessor {
                 && refused.code() == ErrorCode.QUOTA_EXCEEDED
                 && refused.path() != null
                 && context.isLeading()) {
-            Quotas.Quota quota = context.state.tree().quotas().refusing(refused.path(), refused.message());
+            Quotas.Quota quota = context.state.tree().quotas().findByRejection(refused.path(), refused.message());
             if (quota != null) { // null if the rejected transaction itself created the quota
                 QuotaUse use = quota.use();
                 warn(

@@ -4,8 +4,8 @@ import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.replica.OperatorPolicy.Action;
 import io.fluxkeeper.core.state.StateMachine;
-import io.fluxkeeper.core.tree.PlanAccess;
-import io.fluxkeeper.core.tree.Standing;
+import io.fluxkeeper.core.tree.WriteAuthorizer;
+import io.fluxkeeper.core.tree.EffectiveIdentities;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
 import io.fluxkeeper.core.znode.AccessRules;
@@ -38,7 +38,7 @@ final class SystemZnodeChecks {
         if (operation instanceof Operation.Check || failsOnBuiltInZnode(operation)) {
             return null;
         }
-        if (isAtOrBelow(path, PlanAccess.CONFIG) && changesConfig(operation)) {
+        if (isAtOrBelow(path, WriteAuthorizer.CONFIG) && changesConfig(operation)) {
             return Action.WRITE_CONFIG;
         }
         if (path.equals(MemberList.PATH)) {
@@ -61,7 +61,7 @@ final class SystemZnodeChecks {
     }
 
     private static boolean changesConfig(Operation operation) {
-        return changesParent(operation) != operation.target().equals(PlanAccess.CONFIG);
+        return changesParent(operation) != operation.target().equals(WriteAuthorizer.CONFIG);
     }
 
     private static boolean changesParent(Operation operation) {
@@ -89,7 +89,7 @@ final class SystemZnodeChecks {
             return true; // creates a parent of a quota, or prunes an empty one
         }
         String subject = limited == null ? path.substring(QuotaPaths.TOP.length()) : limited;
-        List<Identity> current = Standing.of(identities, state.tree());
+        List<Identity> current = EffectiveIdentities.of(identities, state.tree());
         return AccessRules.allow(nearest(state.tree(), subject).acl(), Acl.ADMIN, current, state.enforcesAcls());
     }
 

@@ -24,11 +24,11 @@ import io.fluxkeeper.core.state.Transaction.RefusedWrite;
 import io.fluxkeeper.core.state.Transaction.When;
 import io.fluxkeeper.core.state.Transaction.Write;
 import io.fluxkeeper.core.tree.Change;
-import io.fluxkeeper.core.tree.Conditions;
-import io.fluxkeeper.core.tree.EntryValues;
-import io.fluxkeeper.core.tree.PlanAccess;
+import io.fluxkeeper.core.tree.ConditionEvaluator;
+import io.fluxkeeper.core.tree.EntryBlobs;
+import io.fluxkeeper.core.tree.WriteAuthorizer;
 import io.fluxkeeper.core.tree.ReservedPaths;
-import io.fluxkeeper.core.tree.Standing;
+import io.fluxkeeper.core.tree.EffectiveIdentities;
 import io.fluxkeeper.core.tree.TreePlan;
 import io.fluxkeeper.core.tree.ZnodeTree;
 import io.fluxkeeper.core.watch.ChangeLog;
@@ -54,7 +54,7 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
     private final long timeMillis;
 
     /** Collects the entry's blobs; null if none of its data stays in the journal. */
-    private @Nullable EntryValues values;
+    private @Nullable EntryBlobs values;
 
     /**
      * The computed effects of a transaction.
@@ -98,7 +98,7 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
         this.timeMillis = timeMillis;
     }
 
-    Applied run(Transaction transaction, @Nullable EntryValues ofEntry) {
+    Applied run(Transaction transaction, @Nullable EntryBlobs ofEntry) {
         values = ofEntry;
         Outcome outcome;
         try {
@@ -160,7 +160,7 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
             return Outcome.answer(instead);
         }
         try {
-            TreePlan plan = planOf(stamp).by(accessOf(write.identities()));
+            TreePlan plan = planOf(stamp).withAuthorizer(accessOf(write.identities()));
             Refused refused = plan.execute(write.operations(), write.multi());
             return refused != null
                     ? new Outcome(refused, null, stamp, null, null, null, null)
@@ -178,11 +178,11 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
             return Outcome.answer(instead);
         }
         try {
-            PlanAccess access = accessOf(choice.identities());
-            Conditions conditions = new Conditions(tree, choice.when());
-            Refused refused = conditions.whyNotAsked(access, zxid);
-            boolean hold = refused == null && conditions.hold();
-            TreePlan plan = planOf(stamp).by(access);
+            WriteAuthorizer access = accessOf(choice.identities());
+            ConditionEvaluator conditions = new ConditionEvaluator(tree, choice.when());
+            Refused refused = conditions.checkReadAccess(access, zxid);
+            boolean hold = refused == null && conditions.allTrue();
+            TreePlan plan = planOf(stamp).withAuthorizer(access);
             refused = refused == null ? execute(plan, choice, hold) : refused;
             if (refused != null) {
                 return new Outcome(refused, null, stamp, null, null, null, null);
@@ -211,13 +211,13 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
     private TreePlan planOf(@Nullable WriteStamp stamp) {
         SessionId session = stamp == null ? SessionId.NONE : stamp.session();
         TreePlan plan = tree.plan(zxid, timeMillis, session, sessions.settings().ephemeralsMax())
-                .naming(values);
+                .withBlobs(values);
         return sessions.settings().semanticsVersion() >= SemanticsVersion.QUOTAS ? plan.withinQuotas() : plan;
     }
 
-    private PlanAccess accessOf(List<Identity> writer) {
-        return new PlanAccess(
-                tree.hasAcls() ? Standing.of(writer, tree) : writer,
+    private WriteAuthorizer accessOf(List<Identity> writer) {
+        return new WriteAuthorizer(
+                tree.hasAcls() ? EffectiveIdentities.of(writer, tree) : writer,
                 sessions.enforcesAcls(),
                 sessions.settings().semanticsVersion() >= SemanticsVersion.ACCESS_CONTROL);
     }
@@ -328,9 +328,9 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
         } catch (IllegalArgumentException notAllowed) {
             return Outcome.answer(Refused.of(zxid, ErrorCode.BAD_ARGUMENTS, String.valueOf(notAllowed.getMessage())));
         }
-        String planted = ReservedPaths.planted(tree, sessions.settings().semanticsVersion(), next.semanticsVersion());
+        String planted = ReservedPaths.findConflict(tree, sessions.settings().semanticsVersion(), next.semanticsVersion());
         if (planted != null) {
-            return Outcome.answer(Refused.at(zxid, ErrorCode.BAD_ARGUMENTS, planted, ReservedPaths.inWords(planted)));
+            return Outcome.answer(Refused.at(zxid, ErrorCode.BAD_ARGUMENTS, planted, ReservedPaths.conflictMessage(planted)));
         }
         return new Outcome(new ServerReply.SettingsChanged(zxid), null, null, null, null, next, null);
     }

@@ -122,7 +122,7 @@ final class StateLoader implements StateMachine.Loader {
         SessionTable table = new SessionTable(restoredSettings());
         ChangeLog log = changes == null ? emptyLog(table.settings()) : changes;
         String whole = restoreSessions(table);
-        whole = whole != null ? whole : tree.whatIsWrong();
+        whole = whole != null ? whole : tree.findInconsistency();
         whole = whole != null ? whole : strayEphemerals(table);
         if (whole != null) {
             throw new DamagedStateException(whole);
@@ -154,7 +154,7 @@ final class StateLoader implements StateMachine.Loader {
             case CHANGES -> digest += Objects.requireNonNull(changes).restore(key, value, StateRows::hashOfChanges);
             case VALUES -> {
                 if (value.length == 0) {
-                    tree.values().lose(ValueName.ofKey(key));
+                    tree.values().markLost(ValueName.ofKey(key));
                 }
             }
         }

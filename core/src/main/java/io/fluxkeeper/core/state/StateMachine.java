@@ -23,9 +23,9 @@ import io.fluxkeeper.core.store.StateChange;
 import io.fluxkeeper.core.store.StateDelta;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateVisitor;
-import io.fluxkeeper.core.tree.EntryValues;
+import io.fluxkeeper.core.tree.EntryBlobs;
 import io.fluxkeeper.core.tree.Quotas;
-import io.fluxkeeper.core.tree.Standing;
+import io.fluxkeeper.core.tree.EffectiveIdentities;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
 import io.fluxkeeper.core.value.ValueName;
@@ -136,7 +136,7 @@ public final class StateMachine {
             return execution(zxid, payload).nothing();
         }
         boolean large = payload.length > ValueName.LENGTH_MIN && leavesValuesInJournal();
-        EntryValues values = large ? new EntryValues(zxid) : null;
+        EntryBlobs values = large ? new EntryBlobs(zxid) : null;
         Transaction transaction;
         try {
             BinaryReader in = new BinaryReader(payload);
@@ -273,7 +273,7 @@ public final class StateMachine {
         }
         Znode znode = tree.get(path.value());
         return znode == null
-                        || AccessRules.allow(znode.acl(), permission, Standing.of(identities, tree), sessions.enforcesAcls())
+                        || AccessRules.allow(znode.acl(), permission, EffectiveIdentities.of(identities, tree), sessions.enforcesAcls())
                 ? null
                 : Refused.at(
                         applied,
@@ -285,13 +285,13 @@ public final class StateMachine {
 
     /** Whether a client with these identities may read the znode. */
     public boolean mayRead(Znode znode, List<Identity> identities) {
-        return AccessRules.allow(znode.acl(), Acl.READ, Standing.of(identities, tree), sessions.enforcesAcls());
+        return AccessRules.allow(znode.acl(), Acl.READ, EffectiveIdentities.of(identities, tree), sessions.enforcesAcls());
     }
 
     /** Hides password digests from clients without ADMIN permission, since a digest allows offline guessing. */
     private ServerReply withoutSecrets(ServerReply.Access access, List<Identity> identities) {
         List<Acl> acl = access.acl();
-        return acl == null || AccessRules.allow(acl, Acl.ADMIN, Standing.of(identities, tree))
+        return acl == null || AccessRules.allow(acl, Acl.ADMIN, EffectiveIdentities.of(identities, tree))
                 ? access
                 : new ServerReply.Access(
                         access.zxid(), acl.stream().map(Acl::withoutSecret).toList(), access.stat());
@@ -334,17 +334,17 @@ public final class StateMachine {
 
     /** The approximate number of dirty rows that {@link #takeChanges} would return. */
     public int dirtyRowCount() {
-        return rows.count() + tree.untoldRows();
+        return rows.count() + tree.dirtyRowCount();
     }
 
     /** The size of the dirty rows in bytes. */
     public long dirtyBytes() {
-        return rows.bytes() + tree.untoldBytes() + sessions.dirtyBytes();
+        return rows.bytes() + tree.dirtyBytes() + sessions.dirtyBytes();
     }
 
     /** Returns the row changes since the last call, in order, for the store. */
     public List<StateChange> takeChanges() {
-        tree.tellRows(rows);
+        tree.flushRows(rows);
         sessions.flushReplyRows(rows);
         return rows.takeChanges();
     }
@@ -524,7 +524,7 @@ public final class StateMachine {
 
     private void addInitialRows() {
         initialRowsDue = false;
-        tree.tellOfBuiltIns(rows);
+        tree.reportBuiltIns(rows);
         for (Map.Entry<String, Long> setting : sessions.settings().byName().entrySet()) {
             rows.settingChanged(setting.getKey(), null, setting.getValue());
         }
@@ -545,7 +545,7 @@ public final class StateMachine {
         if (znode == null) {
             return missing(request.path());
         }
-        if (tree.values().areLost(znode)) {
+        if (tree.values().isLost(znode)) {
             return Refused.at(
                     applied,
                     ErrorCode.SYSTEM_ERROR,
@@ -608,7 +608,7 @@ public final class StateMachine {
         Quotas.Quota quota = used == null ? null : tree.quotas().of(used);
         return znode == null || quota == null
                 ? znode
-                : znode.showing(quota.use().toBytes());
+                : znode.withDisplayedData(quota.use().toBytes());
     }
 
     private Refused missing(ZnodePath path) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param data the data after the change; null for a delete, for null data, and for a blob that an earlier change wrote
  * @param acl the znode's ACL after the change (before it, for a delete); null means open to all
  * @param otherAcl the parent's ACL or, for an ACL change, the znode's previous ACL; null means open to all
- * @param valueName the blob reference, if the data is stored in the journal
+ * @param blobRef the blob reference, if the data is stored in the journal
  */
 public record Change(
         Zxid zxid,
@@ -31,8 +31,8 @@ public record Change(
         byte @Nullable [] data,
         @Nullable List<Acl> acl,
         @Nullable List<Acl> otherAcl,
-        @Nullable ValueName valueName) {
-    public Change with(boolean isLast, byte @Nullable [] itsData) {
-        return new Change(zxid, ordinal, isLast, type, path, stat, itsData, acl, otherAcl, valueName);
+        @Nullable ValueName blobRef) {
+    public Change with(boolean isLast, byte @Nullable [] newData) {
+        return new Change(zxid, ordinal, isLast, type, path, stat, newData, acl, otherAcl, blobRef);
     }
 }

@@ -24,12 +24,12 @@ final class PreviousValue {
      * @param znode null if the znode does not exist
      * @return the rejection, or null if the operation may proceed
      */
-    static @Nullable Refused whyNot(Operation operation, @Nullable Znode znode, PlanAccess access, Zxid zxid) {
+    static @Nullable Refused check(Operation operation, @Nullable Znode znode, WriteAuthorizer access, Zxid zxid) {
         if (!operation.returnsPrevious() || znode == null) {
             return null;
         }
         String path = operation.target();
-        String why = access.whyNot(Acl.READ, path, znode.acl());
+        String why = access.checkPermission(Acl.READ, path, znode.acl());
         if (why != null) {
             return Refused.at(zxid, ErrorCode.NO_AUTH, path, why);
         }

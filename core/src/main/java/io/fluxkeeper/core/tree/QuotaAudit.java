@@ -15,7 +15,7 @@ final class QuotaAudit {
         this.entries = entries;
     }
 
-    void run(Map<String, Quotas.Quota> kept, Set<String> exceeded) {
+    void run(Map<String, Quotas.Quota> indexed, Set<String> exceeded) {
         long found = 0;
         for (Map.Entry<String, ZnodeTree.Entry> each : entries.entrySet()) {
             String limited = QuotaPaths.limitedBy(each.getKey());
@@ -26,9 +26,9 @@ final class QuotaAudit {
                 continue;
             }
             found++;
-            Quotas.Quota quota = Invariant.present(kept.get(limited), "the quota of %s is missing from the index", limited);
+            Quotas.Quota quota = Invariant.present(indexed.get(limited), "the quota of %s is missing from the index", limited);
             Invariant.check(quota.limits().equals(limits), "the indexed limits of %s differ from the stored ones", limited);
-            QuotaUse use = used(limited);
+            QuotaUse use = recount(limited);
             Invariant.check(quota.use().equals(use), "%s uses %s, but the index has %s", limited, use, quota.use());
             long excess = entries.values().stream()
                     .filter(entry -> (entry.path() + "/").startsWith(limited + "/"))
@@ -40,10 +40,10 @@ final class QuotaAudit {
                     || QuotaLimits.isAbove(use.bytes(), limits.softBytes());
             Invariant.check(above == exceeded.contains(limited), "the index is wrong about the soft limit of %s (exceeded: %s)", limited, above);
         }
-        Invariant.check(found == kept.size(), "%s paths have quotas, but the index has %s", found, kept.size());
+        Invariant.check(found == indexed.size(), "%s paths have quotas, but the index has %s", found, indexed.size());
     }
 
-    private QuotaUse used(String limited) {
+    private QuotaUse recount(String limited) {
         long count = 0;
         long bytes = 0;
         for (Map.Entry<String, ZnodeTree.Entry> each : entries.entrySet()) {

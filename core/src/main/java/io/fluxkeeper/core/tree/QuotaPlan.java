@@ -22,7 +22,7 @@ final class QuotaPlan {
      * @param limited the path that has the quota
      * @param numbers the usage and the limit, as text
      */
-    record Excess(String limited, String numbers) {}
+    record QuotaViolation(String limited, String numbers) {}
 
     private final Quotas quotas;
 
@@ -30,7 +30,7 @@ final class QuotaPlan {
     private final Map<String, Optional<QuotaLimits>> limits = new HashMap<>();
 
     /** The keys of {@link #limits}, indexed for ancestor lookups. */
-    private final PathTrie<String> replanned = new PathTrie<>();
+    private final PathTrie<String> plannedLimitPaths = new PathTrie<>();
 
     /** The planned changes that affect quota usage, in order. */
     private final List<Delta> deltas = new ArrayList<>(1);
@@ -66,7 +66,7 @@ final class QuotaPlan {
     void changed(String path, @Nullable Znode before, @Nullable Znode after) {
         String limited = QuotaPaths.limitedBy(path);
         if (limited != null) {
-            replanned.put(limited, limited);
+            plannedLimitPaths.put(limited, limited);
             limits.put(limited, Optional.ofNullable(after == null ? null : QuotaLimits.parse(after.data())));
         }
         int count = (after == null ? 0 : 1) - (before == null ? 0 : 1);
@@ -87,13 +87,13 @@ final class QuotaPlan {
      * @param count the change in the number of znodes
      * @param bytes the change in data size
      */
-    @Nullable Excess whyNot(String path, int count, long bytes) {
-        List<String> limited = replanned.along(path);
+    @Nullable QuotaViolation findViolation(String path, int count, long bytes) {
+        List<String> limited = plannedLimitPaths.along(path);
         quotas.applying(path).forEach(quota -> limited.add(quota.path()));
         limited.sort(Comparator.comparingInt(String::length).reversed()); // check the closest quota first
         for (String at : limited) {
             QuotaLimits found = limitsOf(at);
-            Excess excess = found == null ? null : whyNot(at, found, count, bytes);
+            QuotaViolation excess = found == null ? null : findViolation(at, found, count, bytes);
             if (excess != null) {
                 return excess;
             }
@@ -110,17 +110,17 @@ final class QuotaPlan {
         return quota == null ? null : quota.limits();
     }
 
-    private @Nullable Excess whyNot(String limited, QuotaLimits limit, int count, long bytes) {
+    private @Nullable QuotaViolation findViolation(String limited, QuotaLimits limit, int count, long bytes) {
         if ((count == 0 || limit.hardCount() == null) && (bytes == 0 || limit.hardBytes() == null)) {
             return null;
         }
         QuotaUse use = use(limited, limit);
         if (count != 0 && QuotaLimits.isAbove(use.count() + count, limit.hardCount())) {
-            return new Excess(limited, use.count() + " of " + limit.hardCount() + " znodes");
+            return new QuotaViolation(limited, use.count() + " of " + limit.hardCount() + " znodes");
         }
         long wanted = use.bytes() + bytes;
         return bytes != 0 && QuotaLimits.isAbove(wanted, limit.hardBytes())
-                ? new Excess(
+                ? new QuotaViolation(
                         limited, use.bytes() + " of " + limit.hardBytes() + " bytes, and this would make it " + wanted)
                 : null;
     }
@@ -128,7 +128,7 @@ final class QuotaPlan {
     private QuotaUse use(String limited, QuotaLimits limit) {
         Use use = uses.computeIfAbsent(limited, path -> {
             Quotas.Quota quota = quotas.of(path);
-            return new Use((quota == null ? quotas.counted(path, limit) : quota).use());
+            return new Use((quota == null ? quotas.computeUsage(path, limit) : quota).use());
         });
         for (; use.deltas < deltas.size(); use.deltas++) {
             Delta delta = deltas.get(use.deltas);

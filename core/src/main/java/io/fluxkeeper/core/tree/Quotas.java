@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Quotas {
     /** A subtree with more than one eighth of all znodes is counted by a full scan instead of a walk. */
-    private static final int WALKED_PART = 8;
+    private static final int WALK_LIMIT_DIVISOR = 8;
 
     /** Keyed by the limited path. */
     private final Map<String, Quota> byPath = new HashMap<>();
@@ -98,14 +98,14 @@ public final class Quotas {
      *
      * @param numbers the usage; null if the writer may not see it
      */
-    static String refusal(String limited, @Nullable String numbers) {
+    static String rejectionMessage(String limited, @Nullable String numbers) {
         return "this exceeds the quota of " + limited + (numbers == null ? "" : ": it has " + numbers);
     }
 
     /** Finds the quota that produced the given rejection message for the path; null if it no longer exists. */
-    public @Nullable Quota refusing(String path, String words) {
+    public @Nullable Quota findByRejection(String path, String message) {
         return applying(path).stream()
-                .filter(quota -> words.equals(refusal(quota.path, null)) || words.startsWith(refusal(quota.path, "")))
+                .filter(quota -> message.equals(rejectionMessage(quota.path, null)) || message.startsWith(rejectionMessage(quota.path, "")))
                 .findFirst()
                 .orElse(null);
     }
@@ -135,7 +135,7 @@ public final class Quotas {
                 quota.count += znodes;
                 quota.bytes += bytes;
                 quota.excess += excess;
-                noteExceeded(quota);
+                updateExceeded(quota);
             }
         }
     }
@@ -159,15 +159,15 @@ public final class Quotas {
             return;
         }
         if (quota == null) {
-            quota = counted(limited, limits);
+            quota = computeUsage(limited, limits);
             byPrefix.put(limited, quota);
             byPath.put(limited, quota);
         }
         quota.limits = limits;
-        noteExceeded(quota);
+        updateExceeded(quota);
     }
 
-    private void noteExceeded(Quota quota) {
+    private void updateExceeded(Quota quota) {
         if (quota.isExceeded()) {
             exceeded.put(quota.path, quota);
         } else if (!exceeded.isEmpty()) {
@@ -179,13 +179,13 @@ public final class Quotas {
      * Computes the usage of a subtree when its quota is first set. This blocks execution on all peers, so a large
      * subtree is counted by a full scan, which is several times faster than a lookup per znode.
      */
-    Quota counted(String top, QuotaLimits limits) {
-        Quota few = walked(new Quota(top, limits), entries.size() / WALKED_PART);
-        return few == null ? scanned(new Quota(top, limits)) : few;
+    Quota computeUsage(String top, QuotaLimits limits) {
+        Quota few = countByWalk(new Quota(top, limits), entries.size() / WALK_LIMIT_DIVISOR);
+        return few == null ? countByScan(new Quota(top, limits)) : few;
     }
 
     /** Counts the subtree by walking it; returns null if it has more than {@code max} znodes. */
-    private @Nullable Quota walked(Quota quota, int max) {
+    private @Nullable Quota countByWalk(Quota quota, int max) {
         ArrayDeque<ZnodeTree.Entry> open = new ArrayDeque<>();
         for (ZnodeTree.Entry at = entries.get(quota.path); at != null; at = open.poll()) {
             quota.add(at);
@@ -202,7 +202,7 @@ public final class Quotas {
         return quota;
     }
 
-    private Quota scanned(Quota quota) {
+    private Quota countByScan(Quota quota) {
         for (ZnodeTree.Entry entry : entries.values()) {
             if (covers(quota.path, entry.path())) {
                 quota.add(entry);

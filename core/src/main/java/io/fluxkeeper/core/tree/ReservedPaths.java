@@ -10,23 +10,23 @@ public final class ReservedPaths {
     private ReservedPaths() {}
 
     /** Returns the first existing znode that an upgrade to {@code next} would reserve, or null. */
-    public static @Nullable String planted(ZnodeTree tree, int inForce, int next) {
-        if (begins(SemanticsVersion.USERS, inForce, next) && tree.get(Users.PATH) != null) {
+    public static @Nullable String findConflict(ZnodeTree tree, int current, int next) {
+        if (isIntroduced(SemanticsVersion.USERS, current, next) && tree.get(Users.PATH) != null) {
             return Users.PATH;
         }
-        return begins(SemanticsVersion.MEMBERS, inForce, next) && tree.get(MemberList.PATH) != null
+        return isIntroduced(SemanticsVersion.MEMBERS, current, next) && tree.get(MemberList.PATH) != null
                 ? MemberList.PATH
                 : null;
     }
 
-    private static boolean begins(int since, int inForce, int next) {
-        return inForce < since && next >= since;
+    private static boolean isIntroduced(int since, int current, int next) {
+        return current < since && next >= since;
     }
 
     /** Returns the message that explains why the znode blocks the upgrade. It is stored in the reply table. */
-    public static String inWords(String planted) {
-        boolean users = planted.equals(Users.PATH);
-        return planted + " exists, and from semantics version "
+    public static String conflictMessage(String conflict) {
+        boolean users = conflict.equals(Users.PATH);
+        return conflict + " exists, and from semantics version "
                 + (users ? SemanticsVersion.USERS : SemanticsVersion.MEMBERS) + " on it holds the "
                 + (users ? "users" : "members") + ": delete it first, with all that is below it";
     }

@@ -9,17 +9,17 @@ final class SequenceNumber {
     /** Enough digits for any zxid; the next constant covers any operation index. */
     private static final int ZXID_WIDTH = 19;
 
-    private static final int PLACE_WIDTH = 4;
+    private static final int INDEX_WIDTH = 4;
 
     private SequenceNumber() {}
 
     /**
      * Returns a suffix that is unique and increasing without needing a counter.
      *
-     * @param place the index of the operation in its transaction
+     * @param index the index of the operation in its transaction
      */
-    static String suffix(Zxid zxid, int place) {
-        return padded(Long.toString(zxid.value()), ZXID_WIDTH) + padded(Integer.toString(place), PLACE_WIDTH);
+    static String suffix(Zxid zxid, int index) {
+        return padded(Long.toString(zxid.value()), ZXID_WIDTH) + padded(Integer.toString(index), INDEX_WIDTH);
     }
 
     private static String padded(String digits, int width) {

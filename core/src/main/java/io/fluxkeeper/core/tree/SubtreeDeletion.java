@@ -18,7 +18,7 @@ final class SubtreeDeletion {
     private int characters;
 
     /** How many of the deleted znodes the writer is allowed to know about. */
-    private int known;
+    private int visibleCount;
 
     /** One instance serves all subtree deletions of a transaction. */
     SubtreeDeletion(ZnodeTree tree, TreePlan plan) {
@@ -33,13 +33,13 @@ final class SubtreeDeletion {
      * @return null if the writer lacks permission to delete one of those znodes
      */
     OperationResult.@Nullable SubtreeDeleted delete(Operation.DeleteSubtree delete) {
-        SubtreeEnd end = new SubtreeEnd(tree, plan, children, delete.path().value());
-        int before = known;
+        ReverseSubtreeIterator end = new ReverseSubtreeIterator(tree, plan, children, delete.path().value());
+        int before = visibleCount;
         String allowed = null;
         boolean listed = false;
         for (String path = end.next(); path != null; path = end.next()) {
             if (!hasRoomFor(path)) {
-                return new OperationResult.SubtreeDeleted(known - before, true);
+                return new OperationResult.SubtreeDeleted(visibleCount - before, true);
             }
             Znode znode = plan.get(path);
             String parentPath = ZnodeTree.parentOf(path);
@@ -49,17 +49,17 @@ final class SubtreeDeletion {
             }
             boolean sameParent = parentPath.equals(allowed);
             boolean checked = sameParent && !QuotaPaths.isLimits(path);
-            if (!checked && plan.whyNotAllowed(delete, path, parentPath, parent.acl()) != null) {
+            if (!checked && plan.checkAccess(delete, path, parentPath, parent.acl()) != null) {
                 return null;
             }
             listed = sameParent ? listed : plan.mayRead(parent);
             allowed = parentPath;
             plan.delete(new ZnodePath(path), znode);
             znodes++;
-            known += listed || path.equals(delete.path().value()) ? 1 : 0;
+            visibleCount += listed || path.equals(delete.path().value()) ? 1 : 0;
             characters += path.length();
         }
-        return new OperationResult.SubtreeDeleted(known - before, false);
+        return new OperationResult.SubtreeDeleted(visibleCount - before, false);
     }
 
     /** The first znode always fits, so that every transaction makes progress. */

@@ -11,36 +11,36 @@ import java.util.TreeSet;
 final class TreeAudit {
     private final Map<String, ZnodeTree.Entry> entries;
     private final Map<SessionId, TreeSet<ZnodePath>> ephemerals;
-    private final Set<String> leftContainers;
+    private final Set<String> emptyContainers;
     private final Set<ZnodeTree.Expiry> expiries;
     private int expiring;
     private long heapBytes;
     private int children;
     private int owned;
-    private int left;
+    private int emptyCount;
 
     TreeAudit(
             Map<String, ZnodeTree.Entry> entries,
             Map<SessionId, TreeSet<ZnodePath>> ephemerals,
-            Set<String> leftContainers,
+            Set<String> emptyContainers,
             Set<ZnodeTree.Expiry> expiries) {
         this.entries = entries;
         this.ephemerals = ephemerals;
-        this.leftContainers = leftContainers;
+        this.emptyContainers = emptyContainers;
         this.expiries = expiries;
     }
 
     void run(long heapBytesKept) {
-        entries.forEach(this::look);
+        entries.forEach(this::checkEntry);
         int indexed = ephemerals.values().stream().mapToInt(TreeSet::size).sum();
         Invariant.check(children == entries.size() - 1, "the tree has %s znodes but %s child links", entries.size(), children);
         Invariant.check(owned == indexed, "%s znodes are ephemeral, but the index has %s", owned, indexed);
-        Invariant.check(left == leftContainers.size(), "%s containers are empty, but the index has %s", left, leftContainers.size());
+        Invariant.check(emptyCount == emptyContainers.size(), "%s containers are empty, but the index has %s", emptyCount, emptyContainers.size());
         Invariant.check(expiring == expiries.size(), "%s znodes can expire, but the index has %s", expiring, expiries.size());
         Invariant.check(heapBytes == heapBytesKept, "the tree uses %s bytes, but the counter has %s", heapBytes, heapBytesKept);
     }
 
-    private void look(String path, ZnodeTree.Entry entry) {
+    private void checkEntry(String path, ZnodeTree.Entry entry) {
         Znode znode = entry.znode();
         Set<String> names = entry.children();
         Invariant.check(entry.path().equals(path), "%s is stored under the key %s", entry.path(), path);
@@ -57,9 +57,9 @@ final class TreeAudit {
             Invariant.check(ofOwner.contains(new ZnodePath(path)), "%s is missing from the ephemeral index", path);
             owned++;
         }
-        if (znode.isLeftContainer()) {
-            Invariant.check(leftContainers.contains(path), "%s is missing from the empty container index", path);
-            left++;
+        if (znode.isEmptiedContainer()) {
+            Invariant.check(emptyContainers.contains(path), "%s is missing from the empty container index", path);
+            emptyCount++;
         }
         Long expiresAt = znode.expiresAt();
         if (expiresAt != null) {

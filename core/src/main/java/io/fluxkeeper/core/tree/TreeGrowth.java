@@ -51,7 +51,7 @@ public final class TreeGrowth implements Operation.Handler<ZnodeTree, Boolean> {
     /** The heap that data of this size takes in the tree. */
     public static long dataBytes(byte @Nullable [] data, boolean valuesInJournal) {
         int length = data == null ? 0 : data.length;
-        return valuesInJournal && length >= ValueName.LENGTH_MIN ? ZnodeHeap.NAMED_BYTES : ArrayHeap.bytes(length);
+        return valuesInJournal && length >= ValueName.LENGTH_MIN ? ZnodeHeap.BLOB_REF_BYTES : ArrayHeap.bytes(length);
     }
 
     public TreeGrowth add(List<Operation> operations) {
@@ -112,9 +112,9 @@ public final class TreeGrowth implements Operation.Handler<ZnodeTree, Boolean> {
             bytes += inherited;
             excess += inherited;
         }
-        ZnodeTree.Entry there = create.mode().isSequential() ? null : tree.entry(path);
-        if (there != null) { // the create succeeds only if this znode is deleted first
-            return grows(create, bytes - there.heapBytes(), 0, excess - there.excess());
+        ZnodeTree.Entry existing = create.mode().isSequential() ? null : tree.entry(path);
+        if (existing != null) { // the create succeeds only if this znode is deleted first
+            return addPart(create, bytes - existing.heapBytes(), 0, excess - existing.excess());
         }
         int znodes = 1;
         if (create.has(CreateOption.PARENTS)) {
@@ -126,14 +126,14 @@ public final class TreeGrowth implements Operation.Handler<ZnodeTree, Boolean> {
                 znodes++;
             }
         }
-        return grows(create, bytes, znodes, excess);
+        return addPart(create, bytes, znodes, excess);
     }
 
     @Override
     public Boolean onSetData(ZnodeTree unused, Operation.SetData set) {
         Znode znode = tree.get(set.target());
         long before = znode == null ? 0 : ZnodeHeap.dataBytes(znode);
-        return (znode != null || afterCreate) && grows(set, dataBytes(set.data(), valuesInJournal) - before, 0, 0);
+        return (znode != null || afterCreate) && addPart(set, dataBytes(set.data(), valuesInJournal) - before, 0, 0);
     }
 
     @Override
@@ -145,7 +145,7 @@ public final class TreeGrowth implements Operation.Handler<ZnodeTree, Boolean> {
         boolean ephemeral = entry != null && entry.znode().isEphemeral();
         long before = entry == null ? ZnodeHeap.overhead(set.target(), null, false, 0) : entry.overhead();
         long after = ZnodeHeap.overhead(set.target(), acl, ephemeral, children);
-        return grows(set, after - before, 0, ZnodeHeap.excess(after) - ZnodeHeap.excess(before));
+        return addPart(set, after - before, 0, ZnodeHeap.excess(after) - ZnodeHeap.excess(before));
     }
 
     @Override
@@ -163,7 +163,7 @@ public final class TreeGrowth implements Operation.Handler<ZnodeTree, Boolean> {
         return false;
     }
 
-    private boolean grows(Operation operation, long bytes, int znodes, long excess) {
+    private boolean addPart(Operation operation, long bytes, int znodes, long excess) {
         return bytes > 0 && parts.add(new Part(operation, bytes, znodes, Math.max(0, excess)));
     }
 

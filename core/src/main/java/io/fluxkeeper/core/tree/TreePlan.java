@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TreePlan {
     /** Plans an operation. Returns the rejection, or null on success. */
-    private static final Operation.Handler<TreePlan, Refused> PLANNED = new Operation.Handler<>() {
+    private static final Operation.Handler<TreePlan, Refused> PLANNER = new Operation.Handler<>() {
         @Override
         public @Nullable Refused onCreate(TreePlan plan, Operation.Create create) {
             return plan.create(create);
@@ -64,7 +64,7 @@ public final class TreePlan {
     };
 
     /** Up to this many planned znodes are searched linearly; most transactions touch one or two. */
-    private static final int LOOKED_AT_MAX = 4;
+    private static final int LINEAR_SEARCH_MAX = 4;
 
     /** The maximum number of missing parents that one transaction may create. */
     static final int PARENTS_MAX = 1_000;
@@ -78,7 +78,7 @@ public final class TreePlan {
     /** In order of first modification, so a parent comes before the znodes created below it. */
     private final List<Planned> planned = new ArrayList<>(1);
 
-    /** An index of {@link #planned}, built once it has more than {@link #LOOKED_AT_MAX} elements. */
+    /** An index of {@link #planned}, built once it has more than {@link #LINEAR_SEARCH_MAX} elements. */
     private Map<String, Planned> byPath = Map.of();
 
     private final List<Change> changes = new ArrayList<>(1);
@@ -93,7 +93,7 @@ public final class TreePlan {
     private @Nullable SubtreeDeletion subtrees;
 
     /** Checks the writer's permissions. By default everything is allowed. */
-    private PlanAccess access = PlanAccess.FREE;
+    private WriteAuthorizer access = WriteAuthorizer.UNRESTRICTED;
 
     /** Whether quotas are enforced. */
     private boolean withinQuotas;
@@ -105,7 +105,7 @@ public final class TreePlan {
     private @Nullable QuotaPlan quotas;
 
     /** Null if the transaction writes no blobs. */
-    private @Nullable EntryValues values;
+    private @Nullable EntryBlobs values;
 
     /** A path and its planned znode; {@code after} is null if the znode will not exist. */
     private static final class Planned {
@@ -143,7 +143,7 @@ public final class TreePlan {
     }
 
     /** Checks the writer's permissions for all later operations. */
-    public TreePlan by(PlanAccess writer) {
+    public TreePlan withAuthorizer(WriteAuthorizer writer) {
         access = writer;
         return this;
     }
@@ -154,7 +154,7 @@ public final class TreePlan {
         return this;
     }
 
-    /** See {@link PlanAccess#denied}. */
+    /** See {@link WriteAuthorizer#denied}. */
     public @Nullable String denied() {
         return access.denied();
     }
@@ -167,7 +167,7 @@ public final class TreePlan {
      */
     public @Nullable Refused execute(List<Operation> operations, boolean multi) {
         for (int i = 0; i < operations.size(); i++) {
-            Refused refused = operations.get(i).handledBy(PLANNED, this);
+            Refused refused = operations.get(i).handledBy(PLANNER, this);
             if (refused != null) {
                 return multi ? inMulti(refused, i) : refused;
             }
@@ -194,7 +194,7 @@ public final class TreePlan {
      */
     public @Nullable Refused deleteContainer(ZnodePath path, Zxid pzxid) {
         Znode znode = get(path.value());
-        if (znode == null || !znode.isLeftContainer() || !znode.pzxid().equals(pzxid)) {
+        if (znode == null || !znode.isEmptiedContainer() || !znode.pzxid().equals(pzxid)) {
             return refused(
                     ErrorCode.NO_NODE, path.value(), path + " is not the container any more that lost its last child");
         }
@@ -233,14 +233,14 @@ public final class TreePlan {
         return changes;
     }
 
-    /** @param ofEntry creates the blob references of this log entry; null if all data stays on the heap */
-    public TreePlan naming(@Nullable EntryValues ofEntry) {
-        values = ofEntry;
+    /** @param entryBlobs creates the blob references of this log entry; null if all data stays on the heap */
+    public TreePlan withBlobs(@Nullable EntryBlobs entryBlobs) {
+        values = entryBlobs;
         return this;
     }
 
-    private Znode named(String path, Znode written) {
-        return values == null ? written : values.named(path, written);
+    private Znode toBlobIfLarge(String path, Znode written) {
+        return values == null ? written : values.withBlobRef(path, written);
     }
 
     /**
@@ -249,18 +249,18 @@ public final class TreePlan {
      * @param from the result of the previous call, or 0: the paths visited then are skipped
      */
     int forEachNewPath(int from, Consumer<String> visitor) {
-        for (Planned place : planned.subList(from, planned.size())) {
-            if (place.entry == null) {
-                visitor.accept(place.path);
+        for (Planned slot : planned.subList(from, planned.size())) {
+            if (slot.entry == null) {
+                visitor.accept(slot.path);
             }
         }
         return planned.size();
     }
 
     void forEachChanged(Visitor visitor) {
-        for (Planned place : planned) {
-            if (place.entry != null || place.after != null) { // skip znodes that were created and deleted again
-                visitor.changed(place.path, place.entry, place.after);
+        for (Planned slot : planned) {
+            if (slot.entry != null || slot.after != null) { // skip znodes that were created and deleted again
+                visitor.changed(slot.path, slot.entry, slot.after);
             }
         }
     }
@@ -273,7 +273,7 @@ public final class TreePlan {
         if (parent == null) {
             return refused(ErrorCode.NO_NODE, wanted, wanted + " has no parent: " + parentPath + " does not exist");
         }
-        Refused denied = whyNotAllowed(create, wanted, nearest, parent.acl());
+        Refused denied = checkAccess(create, wanted, nearest, parent.acl());
         if (denied == null && nearest.length() != parentPath.length()) {
             denied = createParents(create, nearest, parentPath);
             parent = get(parentPath);
@@ -284,21 +284,21 @@ public final class TreePlan {
         if (parent == null) {
             throw new IllegalStateException(parentPath + " was not created");
         }
-        String path = create.mode().isSequential() ? wanted + numberOf(create, parent) : wanted;
-        Znode there = get(path);
-        if (there != null) {
-            return exists(create, path, there);
+        String path = create.mode().isSequential() ? wanted + sequenceSuffix(create, parent) : wanted;
+        Znode existing = get(path);
+        if (existing != null) {
+            return exists(create, path, existing);
         }
         if (parent.isEphemeral()) {
-            return hasNoChildren(path, parentPath);
+            return rejectEphemeralParent(path, parentPath);
         }
         boolean ephemeral = create.mode().isEphemeral();
-        Refused refused = ephemeral ? whyNotEphemeral(path) : null;
-        refused = refused == null ? whyOverQuota(path, 1, length(create.data())) : refused;
+        Refused refused = ephemeral ? checkEphemeral(path) : null;
+        refused = refused == null ? checkQuota(path, 1, length(create.data())) : refused;
         if (refused != null) {
             return refused;
         }
-        Znode znode = named(
+        Znode znode = toBlobIfLarge(
                 path,
                 Znode.created(create.data(), create.acl(), zxid, timeMillis, create.mode(), create.ttl(), session));
         put(parentPath, parent.withChildCreated(zxid));
@@ -313,11 +313,11 @@ public final class TreePlan {
 
     /** Returns the path itself if it exists, otherwise its nearest existing ancestor. */
     String nearest(String path) {
-        String there = path;
-        while (get(there) == null) {
-            there = ZnodeTree.parentOf(there);
+        String existing = path;
+        while (get(existing) == null) {
+            existing = ZnodeTree.parentOf(existing);
         }
-        return there;
+        return existing;
     }
 
     /** Plans to create the missing znodes below {@code nearest}, down to and including {@code last}. */
@@ -328,7 +328,7 @@ public final class TreePlan {
             String path = end < 0 ? last : last.substring(0, end);
             Znode parent = get(above);
             if (parent == null || parent.isEphemeral()) {
-                return hasNoChildren(create.path(), above);
+                return rejectEphemeralParent(create.path(), above);
             }
             if (++parentsAdded > PARENTS_MAX) {
                 return refused(
@@ -337,8 +337,8 @@ public final class TreePlan {
                         create.path() + " cannot be created: a transaction creates at most " + PARENTS_MAX
                                 + " missing parents");
             }
-            Refused refused = whyNotAllowed(create, path, above, null); // only the /zookeeper checks remain
-            refused = refused == null ? whyOverQuota(path, 1, 0) : refused;
+            Refused refused = checkAccess(create, path, above, null); // only the /zookeeper checks remain
+            refused = refused == null ? checkQuota(path, 1, 0) : refused;
             if (refused != null) {
                 return refused;
             }
@@ -352,28 +352,28 @@ public final class TreePlan {
         return null;
     }
 
-    private String numberOf(Operation.Create create, Znode parent) {
+    private String sequenceSuffix(Operation.Create create, Znode parent) {
         return create.has(CreateOption.LONG_SEQUENCE)
                 ? SequenceNumber.suffix(zxid, results.size())
                 : SequenceNumber.suffix(parent.creates());
     }
 
     private @Nullable Refused exists(Operation.Create create, String path, Znode znode) {
-        if (create.has(CreateOption.OR_GET) && access.whyNot(Acl.READ, path, znode.acl()) == null) {
+        if (create.has(CreateOption.OR_GET) && access.checkPermission(Acl.READ, path, znode.acl()) == null) {
             results.add(new OperationResult.Created(new ZnodePath(path), znode.stat()));
             return null;
         }
         return refused(ErrorCode.NODE_EXISTS, path, path + " exists already");
     }
 
-    private Refused hasNoChildren(String path, String ephemeral) {
+    private Refused rejectEphemeralParent(String path, String ephemeral) {
         return refused(
                 ErrorCode.NO_CHILDREN_FOR_EPHEMERALS,
                 path,
                 path + " cannot be created: " + ephemeral + " is ephemeral and has no children");
     }
 
-    private @Nullable Refused whyNotEphemeral(String path) {
+    private @Nullable Refused checkEphemeral(String path) {
         if (session.value() == 0) {
             return refused(
                     ErrorCode.BAD_ARGUMENTS, path, path + " cannot be ephemeral: the write belongs to no session");
@@ -390,22 +390,22 @@ public final class TreePlan {
 
     private @Nullable Refused setData(Operation.SetData set) {
         String path = set.path().value();
-        Planned place = place(path);
-        Znode znode = place.after;
-        Refused refused = znode == null ? null : whyNotAllowed(set, path, path, znode.acl());
-        refused = refused == null ? PreviousValue.whyNot(set, znode, access, zxid) : refused;
+        Planned slot = slotFor(path);
+        Znode znode = slot.after;
+        Refused refused = znode == null ? null : checkAccess(set, path, path, znode.acl());
+        refused = refused == null ? PreviousValue.check(set, znode, access, zxid) : refused;
         if (refused == null && znode != null) {
-            refused = whyOverQuota(path, 0, length(set.data()) - znode.dataLength());
+            refused = checkQuota(path, 0, length(set.data()) - znode.dataLength());
         }
-        refused = refused == null ? whyNotVersion(path, znode, set.version()) : refused;
+        refused = refused == null ? checkVersion(path, znode, set.version()) : refused;
         if (refused != null || znode == null) {
             return refused;
         }
-        Znode replaced = named(path, znode.withData(set.data(), zxid, timeMillis));
-        put(place, replaced);
+        Znode replaced = toBlobIfLarge(path, znode.withData(set.data(), zxid, timeMillis));
+        put(slot, replaced);
         Stat stat = replaced.stat();
         results.add(new OperationResult.DataSet(stat, PreviousValue.of(set, znode)));
-        changed(ChangeType.DATA_CHANGED, set.path(), stat, replaced, set.data(), parentAcl(path, place));
+        changed(ChangeType.DATA_CHANGED, set.path(), stat, replaced, set.data(), parentAcl(path, slot));
         return null;
     }
 
@@ -416,13 +416,13 @@ public final class TreePlan {
         }
         String parentPath = ZnodeTree.parentOf(path);
         Znode parent = get(parentPath);
-        Refused refused = parent == null ? null : whyNotAllowed(delete, path, parentPath, parent.acl());
+        Refused refused = parent == null ? null : checkAccess(delete, path, parentPath, parent.acl());
         if (refused != null) {
             return refused;
         }
         Znode znode = get(path);
-        refused = PreviousValue.whyNot(delete, znode, access, zxid);
-        refused = refused == null ? whyNotVersion(path, znode, delete.version()) : refused;
+        refused = PreviousValue.check(delete, znode, access, zxid);
+        refused = refused == null ? checkVersion(path, znode, delete.version()) : refused;
         if (refused != null || znode == null) {
             return refused;
         }
@@ -443,7 +443,7 @@ public final class TreePlan {
         }
         String parentPath = ZnodeTree.parentOf(path);
         Znode above = get(parentPath);
-        Refused refused = above == null ? null : whyNotAllowed(delete, path, parentPath, above.acl());
+        Refused refused = above == null ? null : checkAccess(delete, path, parentPath, above.acl());
         if (refused != null) {
             return refused;
         }
@@ -487,19 +487,19 @@ public final class TreePlan {
 
     private @Nullable Refused setAcl(Operation.SetAcl set) {
         String path = set.path().value();
-        Planned place = place(path);
-        Znode znode = place.after;
+        Planned slot = slotFor(path);
+        Znode znode = slot.after;
         if (znode == null) {
             return refused(ErrorCode.NO_NODE, path, path + " does not exist");
         }
-        Refused refused = whyNotAllowed(set, path, path, znode.acl());
+        Refused refused = checkAccess(set, path, path, znode.acl());
         refused =
-                refused == null ? whyNotVersion(path, znode, "ACL version", znode.aversion(), set.version()) : refused;
+                refused == null ? checkVersion(path, znode, "ACL version", znode.aversion(), set.version()) : refused;
         if (refused != null) {
             return refused;
         }
         Znode replaced = znode.withAcl(set.acl());
-        put(place, replaced);
+        put(slot, replaced);
         Stat stat = replaced.stat();
         results.add(new OperationResult.AclSet(stat));
         changed(ChangeType.ACL_CHANGED, set.path(), stat, replaced, null, znode.acl());
@@ -509,8 +509,8 @@ public final class TreePlan {
     private @Nullable Refused check(Operation.Check check) {
         String path = check.path().value();
         Znode znode = get(path);
-        Refused refused = znode == null ? null : whyNotAllowed(check, path, path, znode.acl());
-        refused = refused == null ? whyNotVersion(path, znode, check.version()) : refused;
+        Refused refused = znode == null ? null : checkAccess(check, path, path, znode.acl());
+        refused = refused == null ? checkVersion(path, znode, check.version()) : refused;
         if (refused == null) {
             results.add(new OperationResult.Checked());
         }
@@ -518,26 +518,26 @@ public final class TreePlan {
     }
 
     /** Rejects the operation if the znode does not exist or its version is not the expected one. */
-    private @Nullable Refused whyNotVersion(String path, @Nullable Znode znode, int expected) {
+    private @Nullable Refused checkVersion(String path, @Nullable Znode znode, int expected) {
         return znode == null
                 ? refused(ErrorCode.NO_NODE, path, path + " does not exist")
-                : whyNotVersion(path, znode, "version", znode.version(), expected);
+                : checkVersion(path, znode, "version", znode.version(), expected);
     }
 
     /** @param what the kind of version, for the message */
-    private @Nullable Refused whyNotVersion(String path, Znode znode, String what, int actual, int expected) {
+    private @Nullable Refused checkVersion(String path, Znode znode, String what, int actual, int expected) {
         if (expected == Operation.ANY_VERSION || expected == actual) {
             return null;
         }
-        boolean told = access.mayRead(znode.acl());
+        boolean disclosed = access.mayRead(znode.acl());
         return new Refused(
                 zxid,
                 ErrorCode.BAD_VERSION,
                 path,
-                path + (told ? " has " + what + " " + actual : " has another " + what) + ", expected " + expected,
+                path + (disclosed ? " has " + what + " " + actual : " has another " + what) + ", expected " + expected,
                 null,
                 (long) expected,
-                told ? (long) actual : null,
+                disclosed ? (long) actual : null,
                 null);
     }
 
@@ -545,12 +545,12 @@ public final class TreePlan {
      * Rejects the operation if the writer lacks permission.
      *
      * @param path the target of the operation
-     * @param asked the znode whose ACL applies
+     * @param aclPath the znode whose ACL applies
      */
-    @Nullable Refused whyNotAllowed(Operation operation, String path, String asked, @Nullable List<Acl> acl) {
-        String why = access.whyNot(operation, asked, acl);
-        if (why == null && operation.permission() != Acl.READ && ServiceWrites.concern(path)) {
-            why = new ServiceWrites(this, access).whyNot(operation, path);
+    @Nullable Refused checkAccess(Operation operation, String path, String aclPath, @Nullable List<Acl> acl) {
+        String why = access.checkPermission(operation, aclPath, acl);
+        if (why == null && operation.permission() != Acl.READ && SystemPathAuthorizer.appliesTo(path)) {
+            why = new SystemPathAuthorizer(this, access).check(operation, path);
         }
         return why == null ? null : refused(ErrorCode.NO_AUTH, path, why);
     }
@@ -565,24 +565,24 @@ public final class TreePlan {
      *
      * @param bytes the change in data size
      */
-    private @Nullable Refused whyOverQuota(String path, int count, int bytes) {
+    private @Nullable Refused checkQuota(String path, int count, int bytes) {
         if (!withinQuotas || tree.quotas().isEmpty() && !setsLimits) {
             return null; // the common case
         }
         if (quotas == null) {
             quotas = new QuotaPlan(tree.quotas());
-            for (Planned place : planned) {
-                quotas.changed(place.path, place.entry == null ? null : place.entry.znode(), place.after);
+            for (Planned slot : planned) {
+                quotas.changed(slot.path, slot.entry == null ? null : slot.entry.znode(), slot.after);
             }
         }
-        QuotaPlan.Excess excess = quotas.whyNot(path, count, bytes);
+        QuotaPlan.QuotaViolation excess = quotas.findViolation(path, count, bytes);
         if (excess == null) {
             return null;
         }
         Znode limited = get(excess.limited());
-        boolean told = limited != null && access.mayLimit(limited.acl());
+        boolean disclosed = limited != null && access.maySeeQuotaUsage(limited.acl());
         return refused(
-                ErrorCode.QUOTA_EXCEEDED, path, Quotas.refusal(excess.limited(), told ? excess.numbers() : null));
+                ErrorCode.QUOTA_EXCEEDED, path, Quotas.rejectionMessage(excess.limited(), disclosed ? excess.numbers() : null));
     }
 
     private static int length(byte @Nullable [] data) {
@@ -590,9 +590,9 @@ public final class TreePlan {
     }
 
     /** If the plan has not changed the parent, takes it from the znode's entry, which saves a lookup. */
-    private @Nullable List<Acl> parentAcl(String path, Planned place) {
-        if (place.entry != null && planned.size() == 1) {
-            ZnodeTree.Entry parent = place.entry.parent();
+    private @Nullable List<Acl> parentAcl(String path, Planned slot) {
+        if (slot.entry != null && planned.size() == 1) {
+            ZnodeTree.Entry parent = slot.entry.parent();
             return parent == null ? null : parent.znode().acl();
         }
         Znode parent = path.length() == 1 ? null : get(ZnodeTree.parentOf(path));
@@ -607,52 +607,52 @@ public final class TreePlan {
             Znode znode,
             byte @Nullable [] written,
             @Nullable List<Acl> parentAcl) {
-        ValueName name = znode.valueName();
+        ValueName name = znode.blobRef();
         byte[] data = name == null ? znode.data() : written;
         changes.add(new Change(zxid, changes.size(), false, type, path, stat, data, znode.acl(), parentAcl, name));
     }
 
     /** Returns the planned znode if there is one, otherwise the znode in the tree; null if it does not exist. */
     @Nullable Znode get(String path) {
-        Planned place = find(path);
-        return place == null ? tree.get(path) : place.after;
+        Planned slot = find(path);
+        return slot == null ? tree.get(path) : slot.after;
     }
 
     private void put(String path, @Nullable Znode znode) {
-        put(place(path), znode);
+        put(slotFor(path), znode);
     }
 
-    private void put(Planned place, @Nullable Znode znode) {
+    private void put(Planned slot, @Nullable Znode znode) {
         if (quotas != null) {
-            quotas.changed(place.path, place.after, znode);
+            quotas.changed(slot.path, slot.after, znode);
         }
-        setsLimits |= QuotaPaths.isLimits(place.path);
-        place.after = znode;
-        if (!place.touched) {
-            place.touched = true;
-            planned.add(place);
-            if (planned.size() == LOOKED_AT_MAX + 1) {
+        setsLimits |= QuotaPaths.isLimits(slot.path);
+        slot.after = znode;
+        if (!slot.touched) {
+            slot.touched = true;
+            planned.add(slot);
+            if (planned.size() == LINEAR_SEARCH_MAX + 1) {
                 byPath = new HashMap<>();
                 planned.forEach(each -> byPath.put(each.path, each));
-            } else if (planned.size() > LOOKED_AT_MAX) {
-                byPath.put(place.path, place);
+            } else if (planned.size() > LINEAR_SEARCH_MAX) {
+                byPath.put(slot.path, slot);
             }
         }
     }
 
     /** Returns the plan's slot for the path, or a new one that joins the plan when a znode is put into it. */
-    private Planned place(String path) {
-        Planned place = find(path);
-        return place == null ? new Planned(path, tree.entry(path)) : place;
+    private Planned slotFor(String path) {
+        Planned slot = find(path);
+        return slot == null ? new Planned(path, tree.entry(path)) : slot;
     }
 
     private @Nullable Planned find(String path) {
-        if (planned.size() > LOOKED_AT_MAX) {
+        if (planned.size() > LINEAR_SEARCH_MAX) {
             return byPath.get(path);
         }
-        for (Planned place : planned) {
-            if (place.path.equals(path)) {
-                return place;
+        for (Planned slot : planned) {
+            if (slot.path.equals(path)) {
+                return slot;
             }
         }
         return null;

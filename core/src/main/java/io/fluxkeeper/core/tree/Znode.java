@@ -121,7 +121,7 @@ public final class Znode {
      * @param creates the number of children ever created under it
      * @param ttlMillis null if it has no TTL
      */
-    public static Znode brought(
+    public static Znode imported(
             byte @Nullable [] data,
             @Nullable List<Acl> acl,
             Stat stat,
@@ -162,16 +162,16 @@ public final class Znode {
     }
 
     /** Returns a copy that shows different data to a client, with unchanged versions and zxids. */
-    public Znode showing(byte[] shown) {
-        return holding(shown);
+    public Znode withDisplayedData(byte[] shown) {
+        return withContent(shown);
     }
 
     /** Returns a copy that holds a blob reference instead of the data. */
-    Znode naming(ValueName name) {
-        return holding(name);
+    Znode withBlobRef(ValueName name) {
+        return withContent(name);
     }
 
-    private Znode holding(Object held) {
+    private Znode withContent(Object held) {
         return new Znode(
                 held, acl, czxid, mzxid, pzxid, ctime, mtime, version, creates, aversion, numChildren, ephemeralOwner);
     }
@@ -219,7 +219,7 @@ public final class Znode {
                 ephemeralOwner);
     }
 
-    /** Returns the data, which must not be a blob (see {@link #valueName}). {@link TreeValues} can also read blobs. */
+    /** Returns the data, which must not be a blob (see {@link #blobRef}). {@link ZnodeDataSource} can also read blobs. */
     public byte @Nullable [] data() {
         if (data instanceof ValueName name) {
             throw new Invariant.Broken(name + " must be read from the journal, not from the heap");
@@ -228,13 +228,13 @@ public final class Znode {
     }
 
     /** Returns the blob reference, or null if the data is on the heap. */
-    public @Nullable ValueName valueName() {
+    public @Nullable ValueName blobRef() {
         return data instanceof ValueName name ? name : null;
     }
 
     /** The size of the data, or of its blob reference, on the heap and in the stored row. */
     public int heldBytes() {
-        return dataLength >= ValueName.LENGTH_MIN && valueName() != null ? ValueName.BYTES : dataLength;
+        return dataLength >= ValueName.LENGTH_MIN && blobRef() != null ? ValueName.BYTES : dataLength;
     }
 
     /** The length of the data; 0 if the data is null. */
@@ -284,7 +284,7 @@ public final class Znode {
     }
 
     /** Whether this is an empty container that has had at least one child. */
-    boolean isLeftContainer() {
+    boolean isEmptiedContainer() {
         return isContainer() && creates != 0 && numChildren == 0;
     }
 
@@ -348,8 +348,8 @@ public final class Znode {
             int creates = in.readInt();
             int aversion = in.readInt();
             int numChildren = in.readInt();
-            long said = format == CONTAINER_FORMAT ? CONTAINER : in.readNonNegative("an owner");
-            long owner = format == TTL_FORMAT ? -said : said;
+            long storedOwner = format == CONTAINER_FORMAT ? CONTAINER : in.readNonNegative("an owner");
+            long owner = format == TTL_FORMAT ? -storedOwner : storedOwner;
             List<Acl> acl = AclCodec.readAcl(in);
             ValueName name = ValueName.readIfMarked(in);
             Object data = name == null ? in.readNullableBytes() : name;

@@ -17,7 +17,7 @@ final class ZnodeHeap {
     static final int FIXED_BYTES = 400;
 
     /** A blob reference and its index entry. */
-    static final int NAMED_BYTES = 100;
+    static final int BLOB_REF_BYTES = 100;
 
     /** A znode's overhead up to this size does not count against quotas. */
     private static final int ORDINARY_OVERHEAD_BYTES = 2_048;
@@ -41,7 +41,7 @@ final class ZnodeHeap {
     }
 
     static long dataBytes(Znode znode) {
-        return znode.heldBytes() == znode.dataLength() ? ArrayHeap.bytes(znode.dataLength()) : NAMED_BYTES;
+        return znode.heldBytes() == znode.dataLength() ? ArrayHeap.bytes(znode.dataLength()) : BLOB_REF_BYTES;
     }
 
     static long overhead(String path, Znode znode, int ephemeralChildren) {

@@ -37,7 +37,7 @@ public final class ZnodeTree {
     private final Map<SessionId, TreeSet<ZnodePath>> ephemerals = new HashMap<>();
 
     /** The sorted paths of empty containers that have had at least one child. */
-    private final TreeSet<String> leftContainers = new TreeSet<>();
+    private final TreeSet<String> emptiedContainers = new TreeSet<>();
 
     /** The TTL znodes that are due to expire, the earliest first. */
     private final TreeSet<Expiry> expiries = new TreeSet<>();
@@ -48,14 +48,14 @@ public final class ZnodeTree {
     /** The heap used by all entries, as estimated by {@link ZnodeHeap}. */
     private long heapBytes;
 
-    private final UntoldRows untold = new UntoldRows();
+    private final DirtyRows dirty = new DirtyRows();
 
     private final Quotas quotas = new Quotas(entries);
-    private final TreeValues values = new TreeValues();
+    private final ZnodeDataSource values = new ZnodeDataSource();
 
     /**
      * Receives the changes that {@link #install} makes, and computes the hash that the tree keeps for each znode. A
-     * written znode is reported twice: immediately for the digest, and later by {@link #tellRows} for the store, where
+     * written znode is reported twice: immediately for the digest, and later by {@link #flushRows} for the store, where
      * repeated changes yield one row.
      */
     public interface Sink {
@@ -92,10 +92,10 @@ public final class ZnodeTree {
 
         private int ephemeralChildren;
 
-        /** Maintained by {@link UntoldRows}: whether the stored row is out of date, and whether there is no row yet. */
-        boolean untold;
+        /** Maintained by {@link DirtyRows}: whether the stored row is out of date, and whether there is no row yet. */
+        boolean dirty;
 
-        boolean rowless;
+        boolean neverStored;
 
         Entry(String path, @Nullable Entry parent, Znode znode) {
             this.path = path;
@@ -131,7 +131,7 @@ public final class ZnodeTree {
             return ZnodeHeap.excess(overhead());
         }
 
-        Iterator<String> childrenFromTheLast() {
+        Iterator<String> childrenDescending() {
             return children == null ? Collections.emptyIterator() : children.descendingIterator();
         }
 
@@ -191,7 +191,7 @@ public final class ZnodeTree {
         return quotas;
     }
 
-    public TreeValues values() {
+    public ZnodeDataSource values() {
         return values;
     }
 
@@ -231,8 +231,8 @@ public final class ZnodeTree {
      * @param after the exclusive lower bound; empty to start at the first
      * @param limit the maximum number of paths to return
      */
-    public List<String> leftContainers(String after, int limit) {
-        return leftContainers.tailSet(after, false).stream().limit(limit).toList();
+    public List<String> emptiedContainers(String after, int limit) {
+        return emptiedContainers.tailSet(after, false).stream().limit(limit).toList();
     }
 
     /** A TTL znode and the time at which it expires. */
@@ -274,7 +274,7 @@ public final class ZnodeTree {
             } else if (entry != null) {
                 remove(path, entry);
                 sink.znodeRemoved(path, entry.hash);
-                untold.removed(entry, sink);
+                dirty.removed(entry, sink);
             }
             trackOwner(path, before, after);
             trackContainer(path, before, after);
@@ -284,10 +284,10 @@ public final class ZnodeTree {
     }
 
     @SuppressWarnings("ReferenceEquality") // a znode keeps its ACL instance unless the ACL is set
-    private void put(String path, @Nullable Entry there, Znode znode, Sink sink) {
-        Entry entry = there == null ? add(path, znode) : there;
+    private void put(String path, @Nullable Entry existing, Znode znode, Sink sink) {
+        Entry entry = existing == null ? add(path, znode) : existing;
         Znode before = entry.znode;
-        untold.put(entry, there == null, znode);
+        dirty.put(entry, existing == null, znode);
         if (before.acl() == znode.acl() && before.isEphemeral() == znode.isEphemeral()) {
             heapBytes += ZnodeHeap.dataBytes(znode) - ZnodeHeap.dataBytes(before);
             quotas.count(entry, 0, znode.dataLength() - before.dataLength(), 0);
@@ -331,26 +331,26 @@ public final class ZnodeTree {
     }
 
     /** Reports to the sink the rows that have changed since the last call. */
-    public void tellRows(Sink sink) {
-        untold.tell(sink);
+    public void flushRows(Sink sink) {
+        dirty.flush(sink);
     }
 
-    /** An upper bound on the number of rows that {@link #tellRows} would report. */
-    public int untoldRows() {
-        return untold.count();
+    /** An upper bound on the number of rows that {@link #flushRows} would report. */
+    public int dirtyRowCount() {
+        return dirty.count();
     }
 
-    /** The size of the rows that {@link #tellRows} would report. */
-    public long untoldBytes() {
-        return untold.bytes();
+    /** The size of the rows that {@link #flushRows} would report. */
+    public long dirtyBytes() {
+        return dirty.bytes();
     }
 
     /** Reports the built-in znodes to the sink. They do not go through {@link #install}. */
-    public void tellOfBuiltIns(Sink sink) {
+    public void reportBuiltIns(Sink sink) {
         for (String path : BUILT_IN) {
             Entry entry = Invariant.present(entries.get(path), "built-in znode %s is missing", path);
             entry.hash = sink.znodePut(entry.path, 0, entry.znode);
-            untold.put(entry, true, entry.znode);
+            dirty.put(entry, true, entry.znode);
         }
     }
 
@@ -372,7 +372,7 @@ public final class ZnodeTree {
      */
     public Listing children(String path, @Nullable String after, int limit, int bytesMax) {
         Invariant.check(entries.containsKey(path), "cannot list the children of %s: it does not exist", path);
-        return page(behind(namesBelow(path), after).iterator(), limit, bytesMax);
+        return page(namesAfter(namesBelow(path), after).iterator(), limit, bytesMax);
     }
 
     /**
@@ -386,9 +386,9 @@ public final class ZnodeTree {
             int bytesMax,
             Set<String> created,
             NavigableSet<String> deleted) {
-        Iterator<String> present = behind(namesBelow(path), after).iterator();
-        Iterator<String> gone = behind(deleted, after).iterator();
-        return page(new EarlierNames(present, created, gone), limit, bytesMax);
+        Iterator<String> present = namesAfter(namesBelow(path), after).iterator();
+        Iterator<String> gone = namesAfter(deleted, after).iterator();
+        return page(new PastChildNames(present, created, gone), limit, bytesMax);
     }
 
     private NavigableSet<String> namesBelow(String path) {
@@ -396,7 +396,7 @@ public final class ZnodeTree {
         return entry == null || entry.children == null ? new TreeSet<>() : entry.children;
     }
 
-    private static NavigableSet<String> behind(NavigableSet<String> names, @Nullable String after) {
+    private static NavigableSet<String> namesAfter(NavigableSet<String> names, @Nullable String after) {
         return after == null ? names : names.tailSet(after, false);
     }
 
@@ -491,7 +491,7 @@ public final class ZnodeTree {
     }
 
     /** Checks the restored tree for consistency. Returns an error message, or null if the tree is consistent. */
-    public @Nullable String whatIsWrong() {
+    public @Nullable String findInconsistency() {
         for (String path : BUILT_IN) {
             if (!entries.containsKey(path)) {
                 return path + " is missing";
@@ -511,7 +511,7 @@ public final class ZnodeTree {
 
     /** Throws if an index or counter does not match the znodes. For tests only: it visits every znode. */
     public void audit() {
-        new TreeAudit(entries, ephemerals, leftContainers, expiries).run(heapBytes);
+        new TreeAudit(entries, ephemerals, emptiedContainers, expiries).run(heapBytes);
         quotas.audit();
     }
 
@@ -580,10 +580,10 @@ public final class ZnodeTree {
     }
 
     private void trackContainer(String path, @Nullable Znode before, @Nullable Znode after) {
-        boolean wasLeft = before != null && before.isLeftContainer();
-        boolean isLeft = after != null && after.isLeftContainer();
-        if (isLeft != wasLeft) {
-            boolean changed = isLeft ? leftContainers.add(path) : leftContainers.remove(path);
+        boolean wasEmptied = before != null && before.isEmptiedContainer();
+        boolean isEmptied = after != null && after.isEmptiedContainer();
+        if (isEmptied != wasEmptied) {
+            boolean changed = isEmptied ? emptiedContainers.add(path) : emptiedContainers.remove(path);
             Invariant.check(changed, "the empty container index is inconsistent for %s", path);
         }
     }

@@ -37,7 +37,7 @@ public final class NamedValues implements StateVisitor {
         if (table == StateTable.CHANGES) {
             ChangeBlock.forEachName(row, names::add);
         } else if (table == StateTable.ZNODES) {
-            ValueName name = Znode.decode(row).valueName();
+            ValueName name = Znode.decode(row).blobRef();
             if (name != null) {
                 names.add(name);
             }

@@ -2,7 +2,7 @@ package io.fluxkeeper.core.valuestore;
 
 import io.fluxkeeper.core.journal.BlobFiles;
 import io.fluxkeeper.core.journal.BlobWriter;
-import io.fluxkeeper.core.tree.TreeValues;
+import io.fluxkeeper.core.tree.ZnodeDataSource;
 import io.fluxkeeper.core.tree.ZnodeTree;
 import io.fluxkeeper.core.value.ValueName;
 import java.io.IOException;
@@ -29,7 +29,7 @@ public final class ValueCheck {
             bytes = bytes.length == name.length() ? bytes : new byte[name.length()];
             BlobFiles.Found found = values.read(name, bytes);
             if (found == BlobFiles.Found.LOST) {
-                tree.values().lose(name);
+                tree.values().markLost(name);
                 values.damage().lost(name);
             } else if (found == BlobFiles.Found.NOTHING) {
                 check.unreadable.add(name);
@@ -44,7 +44,7 @@ public final class ValueCheck {
 
     /** Describes the damage, as a clause without a full stop. */
     public String inWords() {
-        return "Data files are damaged or incomplete: they lack " + TreeValues.describe(tree, unreadable);
+        return "Data files are damaged or incomplete: they lack " + ZnodeDataSource.describe(tree, unreadable);
     }
 
     /** Queues the unreadable blobs to be fetched from other peers. */
@@ -57,7 +57,7 @@ public final class ValueCheck {
         try (BlobWriter writer = values.writer()) {
             for (ValueName name : unreadable) {
                 writer.add(name, new byte[0]);
-                tree.values().lose(name);
+                tree.values().markLost(name);
             }
             writer.publish();
         }

@@ -8,7 +8,7 @@ import io.fluxkeeper.core.protocol.EventType;
 import io.fluxkeeper.core.protocol.WatchItem;
 import io.fluxkeeper.core.tree.Change;
 import io.fluxkeeper.core.tree.ChangeType;
-import io.fluxkeeper.core.tree.TreeValues;
+import io.fluxkeeper.core.tree.ZnodeDataSource;
 import io.fluxkeeper.core.value.ValueName;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.AclCodec;
@@ -202,7 +202,7 @@ final class BlockReader {
             int itsOrdinal,
             boolean last,
             boolean withStat,
-            @Nullable TreeValues values,
+            @Nullable ZnodeDataSource values,
             int history) {
         BinaryReader in = new BinaryReader(bytes, at, length - at);
         ChangeType type = TYPES[in.readByte()];
@@ -220,7 +220,7 @@ final class BlockReader {
                 History.told(history));
     }
 
-    private static byte @Nullable [] data(BinaryReader in, TreeValues values) {
+    private static byte @Nullable [] data(BinaryReader in, ZnodeDataSource values) {
         ValueName name = ValueName.readIfMarked(in);
         return name == null ? in.readNullableBytes() : values.of(name);
     }

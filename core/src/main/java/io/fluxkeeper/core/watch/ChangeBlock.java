@@ -176,7 +176,7 @@ public final class ChangeBlock {
     static int bytesAbout(List<Change> changes) {
         int bytes = 0;
         for (Change change : changes) {
-            byte[] data = change.valueName() == null ? change.data() : null;
+            byte[] data = change.blobRef() == null ? change.data() : null;
             bytes += CHANGE_BYTES + change.path().value().length() + (data == null ? 0 : data.length);
         }
         return bytes;
@@ -215,7 +215,7 @@ public final class ChangeBlock {
         if (change.stat() != null) {
             StatCodec.write(out, change.stat());
         }
-        ValueName name = change.valueName();
+        ValueName name = change.blobRef();
         if (name == null) {
             out.writeBytes(change.data());
         } else {

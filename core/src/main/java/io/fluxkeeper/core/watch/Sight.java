@@ -3,7 +3,7 @@ package io.fluxkeeper.core.watch;
 import io.fluxkeeper.core.protocol.EventType;
 import io.fluxkeeper.core.tree.Change;
 import io.fluxkeeper.core.tree.ChangeType;
-import io.fluxkeeper.core.tree.Standing;
+import io.fluxkeeper.core.tree.EffectiveIdentities;
 import io.fluxkeeper.core.tree.ZnodeTree;
 import io.fluxkeeper.core.znode.AccessRules;
 import io.fluxkeeper.core.znode.Acl;
@@ -52,7 +52,7 @@ final class Sight {
     }
 
     boolean shows(@Nullable List<Acl> acl) {
-        return acl == null || tree == null || AccessRules.allow(acl, Acl.READ, Standing.of(who, tree), enforced);
+        return acl == null || tree == null || AccessRules.allow(acl, Acl.READ, EffectiveIdentities.of(who, tree), enforced);
     }
 
     /** Returns the event type that the client sees for the change, or null if the change is hidden. */

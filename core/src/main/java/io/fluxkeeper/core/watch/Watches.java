@@ -559,7 +559,7 @@ public final class Watches {
      * null if a cursor has to take over, because the data is too large for an item or cannot be loaded now.
      */
     private @Nullable Change withData(Change change) {
-        ValueName name = change.valueName();
+        ValueName name = change.blobRef();
         boolean onDisk = name != null && change.data() == null;
         Stat stat = change.stat();
         if (stat != null && stat.dataLength() > ApiCodec.DATA_BYTES_MAX || onDisk && !output.hasRoomForValues()) {

@@ -34,7 +34,7 @@ public final class StateText {
         StateMachine state = recovered.state();
         state.tree()
                 .values()
-                .comeFrom((name, from, to) -> Arrays.copyOfRange(read(recovered.values(), name), from, to));
+                .setSource((name, from, to) -> Arrays.copyOfRange(read(recovered.values(), name), from, to));
         List<String> lines = new ArrayList<>();
         lines.add("membership " + log.membership());
         lines.add("ensemble " + Long.toHexString(log.ensembleId()));

@@ -327,7 +327,7 @@ class BlobsOnDiskTest {
     }
 
     private ValueName nameOf(String path) {
-        return peer.recovered.state().tree().get(path).valueName();
+        return peer.recovered.state().tree().get(path).blobRef();
     }
 
     @Test

@@ -407,7 +407,7 @@ final class RandomSequence {
                     .as("%s has expired", path)
                     .isTrue();
         }
-        List<String> left = harness.state().tree().leftContainers("", LISTED_MAX);
+        List<String> left = harness.state().tree().emptiedContainers("", LISTED_MAX);
         assertThat(left)
                 .isEqualTo(model.tree.rows.keySet().stream()
                         .filter(model.tree::isLeftContainer)

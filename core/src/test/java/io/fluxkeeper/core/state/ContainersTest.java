@@ -36,7 +36,7 @@ class ContainersTest {
     }
 
     private List<String> left() {
-        return harness.state.tree().leftContainers("", 10);
+        return harness.state.tree().emptiedContainers("", 10);
     }
 
     /** The deletion that a leader would propose now. */
@@ -127,9 +127,9 @@ class ContainersTest {
 
         assertThat(again.state.digest()).isEqualTo(harness.state.digest());
         again.write(delete("/d/x", -1));
-        assertThat(again.state.tree().leftContainers("", 10)).containsExactly("/c", "/d");
-        assertThat(again.state.tree().leftContainers("/c", 10)).containsExactly("/d");
-        assertThat(again.state.tree().leftContainers("", 1)).containsExactly("/c");
+        assertThat(again.state.tree().emptiedContainers("", 10)).containsExactly("/c", "/d");
+        assertThat(again.state.tree().emptiedContainers("/c", 10)).containsExactly("/d");
+        assertThat(again.state.tree().emptiedContainers("", 1)).containsExactly("/c");
     }
 
     @Test
@@ -143,6 +143,6 @@ class ContainersTest {
         raise(older);
         older.write(create("/c/x"));
         older.write(delete("/c/x", -1));
-        assertThat(older.state.tree().leftContainers("", 10)).isEmpty();
+        assertThat(older.state.tree().emptiedContainers("", 10)).isEmpty();
     }
 }

@@ -163,7 +163,7 @@ class ZnodeTreeModelTest {
                 .filter(model::isLeftContainer)
                 .limit(2)
                 .toList();
-        assertThat(tree.leftContainers("", 2)).isEqualTo(left);
+        assertThat(tree.emptiedContainers("", 2)).isEqualTo(left);
         String path = left.isEmpty() ? "/a" : left.get(left.size() - 1);
         Znode znode = tree.get(path);
         Zxid pzxid = znode == null ? Zxid.ZERO : znode.pzxid();
@@ -235,8 +235,8 @@ class ZnodeTreeModelTest {
                             + each.getValue().dataLength()
                             + encodedLength(each.getValue().acl());
         }
-        assertThat(tree.untoldBytes()).as(when).isEqualTo(untoldBytes);
-        tree.tellRows(new Rows());
+        assertThat(tree.dirtyBytes()).as(when).isEqualTo(untoldBytes);
+        tree.flushRows(new Rows());
         assertThat(stored).as(when).isEqualTo(told);
         assertThat(tree.size()).as(when).isEqualTo(model.rows.size());
         assertThat(told.keySet()).as(when).isEqualTo(model.rows.keySet());
@@ -251,7 +251,7 @@ class ZnodeTreeModelTest {
                     .as(() -> when + ": " + path + " is " + znode.stat() + " with " + names + "\n" + model)
                     .isTrue();
         }
-        assertThat(tree.whatIsWrong()).as(when).isNull();
+        assertThat(tree.findInconsistency()).as(when).isNull();
         tree.audit();
     }
 

@@ -172,7 +172,7 @@ final class Conversion {
                 data == null ? 0 : data.length,
                 count,
                 new Zxid(old.pzxid));
-        return Znode.brought(data, old.acl, stat, old.creates, old.isContainer(), old.ttl());
+        return Znode.imported(data, old.acl, stat, old.creates, old.isContainer(), old.ttl());
     }
 
     private TreeMap<String, Long> settings() {

@@ -12,24 +12,24 @@ final class AccessMutants {
                             "DELETE is asked of the znode itself",
                             CHECKER,
                             PLAN,
-                            "parent == null ? null : whyNotAllowed(delete, path, parentPath, parent.acl());",
-                            "get(path) == null ? null : whyNotAllowed(delete, path, path, get(path).acl());")
+                            "parent == null ? null : checkAccess(delete, path, parentPath, parent.acl());",
+                            "get(path) == null ? null : checkAccess(delete, path, path, get(path).acl());")
                     .whereAclsChange(),
             Mutant.of(
                             "the version comes before the permission",
                             CHECKER,
                             PLAN,
-                            "        refused = refused == null ? whyNotVersion(path, znode, set.version()) : refused;",
-                            "        Refused other = whyNotVersion(path, znode, set.version());\n"
+                            "        refused = refused == null ? checkVersion(path, znode, set.version()) : refused;",
+                            "        Refused other = checkVersion(path, znode, set.version());\n"
                                     + "        refused = other == null ? refused : other;")
                     .whereAclsChange(),
             Mutant.of(
                             "only the first operation of a multi needs permission",
                             CHECKER,
                             PLAN,
-                            "            Refused refused = operations.get(i).handledBy(PLANNED, this);",
-                            "            access = i == 0 ? access : PlanAccess.FREE;\n"
-                                    + "            Refused refused = operations.get(i).handledBy(PLANNED, this);")
+                            "            Refused refused = operations.get(i).handledBy(PLANNER, this);",
+                            "            access = i == 0 ? access : WriteAuthorizer.UNRESTRICTED;\n"
+                                    + "            Refused refused = operations.get(i).handledBy(PLANNER, this);")
                     .whereAclsChange(),
             Mutant.of(
                             "earlier changes are shown to all",

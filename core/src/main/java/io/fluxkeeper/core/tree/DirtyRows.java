@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Tracks the znodes changed since the last flush to the store. Repeated changes to a znode yield one row. */
-final class UntoldRows {
+final class DirtyRows {
     /** May include entries that have since been removed. */
-    private final List<ZnodeTree.Entry> places = new ArrayList<>();
+    private final List<ZnodeTree.Entry> entries = new ArrayList<>();
 
     private long bytes;
 
@@ -17,40 +17,40 @@ final class UntoldRows {
      * @param added whether the entry is new
      */
     void put(ZnodeTree.Entry entry, boolean added, Znode znode) {
-        if (entry.untold) {
+        if (entry.dirty) {
             bytes -= rowBytes(entry, entry.znode());
         } else {
-            entry.untold = true;
-            entry.rowless = added;
-            places.add(entry);
+            entry.dirty = true;
+            entry.neverStored = added;
+            entries.add(entry);
         }
         bytes += rowBytes(entry, znode);
     }
 
     void removed(ZnodeTree.Entry entry, ZnodeTree.Sink sink) {
-        if (entry.untold) {
-            entry.untold = false;
+        if (entry.dirty) {
+            entry.dirty = false;
             bytes -= rowBytes(entry, entry.znode());
         }
-        if (!entry.rowless) {
+        if (!entry.neverStored) {
             sink.znodeRowRemoved(entry.path());
         }
     }
 
-    void tell(ZnodeTree.Sink sink) {
-        for (ZnodeTree.Entry entry : places) {
-            if (entry.untold) {
-                sink.znodeRowPut(entry.path(), entry.rowless, entry.znode());
-                entry.untold = false;
-                entry.rowless = false;
+    void flush(ZnodeTree.Sink sink) {
+        for (ZnodeTree.Entry entry : entries) {
+            if (entry.dirty) {
+                sink.znodeRowPut(entry.path(), entry.neverStored, entry.znode());
+                entry.dirty = false;
+                entry.neverStored = false;
             }
         }
-        places.clear();
+        entries.clear();
         bytes = 0;
     }
 
     int count() {
-        return places.size();
+        return entries.size();
     }
 
     /** The total size of the dirty rows' paths, ACLs and data. */

@@ -11,43 +11,43 @@ import org.jspecify.annotations.Nullable;
  * Extra permission checks for writes under {@code /zookeeper}, where ACLs are usually open. No quota covers that
  * subtree, so only clients that could bypass every quota anyway may add data to it.
  */
-final class ServiceWrites {
+final class SystemPathAuthorizer {
     private static final String TOP = "/zookeeper";
     private static final String ROOT = "/";
 
     private final TreePlan plan;
-    private final PlanAccess access;
+    private final WriteAuthorizer access;
 
-    ServiceWrites(TreePlan plan, PlanAccess access) {
+    SystemPathAuthorizer(TreePlan plan, WriteAuthorizer access) {
         this.plan = plan;
         this.access = access;
     }
 
     /** Whether the path is {@code /zookeeper} or below it. */
-    static boolean concern(String path) {
+    static boolean appliesTo(String path) {
         return path.startsWith(TOP) && (path.length() == TOP.length() || path.charAt(TOP.length()) == '/');
     }
 
     /** Returns the rejection message for a write under {@code /zookeeper}, or null if the write is allowed. */
-    @Nullable String whyNot(Operation operation, String path) {
+    @Nullable String check(Operation operation, String path) {
         String limited = QuotaPaths.limitedBy(path);
-        String why = limited == null ? null : whyNotAdminister(limited);
+        String why = limited == null ? null : checkAdmin(limited);
         boolean adds = operation instanceof Operation.Create || operation instanceof Operation.SetData;
-        if (why != null || !adds || path.equals(MemberList.PATH) || access.isListed(Acl.CREATE, aclOf(ROOT))) {
+        if (why != null || !adds || path.equals(MemberList.PATH) || access.isGranted(Acl.CREATE, aclOf(ROOT))) {
             return why;
         }
         return QuotaPaths.isBelowTop(path)
-                ? whyNotForQuota(operation, path)
-                : access.whyNot(Acl.CREATE, ROOT, aclOf(ROOT));
+                ? checkQuotaWrite(operation, path)
+                : access.checkPermission(Acl.CREATE, ROOT, aclOf(ROOT));
     }
 
     /** Writing a quota's znodes requires permission to set that quota and to remove every quota above it. */
-    private @Nullable String whyNotForQuota(Operation operation, String path) {
+    private @Nullable String checkQuotaWrite(Operation operation, String path) {
         String subject = subjectOf(path);
-        boolean onTheWay = isEmpty(operation, path) && plan.get(path.substring(QuotaPaths.TOP.length())) != null;
-        String why = onTheWay && QuotaPaths.canHaveOne(subject) ? null : whyNotAdminister(subject);
+        boolean intermediate = isEmpty(operation, path) && plan.get(path.substring(QuotaPaths.TOP.length())) != null;
+        String why = intermediate && QuotaPaths.canHaveOne(subject) ? null : checkAdmin(subject);
         for (String at = ZnodeTree.parentOf(subject); why == null && !at.equals(ROOT); at = ZnodeTree.parentOf(at)) {
-            why = plan.get(QuotaPaths.limits(at)) == null ? null : whyNotAdminister(at);
+            why = plan.get(QuotaPaths.limits(at)) == null ? null : checkAdmin(at);
         }
         return why;
     }
@@ -66,9 +66,9 @@ final class ServiceWrites {
     }
 
     /** Setting a quota requires ADMIN on the limited znode or, if it does not exist, on its nearest ancestor. */
-    private @Nullable String whyNotAdminister(String limited) {
-        String there = QuotaPaths.canHaveOne(limited) ? plan.nearest(limited) : ROOT;
-        return access.whyNot(Acl.ADMIN, there, aclOf(there));
+    private @Nullable String checkAdmin(String limited) {
+        String existing = QuotaPaths.canHaveOne(limited) ? plan.nearest(limited) : ROOT;
+        return access.checkPermission(Acl.ADMIN, existing, aclOf(existing));
     }
 
     private @Nullable List<Acl> aclOf(String path) {

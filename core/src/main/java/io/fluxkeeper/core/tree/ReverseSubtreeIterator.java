@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Iterates over a subtree in reverse path order, children before their parent, including the changes planned so far.
  * During the iteration, the plan may only delete znodes that were already returned.
  */
-final class SubtreeEnd {
+final class ReverseSubtreeIterator {
     private static final TreeSet<String> NONE = new TreeSet<>();
 
     private final ZnodeTree tree;
@@ -32,7 +32,7 @@ final class SubtreeEnd {
         Level(String path) {
             this.path = path;
             ZnodeTree.Entry entry = tree.entry(path);
-            this.known = entry == null ? NONE.iterator() : entry.childrenFromTheLast();
+            this.known = entry == null ? NONE.iterator() : entry.childrenDescending();
             this.added = children.createdBelow(path).descendingIterator();
             this.nextKnown = known();
             this.nextAdded = added();
@@ -75,7 +75,7 @@ final class SubtreeEnd {
     }
 
     /** @param top the root of the subtree; must exist */
-    SubtreeEnd(ZnodeTree tree, TreePlan plan, PlannedChildren children, String top) {
+    ReverseSubtreeIterator(ZnodeTree tree, TreePlan plan, PlannedChildren children, String top) {
         this.tree = tree;
         this.plan = plan;
         this.children = children;

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Supplies znode data for responses, whether it is on the heap or a blob in the journal. A returned array may be filled
  * later: see {@link ValueSource}.
  */
-public final class TreeValues {
+public final class ZnodeDataSource {
     private static final int DESCRIBED_PATHS_MAX = 20;
     private static final int PATH_CHARACTERS_MAX = 200;
 
@@ -25,11 +25,11 @@ public final class TreeValues {
 
     private ValueSource source = ValueSource.NONE;
 
-    public void comeFrom(ValueSource newSource) {
+    public void setSource(ValueSource newSource) {
         source = newSource;
     }
 
-    public void lose(ValueName name) {
+    public void markLost(ValueName name) {
         lost.add(name);
     }
 
@@ -39,7 +39,7 @@ public final class TreeValues {
     }
 
     /** Replaces the set of lost blobs. */
-    public void loseOnly(Set<ValueName> names) {
+    public void setLost(Set<ValueName> names) {
         lost.clear();
         lost.addAll(names);
     }
@@ -50,7 +50,7 @@ public final class TreeValues {
         int count = 0;
         String root = ZnodePath.ROOT.value();
         for (String path = root; path != null; path = tree.next(root, path, Integer.MAX_VALUE)) {
-            ValueName name = Objects.requireNonNull(tree.get(path)).valueName();
+            ValueName name = Objects.requireNonNull(tree.get(path)).blobRef();
             if (name != null && names.contains(name) && ++count <= DESCRIBED_PATHS_MAX) {
                 paths.add(LogSanitizer.sanitize(path, PATH_CHARACTERS_MAX));
             }
@@ -61,8 +61,8 @@ public final class TreeValues {
                         + (count > paths.size() ? " and " + (count - paths.size()) + " more znodes" : "");
     }
 
-    public boolean areLost(Znode znode) {
-        return znode.valueName() != null && lost.contains(znode.valueName());
+    public boolean isLost(Znode znode) {
+        return znode.blobRef() != null && lost.contains(znode.blobRef());
     }
 
     /** Returns the znode's data; null if the data is null or lost. */
@@ -72,7 +72,7 @@ public final class TreeValues {
 
     /** Returns a range of the znode's data; null if the data is null or lost. */
     public byte @Nullable [] of(Znode znode, int from, int to) {
-        ValueName name = znode.valueName();
+        ValueName name = znode.blobRef();
         if (name != null) {
             return lost.contains(name) ? null : source.partOf(name, from, to);
         }

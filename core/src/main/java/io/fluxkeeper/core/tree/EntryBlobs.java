@@ -7,31 +7,31 @@ import java.util.IdentityHashMap;
 import java.util.function.ObjIntConsumer;
 
 /** Creates the blob references of one log entry. The decoder reports the offset of each value to this class. */
-public final class EntryValues implements ObjIntConsumer<byte[]> {
+public final class EntryBlobs implements ObjIntConsumer<byte[]> {
     /** Execution reads the znodes under this prefix, so their data always stays on the heap. */
-    private static final String OF_THE_SERVICE = "/zookeeper/";
+    private static final String SYSTEM_PREFIX = "/zookeeper/";
 
     private final Zxid zxid;
-    private final IdentityHashMap<byte[], Integer> beginnings = new IdentityHashMap<>(2);
+    private final IdentityHashMap<byte[], Integer> offsets = new IdentityHashMap<>(2);
 
-    public EntryValues(Zxid zxid) {
+    public EntryBlobs(Zxid zxid) {
         this.zxid = zxid;
     }
 
     @Override
     public void accept(byte[] decoded, int at) {
         if (decoded.length >= ValueName.LENGTH_MIN) {
-            beginnings.put(decoded, at);
+            offsets.put(decoded, at);
         }
     }
 
     /** Replaces the data that this entry wrote to the znode with a blob reference, if the data qualifies as a blob. */
-    Znode named(String path, Znode znode) {
+    Znode withBlobRef(String path, Znode znode) {
         byte[] data = znode.data();
-        if (data == null || data.length < ValueName.LENGTH_MIN || path.startsWith(OF_THE_SERVICE)) {
+        if (data == null || data.length < ValueName.LENGTH_MIN || path.startsWith(SYSTEM_PREFIX)) {
             return znode;
         }
-        int at = Invariant.present(beginnings.get(data), "the data of %s was not decoded from this log entry", path);
-        return znode.naming(ValueName.of(zxid, at, data));
+        int at = Invariant.present(offsets.get(data), "the data of %s was not decoded from this log entry", path);
+        return znode.withBlobRef(ValueName.of(zxid, at, data));
     }
 }

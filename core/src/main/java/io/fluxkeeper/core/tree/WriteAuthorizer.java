@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  * Checks the permissions of one transaction's writer. While ACLs are not enforced, violations are allowed, and
  * {@link #denied} reports the first one.
  */
-public final class PlanAccess {
+public final class WriteAuthorizer {
     /** Allows everything. Used for writes that the ensemble makes itself. */
-    static final PlanAccess FREE = new PlanAccess(List.of(Identity.SUPER), true, false);
+    static final WriteAuthorizer UNRESTRICTED = new WriteAuthorizer(List.of(Identity.SUPER), true, false);
 
     /** Readable by all and writable only by the ensemble, because ZooKeeper clients connect to the addresses in it. */
     public static final String CONFIG = "/zookeeper/config";
@@ -22,7 +22,7 @@ public final class PlanAccess {
 
     private final List<Identity> writer;
     private final boolean enforced;
-    private final boolean configClosed;
+    private final boolean configReadOnly;
 
     /** The first violation that was allowed only because ACLs are not enforced; null if there was none. */
     private @Nullable String denied;
@@ -30,12 +30,12 @@ public final class PlanAccess {
     /**
      * @param writer the authenticated identities of the writer
      * @param enforced whether ACLs are enforced
-     * @param configClosed whether {@link #CONFIG} is read-only for clients even if ACLs are not enforced
+     * @param configReadOnly whether {@link #CONFIG} is read-only for clients even if ACLs are not enforced
      */
-    public PlanAccess(List<Identity> writer, boolean enforced, boolean configClosed) {
+    public WriteAuthorizer(List<Identity> writer, boolean enforced, boolean configReadOnly) {
         this.writer = writer;
         this.enforced = enforced;
-        this.configClosed = configClosed;
+        this.configReadOnly = configReadOnly;
     }
 
     /** Describes the first tolerated violation for a log line, such as {@code WRITE on /a}; null if there was none. */
@@ -48,13 +48,13 @@ public final class PlanAccess {
      *
      * @param path the znode whose ACL applies
      */
-    @Nullable String whyNot(Operation operation, String path, @Nullable List<Acl> acl) {
-        return whyNot(operation.permission(), path, acl);
+    @Nullable String checkPermission(Operation operation, String path, @Nullable List<Acl> acl) {
+        return checkPermission(operation.permission(), path, acl);
     }
 
     /** Returns the rejection message if the writer lacks the permission, or null. */
-    @Nullable String whyNot(int permission, String path, @Nullable List<Acl> acl) {
-        boolean config = configClosed && path.equals(CONFIG);
+    @Nullable String checkPermission(int permission, String path, @Nullable List<Acl> acl) {
+        boolean config = configReadOnly && path.equals(CONFIG);
         if (acl == null && !config || AccessRules.allow(config ? READ_ONLY : acl, permission, writer)) {
             return null;
         }
@@ -67,12 +67,12 @@ public final class PlanAccess {
     }
 
     /** Whether the ACL grants the permission, regardless of whether ACLs are enforced. */
-    boolean isListed(int permission, @Nullable List<Acl> acl) {
+    boolean isGranted(int permission, @Nullable List<Acl> acl) {
         return AccessRules.allow(acl, permission, writer);
     }
 
     /** Whether a rejection may reveal quota usage. That needs ADMIN, since the usage includes unreadable znodes. */
-    boolean mayLimit(@Nullable List<Acl> acl) {
+    boolean maySeeQuotaUsage(@Nullable List<Acl> acl) {
         return AccessRules.allow(acl, Acl.ADMIN, writer, enforced);
     }
 

@@ -10,8 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Evaluates the conditions of a transaction against the tree as it is before that transaction. */
-public final class Conditions {
-    private static final Condition.Handler<ZnodeTree, Boolean> TRUE = new Condition.Handler<>() {
+public final class ConditionEvaluator {
+    private static final Condition.Handler<ZnodeTree, Boolean> EVALUATOR = new Condition.Handler<>() {
         @Override
         public Boolean onExists(ZnodeTree tree, Condition.Exists condition) {
             return of(tree, condition) != null;
@@ -37,7 +37,7 @@ public final class Conditions {
         @Override
         public Boolean onData(ZnodeTree tree, Condition.Data condition) {
             Znode znode = of(tree, condition);
-            return znode != null && znode.valueName() == null && Arrays.equals(znode.data(), condition.data());
+            return znode != null && znode.blobRef() == null && Arrays.equals(znode.data(), condition.data());
         }
 
         private @Nullable Znode of(ZnodeTree tree, Condition condition) {
@@ -48,7 +48,7 @@ public final class Conditions {
     private final ZnodeTree tree;
     private final List<Condition> conditions;
 
-    public Conditions(ZnodeTree tree, List<Condition> conditions) {
+    public ConditionEvaluator(ZnodeTree tree, List<Condition> conditions) {
         this.tree = tree;
         this.conditions = conditions;
     }
@@ -58,11 +58,11 @@ public final class Conditions {
      *
      * @return the rejection, or null if all reads are allowed
      */
-    public @Nullable Refused whyNotAsked(PlanAccess access, Zxid zxid) {
+    public @Nullable Refused checkReadAccess(WriteAuthorizer access, Zxid zxid) {
         for (Condition condition : conditions) {
             String path = condition.path().value();
             Znode znode = tree.get(path);
-            String why = znode == null ? null : access.whyNot(Acl.READ, path, znode.acl());
+            String why = znode == null ? null : access.checkPermission(Acl.READ, path, znode.acl());
             if (why != null) {
                 return Refused.at(zxid, ErrorCode.NO_AUTH, path, why);
             }
@@ -71,9 +71,9 @@ public final class Conditions {
     }
 
     /** Whether all conditions are true. */
-    public boolean hold() {
+    public boolean allTrue() {
         for (Condition condition : conditions) {
-            if (!condition.handledBy(TRUE, tree)) {
+            if (!condition.handledBy(EVALUATOR, tree)) {
                 return false;
             }
         }
